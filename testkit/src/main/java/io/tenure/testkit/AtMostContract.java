@@ -14,6 +14,7 @@ import io.tenure.spi.StoreException.Outcome;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -21,16 +22,24 @@ import org.junit.jupiter.api.Test;
 abstract class AtMostContract extends ContractGroup {
   private static final Duration LIMIT = Duration.ofMillis(400);
 
+  private final AtomicLong nowNanos = new AtomicLong();
+
   AtMostContract(BackendContract contract) {
     super(contract);
   }
 
+  /** A client for which a limit passes only when the test says so. */
+  private TestClient withStoppedClock() {
+    return clients.join("a", settings -> settings.ticker(nowNanos::get));
+  }
+
   @Test
   void theLimitEndsALeaseThatRenewalsWouldHaveKept() throws InterruptedException {
-    Lease lease = clients.join("a").lock("x").atMostFor(LIMIT).acquire();
+    Lease lease = withStoppedClock().lock("x").atMostFor(LIMIT).acquire();
     assertThat(lease.isHeld()).isTrue();
     assertThat(lease.remaining()).isPositive().isLessThanOrEqualTo(LIMIT);
 
+    nowNanos.set(LIMIT.toNanos());
     assertThat(answer(lease.lost())).isEqualTo(LossReason.AT_MOST_ELAPSED);
     assertThat(lease.isHeld()).isFalse();
   }
@@ -38,14 +47,16 @@ abstract class AtMostContract extends ContractGroup {
   @Test
   void theLossIsReportedBeforeTheEntryIsRemovedAndTheNextClientAcquires()
       throws InterruptedException {
-    Recorder<String> steps = new Recorder<>();
-    Lease first = clients.joinShortLived("a").lock("x").atMostFor(LIMIT).acquire();
-    first.lost().thenAccept(reason -> steps.accept("lost"));
+    HeldTimers grace = new HeldTimers(LIMIT.dividedBy(10));
+    TestClient a = clients.join("a", settings -> settings.scheduler(grace).safetyMargin(LIMIT));
+    Lease first = a.lock("x").atMostFor(LIMIT).acquire();
     CompletableFuture<Lease> second = clients.join("b").lock("x").acquireAsync();
-    second.thenAccept(lease -> steps.accept("acquired"));
 
-    steps.await("acquired", "acquired"::equals);
-    assertThat(steps.all()).containsExactly("lost", "acquired");
+    assertThat(answer(first.lost())).isEqualTo(LossReason.AT_MOST_ELAPSED);
+    awaitEntries(lockQueue("x"), 2);
+    throughout(aWhile(), () -> assertThat(second).isNotDone());
+    grace.fire();
+
     assertThat(answer(second).isHeld()).isTrue();
   }
 
@@ -53,16 +64,20 @@ abstract class AtMostContract extends ContractGroup {
   @Tag("full")
   void aLimitLongerThanTheTimeToLiveIsReachedByRenewals() throws InterruptedException {
     Duration limit = fixture.ttl().multipliedBy(3).dividedBy(2);
-    Lease lease = clients.joinShortLived("a").lock("x").atMostFor(limit).acquire();
-    throughout(limit.multipliedBy(4).dividedBy(5), () -> assertThat(lease.isHeld()).isTrue());
+    TestClient a = clients.joinShortLived("a");
+
+    Lease lease = a.lock("x").atMostFor(limit).acquire();
+
     assertThat(answer(lease.lost())).isEqualTo(LossReason.AT_MOST_ELAPSED);
+    assertThat(a.events().await(CoordinationEvent.Lost.class).held()).isGreaterThanOrEqualTo(limit);
   }
 
   @Test
   void aLeaseThatIsReleasedInTimeIsNotLost() throws InterruptedException {
-    TestClient a = clients.join("a");
+    TestClient a = withStoppedClock();
     Lease lease = a.lock("x").atMostFor(LIMIT).acquire();
     lease.close();
+    nowNanos.set(LIMIT.toNanos());
     throughout(
         LIMIT.multipliedBy(2), () -> assertThat(lease.lost().toCompletableFuture()).isNotDone());
     assertThat(a.events().all(CoordinationEvent.Lost.class)).isEmpty();

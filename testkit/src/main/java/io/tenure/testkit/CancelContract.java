@@ -22,7 +22,9 @@ import org.junit.jupiter.params.provider.EnumSource;
  * the entry is removed, and the lock is not granted to it later.
  */
 abstract class CancelContract extends ContractGroup {
-  private static final Duration TIMEOUT = Duration.ofMillis(400);
+  /** Unlike the delay of any other timer. */
+  private static final Duration TIMEOUT = Duration.ofMillis(401);
+
   private static final int ROUNDS = 10;
 
   CancelContract(BackendContract contract) {
@@ -39,7 +41,7 @@ abstract class CancelContract extends ContractGroup {
 
   /** A pending call. */
   private record Attempt(Means means, CompletableFuture<Optional<Lease>> result, Runnable giveUp) {
-    static Attempt start(TestClient member, Means means) {
+    static Attempt start(TestClient member, Means means, HeldTimers timeout) {
       return switch (means) {
         case CANCELLED_FUTURE -> {
           CompletableFuture<Lease> future = member.lock("x").acquireAsync();
@@ -50,7 +52,8 @@ abstract class CancelContract extends ContractGroup {
               Caller.start(() -> Optional.of(member.lock("x").acquire()));
           yield new Attempt(means, caller.result(), caller::interrupt);
         }
-        case TIME_OUT -> new Attempt(means, member.lock("x").tryAcquireAsync(TIMEOUT), () -> {});
+        case TIME_OUT ->
+            new Attempt(means, member.lock("x").tryAcquireAsync(TIMEOUT), timeout::fire);
         case CLOSED_CLIENT -> {
           CompletableFuture<Lease> future = member.lock("x").acquireAsync();
           yield new Attempt(
@@ -90,9 +93,10 @@ abstract class CancelContract extends ContractGroup {
   @ParameterizedTest
   @EnumSource
   void beforeTheSessionIsOpen(Means means) throws InterruptedException {
-    TestClient a = clients.join("a");
+    HeldTimers timeout = new HeldTimers(TIMEOUT);
+    TestClient a = clients.join("a", settings -> settings.scheduler(timeout));
     HeldAnswer opening = a.faults().next(StoreCall.OPEN_SESSION).holdAnswer();
-    Attempt attempt = Attempt.start(a, means);
+    Attempt attempt = Attempt.start(a, means, timeout);
     opening.awaitAnswer();
     attempt.giveUp().run();
 
@@ -105,9 +109,10 @@ abstract class CancelContract extends ContractGroup {
   @ParameterizedTest
   @EnumSource
   void beforeTheEntryIsConfirmed(Means means) throws InterruptedException {
-    TestClient a = clients.join("a");
+    HeldTimers timeout = new HeldTimers(TIMEOUT);
+    TestClient a = clients.join("a", settings -> settings.scheduler(timeout));
     HeldAnswer enqueued = a.faults().next(StoreCall.ENQUEUE).holdAnswer();
-    Attempt attempt = Attempt.start(a, means);
+    Attempt attempt = Attempt.start(a, means, timeout);
     enqueued.awaitAnswer();
     attempt.giveUp().run();
 
@@ -120,12 +125,11 @@ abstract class CancelContract extends ContractGroup {
   @EnumSource
   void whileWaitingForTheHolder(Means means) throws InterruptedException {
     Lease held = clients.join("holder").lock("x").acquire();
-    TestClient a = clients.join("a");
+    HeldTimers timeout = new HeldTimers(TIMEOUT);
+    TestClient a = clients.join("a", settings -> settings.scheduler(timeout));
     a.lock("warm").acquire().close();
-    Attempt attempt = Attempt.start(a, means);
-    if (means != Means.TIME_OUT) {
-      awaitEntries(lockQueue("x"), 2);
-    }
+    Attempt attempt = Attempt.start(a, means, timeout);
+    awaitEntries(lockQueue("x"), 2);
     attempt.giveUp().run();
 
     attempt.assertGivenUp();
@@ -142,9 +146,10 @@ abstract class CancelContract extends ContractGroup {
     TestClient next = clients.join("next");
     for (int round = 0; round < ROUNDS; round++) {
       Lease held = holder.lock("x").acquire();
-      TestClient a = clients.join("a");
+      HeldTimers timeout = new HeldTimers(TIMEOUT);
+      TestClient a = clients.join("a", settings -> settings.scheduler(timeout));
       HeldAnswer departure = a.faults().next(StoreCall.WATCH_ENTRY).holdAnswer();
-      Attempt attempt = Attempt.start(a, means);
+      Attempt attempt = Attempt.start(a, means, timeout);
       departure.awaitCall();
       // The client's own entry may be watched first.
       HeldAnswer other = a.faults().next(StoreCall.WATCH_ENTRY).holdAnswer();

@@ -189,6 +189,7 @@ abstract class CellContract extends ContractGroup {
   void aGuardedWriteIsRefusedByTheStoreWhenTheEntryIsGoneBeforeTheClientNotices()
       throws InterruptedException {
     TestClient a = clients.join("a");
+    a.faults().each(StoreCall.WATCH_ENTRY).neverAnswer();
     Lease lease = a.lock("x").acquire();
     revoke(lockQueue("x"));
     assertThatExceptionOfType(LeaseLostException.class)
@@ -203,7 +204,7 @@ abstract class CellContract extends ContractGroup {
   @Test
   @Tag("every-store")
   void aGuardedWriteIsRefusedAfterTheLossEvenIfTheLockIsHeldAgain() throws InterruptedException {
-    TestClient a = clients.joinShortLived("a");
+    TestClient a = clients.joinWithFrequentRenewals("a");
     Lease first = a.lock("x").acquire();
     revoke(lockQueue("x"));
     answer(first.lost());

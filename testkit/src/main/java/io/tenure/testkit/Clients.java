@@ -68,7 +68,11 @@ public final class Clients implements AutoCloseable {
    * @return the client
    */
   public TestClient joinWithFrequentRenewals(String candidate) {
-    return join(candidate, settings -> settings.renewEvery(fixture.renewEvery()));
+    return joinWithFrequentRenewals(candidate, settings -> {});
+  }
+
+  TestClient joinWithFrequentRenewals(String candidate, Consumer<ClientBuilder> settings) {
+    return join(candidate, builder -> settings.accept(builder.renewEvery(fixture.renewEvery())));
   }
 
   /**

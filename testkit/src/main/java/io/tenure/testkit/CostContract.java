@@ -59,7 +59,7 @@ abstract class CostContract extends ContractGroup {
 
   @Test
   void waitingWritesNothingBeyondTheWaitersEntry() throws InterruptedException {
-    TestClient b = clients.joinShortLived("b");
+    TestClient b = clients.joinWithFrequentRenewals("b");
     b.lock("x").acquire().close();
     TestClient a = settled("a");
     a.lock("x").acquire();
@@ -78,7 +78,7 @@ abstract class CostContract extends ContractGroup {
 
   @Test
   void aHeartbeatIsOneWriteAtMostAndOnlyWhereTheFixtureSaysSo() throws InterruptedException {
-    TestClient a = clients.joinShortLived("a");
+    TestClient a = clients.joinWithFrequentRenewals("a");
     Lease lease = a.lock("x").acquire();
     long writes = fixture.writes();
     long beatWrites = fixture.heartbeatWrites();

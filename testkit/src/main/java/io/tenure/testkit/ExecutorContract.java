@@ -2,7 +2,6 @@ package io.tenure.testkit;
 
 import static io.tenure.testkit.Eventually.answer;
 import static io.tenure.testkit.Eventually.eventually;
-import static io.tenure.testkit.Eventually.throughout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationEvent;
@@ -32,7 +31,7 @@ abstract class ExecutorContract extends ContractGroup {
     try {
       Recorder<String> threads = new Recorder<>();
       TestClient a =
-          clients.joinShortLived(
+          clients.joinWithFrequentRenewals(
               "a",
               settings ->
                   settings
@@ -73,7 +72,7 @@ abstract class ExecutorContract extends ContractGroup {
   @Test
   void anExecutorThatRejectsEverythingLosesNoCallback() throws InterruptedException {
     TestClient a =
-        clients.joinShortLived(
+        clients.joinWithFrequentRenewals(
             "a",
             settings ->
                 settings.executor(
@@ -96,13 +95,13 @@ abstract class ExecutorContract extends ContractGroup {
   @Tag("full")
   void anExecutorThatRunsInTheCallersThreadDoesNotDelayRenewals() throws InterruptedException {
     CountDownLatch end = new CountDownLatch(1);
-    TestClient a = clients.joinShortLived("a", settings -> settings.executor(Runnable::run));
+    TestClient a =
+        clients.joinWithFrequentRenewals("a", settings -> settings.executor(Runnable::run));
     try {
       LeaderLatch latch = a.latch("e").start();
       latch.addListener(blockingUntil(end));
       Lease term = latch.await();
-      throughout(
-          fixture.ttl().multipliedBy(3).dividedBy(2), () -> assertThat(term.isHeld()).isTrue());
+      awaitRenewals(term);
     } finally {
       end.countDown();
     }
@@ -113,23 +112,29 @@ abstract class ExecutorContract extends ContractGroup {
     CountDownLatch end = new CountDownLatch(1);
     ExecutorService executor = Executors.newSingleThreadExecutor();
     try {
-      TestClient a = clients.joinShortLived("a", settings -> settings.executor(executor));
+      TestClient a = clients.joinWithFrequentRenewals("a", settings -> settings.executor(executor));
       LeaderLatch latch = a.latch("e").start();
       latch.addListener(blockingUntil(end));
       Lease term = latch.await();
       Lease lock = a.lock("x").acquire();
-      throughout(
-          fixture.ttl().multipliedBy(3).dividedBy(2),
-          () -> {
-            assertThat(term.isHeld()).isTrue();
-            assertThat(lock.isHeld()).isTrue();
-          });
+      awaitRenewals(term);
+      assertThat(lock.isHeld()).isTrue();
       end.countDown();
       a.client().close();
     } finally {
       end.countDown();
       executor.shutdownNow();
     }
+  }
+
+  /** Waits until the lease's deadline has moved by more than the fixture's TTL. */
+  private void awaitRenewals(Lease lease) {
+    long latest = lease.remaining().toNanos() + System.nanoTime();
+    eventually(
+        () ->
+            assertThat(System.nanoTime() + lease.remaining().toNanos() - latest)
+                .isGreaterThan(fixture.ttl().toNanos()));
+    assertThat(lease.isHeld()).isTrue();
   }
 
   private static LeadershipListener blockingUntil(CountDownLatch end) {
@@ -147,7 +152,7 @@ abstract class ExecutorContract extends ContractGroup {
 
   @Test
   void aListenerThatThrowsIsReportedAndAffectsNoOther() throws InterruptedException {
-    TestClient a = clients.joinShortLived("a");
+    TestClient a = clients.joinWithFrequentRenewals("a");
     LeaderLatch latch = a.latch("e").start();
     LatchEvents latchEvents = new LatchEvents();
     latch.addListener(

@@ -18,6 +18,7 @@ import io.tenure.OutcomeUnknownException;
 import io.tenure.spi.StoreException.Outcome;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,13 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 abstract class FaultContract extends ContractGroup {
   private static final Duration REQUEST_TIMEOUT = Duration.ofMillis(250);
+
+  /** For tests that fail if a request times out only because the machine is busy. */
+  private static final Duration LONG_REQUEST_TIMEOUT = Duration.ofSeconds(3);
+
+  /** The calls whose failure reaches the user. */
+  private static final Set<StoreCall> NOT_RETRIED =
+      Set.of(StoreCall.READ, StoreCall.GET, StoreCall.WRITE);
 
   FaultContract(BackendContract contract) {
     super(contract);
@@ -43,8 +51,12 @@ abstract class FaultContract extends ContractGroup {
 
   /** An opening may take a whole TTL, and so does the expiry of an unanswered one. */
   private TestClient victim(StoreCall call) {
-    return call == StoreCall.OPEN_SESSION
-        ? clients.joinShortLived("a", settings -> settings.requestTimeout(REQUEST_TIMEOUT))
+    if (call == StoreCall.OPEN_SESSION) {
+      return clients.joinShortLived("a");
+    }
+    // An entry whose enqueue has timed out is withdrawn, and not removed.
+    return NOT_RETRIED.contains(call) || call == StoreCall.REMOVE
+        ? clients.joinWithFrequentRenewals("a", it -> it.requestTimeout(LONG_REQUEST_TIMEOUT))
         : withShortTimeout("a");
   }
 
@@ -120,7 +132,9 @@ abstract class FaultContract extends ContractGroup {
     Lease lease = answer(waiting);
     assertThat(lease.isHeld()).isTrue();
 
-    readAndWrite(a, faulty);
+    if (NOT_RETRIED.contains(faulty)) {
+      readAndWrite(a, faulty);
+    }
     Recorder<Optional<Candidate>> seen = new Recorder<>();
     a.election("e").observe(seen);
     eventually(() -> assertThat(a.faults().calls(StoreCall.WATCH)).isPositive());
@@ -164,7 +178,7 @@ abstract class FaultContract extends ContractGroup {
 
   @Test
   void anEnqueueWhoseAnswerWasLostIsRepeatedAndMakesOneEntry() throws InterruptedException {
-    TestClient a = withShortTimeout("a");
+    TestClient a = clients.join("a");
     a.faults().next(StoreCall.ENQUEUE).loseAnswer();
     a.faults().next(StoreCall.ENQUEUE).loseAnswer();
     Lease lease = a.lock("x").acquire();
@@ -177,7 +191,7 @@ abstract class FaultContract extends ContractGroup {
 
   @Test
   void aRemovalWhoseAnswerWasLostIsRepeatedUntilItIsDefinite() throws InterruptedException {
-    TestClient a = withShortTimeout("a");
+    TestClient a = clients.join("a");
     Lease lease = a.lock("x").acquire();
     a.faults().next(StoreCall.REMOVE).fail(Outcome.NOT_DONE);
     a.faults().next(StoreCall.REMOVE).fail(Outcome.UNKNOWN);
@@ -190,7 +204,7 @@ abstract class FaultContract extends ContractGroup {
 
   @Test
   void aCloseWhoseAnswerWasLostLeavesNothingBehind() throws InterruptedException {
-    TestClient a = withShortTimeout("a");
+    TestClient a = clients.join("a");
     a.lock("x").acquire();
     a.faults().next(StoreCall.CLOSE_SESSION).loseAnswer();
     a.client().close();
@@ -267,7 +281,7 @@ abstract class FaultContract extends ContractGroup {
 
   @Test
   void aPermanentRefusalFailsTheCall() {
-    TestClient a = withShortTimeout("a");
+    TestClient a = clients.join("a");
     a.faults().next(StoreCall.OPEN_SESSION).fail(Outcome.REFUSED);
     assertThatExceptionOfType(BackendRefusedException.class)
         .isThrownBy(() -> a.lock("x").acquire());

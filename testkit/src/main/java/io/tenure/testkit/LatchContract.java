@@ -205,7 +205,7 @@ abstract class LatchContract extends ContractGroup {
 
   @Test
   void aRemovedListenerIsNotNotifiedOfLaterTerms() throws InterruptedException {
-    TestClient a = clients.joinShortLived("a");
+    TestClient a = clients.joinWithFrequentRenewals("a");
     LeaderLatch latch = a.latch("e").start();
     Lease first = latch.await();
     LatchEvents removed = new LatchEvents();
@@ -293,7 +293,7 @@ abstract class LatchContract extends ContractGroup {
 
   @Test
   void aLeaderWhoseEntryIsDeletedIsNotifiedAndEnqueuesAgain() throws InterruptedException {
-    LeaderLatch latch = clients.joinShortLived("a").latch("e").start();
+    LeaderLatch latch = clients.joinWithFrequentRenewals("a").latch("e").start();
     Lease term = latch.await();
     revoke(electionQueue("e"));
 

@@ -187,6 +187,17 @@ abstract class LossContract extends ContractGroup {
   }
 
   @Test
+  void theEndOfASessionIsNoticedWithoutAWatch() throws InterruptedException {
+    TestClient a = clients.joinWithFrequentRenewals("a");
+    a.faults().each(StoreCall.WATCH_ENTRY).neverAnswer();
+    Lease lease = a.lock("x").acquire();
+
+    fixture.expireSession(a.session());
+
+    assertThat(answer(lease.lost())).isEqualTo(LossReason.SESSION_LOST);
+  }
+
+  @Test
   void aWaiterWhoseSessionEndsEnqueuesAgainAndIsGranted() throws InterruptedException {
     Lease first = clients.join("a").lock("x").acquire();
     TestClient b = clients.joinWithFrequentRenewals("b");
@@ -206,7 +217,7 @@ abstract class LossContract extends ContractGroup {
 
   @Test
   void aHolderWhoseEntryIsDeletedExternallyLosesItsLeaseAsRevoked() throws InterruptedException {
-    TestClient a = clients.joinShortLived("a");
+    TestClient a = clients.joinWithFrequentRenewals("a");
     Lease lease = a.lock("x").acquire();
     revoke(lockQueue("x"));
 
@@ -265,17 +276,20 @@ abstract class LossContract extends ContractGroup {
   @Test
   void theInterruptingPolicyInterruptsTheThreadThatAcquired() {
     TestClient a =
-        clients.joinShortLived("a", settings -> settings.lossPolicy(LossPolicy.interruptScope()));
+        clients.joinWithFrequentRenewals(
+            "a", settings -> settings.lossPolicy(LossPolicy.interruptScope()));
+    CompletableFuture<Lease> acquired = new CompletableFuture<>();
     CountDownLatch never = new CountDownLatch(1);
     Caller<Boolean> working =
         Caller.start(
             () -> {
               try (Lease lease = a.lock("x").acquire()) {
+                acquired.complete(lease);
                 never.await();
                 return lease.isHeld();
               }
             });
-    awaitEntries(lockQueue("x"), 1);
+    answer(acquired);
     revoke(lockQueue("x"));
 
     assertThat(failure(working.result())).isInstanceOf(InterruptedException.class);
@@ -284,7 +298,7 @@ abstract class LossContract extends ContractGroup {
   @Test
   void theInterruptingPolicyDoesNotInterruptAThreadThatHasClosedItsLease()
       throws InterruptedException {
-    TestClient a = clients.joinShortLived("a");
+    TestClient a = clients.joinWithFrequentRenewals("a");
     CountDownLatch expired = new CountDownLatch(1);
     Caller<Boolean> working =
         Caller.start(

@@ -29,7 +29,7 @@ abstract class OrphanContract extends ContractGroup {
   void anEntryWhoseAnswerWasLostIsRemovedWhenItsCallerGivesUp() throws InterruptedException {
     // CURATOR-79: the create was applied, its answer lost, and the orphan blocked every client.
     TestClient a = clients.join("a", settings -> settings.requestTimeout(Duration.ofMillis(250)));
-    a.faults().next(StoreCall.ENQUEUE).neverAnswer();
+    a.faults().each(StoreCall.ENQUEUE).neverAnswer();
     a.faults().next(StoreCall.WITHDRAW).loseAnswer();
     CompletableFuture<Lease> gaveUp = a.lock("x").acquireAsync();
     awaitEntries(lockQueue("x"), 1);
@@ -59,7 +59,7 @@ abstract class OrphanContract extends ContractGroup {
   @Test
   @DisplayName("Immortal locks: a failed release is repeated while its session is renewed")
   void aFailedReleaseIsRepeatedWhileItsSessionIsRenewed() throws InterruptedException {
-    TestClient a = clients.joinShortLived("a");
+    TestClient a = clients.joinWithFrequentRenewals("a");
     Lease kept = a.lock("kept").acquire();
     Lease released = a.lock("x").acquire();
     a.faults().next(StoreCall.REMOVE).fail(Outcome.UNKNOWN);
@@ -74,10 +74,12 @@ abstract class OrphanContract extends ContractGroup {
   void aWaiterThatTimedOutIsNeverGranted() throws InterruptedException {
     // jetcd 291: the lock was granted to a call that had already returned.
     Lease holder = clients.join("a").lock("x").acquire();
-    TestClient b = clients.join("b");
-    b.lock("warm").holder();
-    CompletableFuture<Optional<Lease>> timed = b.lock("x").tryAcquireAsync(Duration.ofMillis(500));
+    Duration wait = Duration.ofMillis(501);
+    HeldTimers timeout = new HeldTimers(wait);
+    TestClient b = clients.join("b", settings -> settings.scheduler(timeout));
+    CompletableFuture<Optional<Lease>> timed = b.lock("x").tryAcquireAsync(wait);
     awaitEntries(lockQueue("x"), 2);
+    timeout.fire();
     assertThat(answer(timed)).isEmpty();
     holder.close();
 
@@ -90,7 +92,8 @@ abstract class OrphanContract extends ContractGroup {
   @DisplayName("Leaks: a client that had faults leaves no thread, key or watch")
   void aClientThatHadFaultsLeavesNothing() throws InterruptedException {
     TestClient a =
-        clients.joinShortLived("a", settings -> settings.requestTimeout(Duration.ofMillis(250)));
+        clients.joinWithFrequentRenewals(
+            "a", settings -> settings.requestTimeout(Duration.ofMillis(250)));
     TestClient b = clients.joinWithFrequentRenewals("b");
     Lease held = b.lock("x").acquire();
     a.faults().next(StoreCall.ENQUEUE).neverAnswer();

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,23 +71,30 @@ abstract class RegressionContract extends ContractGroup {
   void aWaiterWhoseLeaseLapsedIsNotGranted() throws InterruptedException {
     // etcd 11456, Jepsen 2020: the lock was returned without checking the lease again.
     TestScheduler timers = TestScheduler.create();
+    AtomicLong nowNanos = new AtomicLong();
     Lease holder = clients.join("a").lock("x").acquire();
-    TestClient b = clients.joinShortLived("b", settings -> settings.scheduler(timers));
+    TestClient b = clients.join("b", settings -> settings.scheduler(timers).ticker(nowNanos::get));
+    // No timer notices the deadline, and no renewal's answer.
+    b.faults().each(StoreCall.HEARTBEAT).neverAnswer();
     HeldAnswer departure = b.faults().each(StoreCall.WATCH_ENTRY).holdAnswer();
     CompletableFuture<Lease> waiting = b.lock("x").acquireAsync();
     departure.awaitCall();
+    CompletableFuture<Lease> behind = clients.join("c").lock("x").acquireAsync();
+    awaitEntries(lockQueue("x"), 3);
     holder.close();
     departure.awaitAnswer();
+
     timers.stall(); // The process is paused before it receives the departure.
-    b.cutOff();
-    Lease next = clients.join("c").lock("x").acquire();
     try {
+      nowNanos.set(Duration.ofHours(1).toNanos());
       departure.deliver();
-      throughout(aWhile(), () -> assertThat(waiting).isNotDone());
+      b.events().await(CoordinationEvent.SessionLost.class);
     } finally {
-      b.heal();
+      b.faults().clear();
       timers.resume();
     }
+
+    Lease next = answer(behind);
     throughout(aWhile(), () -> assertThat(waiting).isNotDone());
     assertThat(next.isHeld()).isTrue();
     next.close();
@@ -183,7 +191,7 @@ abstract class RegressionContract extends ContractGroup {
   @Test
   @DisplayName("Callbacks: lost(1) comes before acquired(2), however slow the listener is")
   void aSlowListenerIsNotifiedOfTheLossBeforeTheNextElection() throws InterruptedException {
-    TestClient a = clients.joinShortLived("a");
+    TestClient a = clients.joinWithFrequentRenewals("a");
     CountDownLatch slow = new CountDownLatch(1);
     Recorder<String> reported = new Recorder<>();
     LeaderLatch latch = a.latch("e");
@@ -254,18 +262,18 @@ abstract class RegressionContract extends ContractGroup {
   @Test
   @DisplayName("Deadlines count from when the request was sent, not from when it was answered")
   void theDeadlineCountsFromTheSendingOfTheRequest() throws InterruptedException {
-    Duration late = Duration.ofSeconds(1);
-    long begun = System.nanoTime();
-    TestClient prompt = clients.join("prompt");
-    Duration left = prompt.lock("x").acquire().remaining();
-    Duration usual = left.plusNanos(System.nanoTime() - begun);
-    TestClient a = clients.join("a");
+    AtomicLong nowNanos = new AtomicLong();
+    TestClient prompt = clients.join("prompt", settings -> settings.ticker(() -> 0));
+    prompt.faults().each(StoreCall.HEARTBEAT).fail(Outcome.NOT_DONE);
+    Duration usual = prompt.lock("x").acquire().remaining();
+    Duration late = usual.dividedBy(2);
+    TestClient a = clients.join("a", settings -> settings.ticker(nowNanos::get));
     a.faults().each(StoreCall.HEARTBEAT).fail(Outcome.NOT_DONE);
     HeldAnswer opened = a.faults().next(StoreCall.OPEN_SESSION).holdAnswer();
     CompletableFuture<Lease> acquiring = a.lock("y").acquireAsync();
     opened.awaitAnswer();
-    long answered = System.nanoTime();
-    eventually(() -> assertThat(System.nanoTime() - answered).isGreaterThan(late.toNanos()));
+
+    nowNanos.set(late.toNanos());
     opened.deliver();
 
     assertThat(answer(acquiring).remaining()).isLessThan(usual.minus(late.dividedBy(2)));

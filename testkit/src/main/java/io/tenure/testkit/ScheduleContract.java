@@ -61,7 +61,7 @@ abstract class ScheduleContract extends ContractGroup {
   /** A client whose clock starts at this time. */
   private TestClient joinAt(String candidate, Instant now) {
     Duration ahead = Duration.between(Instant.now(), now);
-    return clients.joinShortLived(
+    return clients.joinWithFrequentRenewals(
         candidate, builder -> builder.instantSource(() -> Instant.now().plus(ahead)));
   }
 

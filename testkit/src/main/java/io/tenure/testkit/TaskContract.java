@@ -52,7 +52,7 @@ abstract class TaskContract extends ContractGroup {
 
   @Test
   void aTaskIsInterruptedWhenItsTermIsLostAndRunsAgainInTheNextTerm() {
-    TestClient a = clients.joinShortLived("a");
+    TestClient a = clients.joinWithFrequentRenewals("a");
     Recorder<String> steps = new Recorder<>();
     SingletonTask.start(
         a.latch("e"),
@@ -142,7 +142,7 @@ abstract class TaskContract extends ContractGroup {
 
   @Test
   void twoRunsOfOneTaskNeverOverlap() throws InterruptedException {
-    TestClient a = clients.joinShortLived("a");
+    TestClient a = clients.joinWithFrequentRenewals("a");
     LeaderLatch latch = a.latch("e");
     AtomicInteger running = new AtomicInteger();
     AtomicInteger runs = new AtomicInteger();

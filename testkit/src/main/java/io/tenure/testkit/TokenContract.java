@@ -62,7 +62,7 @@ abstract class TokenContract extends ContractGroup {
 
   @Test
   void tokensGrowThoughTheQueueIsDeletedWhileItIsHeld() throws InterruptedException {
-    TestClient a = clients.joinShortLived("a");
+    TestClient a = clients.joinWithFrequentRenewals("a");
     Lease lease = a.lock("x").acquire();
     fixture.deleteQueue(lockQueue("x"));
     answer(lease.lost());

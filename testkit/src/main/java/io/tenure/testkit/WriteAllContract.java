@@ -217,6 +217,7 @@ abstract class WriteAllContract extends ContractGroup {
   void aGuardedWriteIsRefusedByTheStoreWhenTheEntryIsGoneBeforeTheClientNotices()
       throws InterruptedException {
     TestClient a = clients.join("a");
+    a.faults().each(StoreCall.WATCH_ENTRY).neverAnswer();
     Lease lease = a.lock("x").acquire();
     Cells guarded = a.cells().guardedBy(lease);
     long held = write(guarded, put("a", Expected.absent(), "1")).version("a");

@@ -33,11 +33,7 @@ class CoreDefectContractTest {
   private static final List<SourceChange> TEMPER =
       List.of(
           temper("Eventually", "BOUND = Duration.ofSeconds(60)", "BOUND = Duration.ofSeconds(2)"),
-          temper("ContractGroup", "Duration.ofMillis(150)", "Duration.ofMillis(2_000)"),
-          temper(
-              "RegressionContract",
-              "late = Duration.ofSeconds(1)",
-              "late = Duration.ofSeconds(6)"));
+          temper("ContractGroup", "Duration.ofMillis(150)", "Duration.ofMillis(2_000)"));
 
   private static List<Throwable> withoutDefects;
   private static Map<CoreDefect, List<Throwable>> withDefects;
@@ -97,6 +93,7 @@ class CoreDefectContractTest {
     System.out.println(defect + " is caught by " + failures);
 
     assertThat(failures)
+        .as("failures of %s with the defect %s", test(defect), defect)
         .anySatisfy(
             failure -> {
               assertThat(failure).isInstanceOf(AssertionError.class);

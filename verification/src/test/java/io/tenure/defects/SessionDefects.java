@@ -57,14 +57,14 @@ final class SessionDefects {
                   Set.of(),
                   "a loss is reported before the session expires",
                   "no timer is left")
-              .inContract("Losses.aSessionThatAnOperatorEndsLosesAllItsLeases"),
+              .inContract("Losses.theEndOfASessionIsNoticedWithoutAWatch"),
           // k8s 23731: a renewal that finds no session is treated as a temporary failure.
           CoreDefect.of(
                   "SESSION_GONE_IS_RETRIED",
                   "internal/session/LiveSession.java",
                   "if (context.sessions.endedBy(session, e)) { return; } context.problems",
                   "context.problems")
-              .inContract("Losses.aSessionThatAnOperatorEndsLosesAllItsLeases"),
+              .inContract("Losses.theEndOfASessionIsNoticedWithoutAWatch"),
           CoreDefect.of(
                   "OPENING_NOT_RETRIED",
                   "internal/session/SessionKeeper.java",

@@ -1,0 +1,43 @@
+package io.tenure.testkit;
+
+import io.tenure.spi.Scheduler;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A scheduler whose timers of one delay fire when the test says so, and all others when they are
+ * due. A test then decides at which step a timeout happens, however slow the machine is.
+ */
+final class HeldTimers implements Scheduler {
+  private final TestScheduler timers = TestScheduler.create();
+  private final long heldNanos;
+  private final CompletableFuture<Void> fired = new CompletableFuture<>();
+
+  HeldTimers(Duration delay) {
+    this.heldNanos = delay.toNanos();
+  }
+
+  /** Fires the timers that were held, and later ones of that delay at once. */
+  void fire() {
+    fired.complete(null);
+  }
+
+  @Override
+  public Cancellable schedule(Runnable task, long delayNanos) {
+    if (delayNanos != heldNanos) {
+      return timers.schedule(task, delayNanos);
+    }
+    CompletableFuture<Void> timer = fired.thenRunAsync(task, due -> timers.schedule(due, 0));
+    return () -> timer.cancel(false);
+  }
+
+  @Override
+  public double random() {
+    return timers.random();
+  }
+
+  @Override
+  public void close() {
+    timers.close();
+  }
+}
