@@ -123,7 +123,7 @@ Living(session) == {e \in entries : e.session = session}
 
 Holding(c) == client[c].step \in {"granted", "sealing", "ready", "read", "awaiting", "refused"}
 
-\* Code: Contender.enter, SessionKeeper.request, EntryGroup.enqueue
+\* Code: Contender.enter, SessionKeeper.request, QueueEntry.enqueue
 Enter(c) ==
   /\ client[c].step = "out"
   /\ Cardinality({s \in Clients \X (1..Attempts) : s[2] <= client[s[1]].attempt}) < Attempts

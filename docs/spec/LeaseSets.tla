@@ -58,7 +58,7 @@ Enqueue(c) ==
   /\ UNCHANGED wanted
 
 (* The holder releases, or a waiter gives up. *)
-\* Code: EntryGroup.leave
+\* Code: Contender.removeEntries
 Leave(c) ==
   /\ wanted[c] # {}
   /\ entries' = entries \ Own(c)

@@ -6,7 +6,10 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -32,6 +35,9 @@ class LayersTest {
           "io.tenure.Standing",
           "io.tenure.CellWrite");
 
+  /** The present number: lower it when there are fewer. */
+  private static final int LARGEST_CYCLE = 10;
+
   private static final Pattern REFERENCE =
       Pattern.compile("\\s+(io\\.tenure\\.[\\w.]+)\\S*\\s+-> (io\\.tenure\\.[\\w.]+).*");
 
@@ -44,6 +50,30 @@ class LayersTest {
         .filteredOn(it -> !DOORS.contains(it.group(1)) && layer(it.group(1)) < layer(it.group(2)))
         .extracting(it -> it.group(1) + " -> " + it.group(2))
         .isEmpty();
+  }
+
+  /** Classes that refer to each other in a cycle can only be understood together. */
+  @Test
+  void noCycleGrows() throws URISyntaxException {
+    Map<String, Set<String>> reached = new HashMap<>();
+    REFERENCE
+        .matcher(references())
+        .results()
+        .filter(it -> it.group(1).startsWith(INTERNAL))
+        .forEach(
+            it -> reached.computeIfAbsent(it.group(1), type -> new HashSet<>()).add(it.group(2)));
+    // Warshall's transitive closure.
+    reached.forEach(
+        (via, beyond) ->
+            reached.values().stream()
+                .filter(it -> it != beyond && it.contains(via))
+                .forEach(it -> it.addAll(beyond)));
+
+    reached.forEach(
+        (type, others) ->
+            assertThat(others)
+                .filteredOn(other -> reached.getOrDefault(other, Set.of()).contains(type))
+                .hasSizeLessThanOrEqualTo(LARGEST_CYCLE));
   }
 
   /** The number of a type's layer; -1 for the API. */

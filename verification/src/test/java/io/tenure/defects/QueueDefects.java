@@ -102,11 +102,11 @@ final class QueueDefects {
           // CURATOR-3, -45: after a lost answer the retry creates a second entry.
           CoreDefect.of(
                   "NEW_ID_FOR_EVERY_TRY",
-                  "internal/queue/EntryGroup.java",
-                  "enqueue(first().queue(), first().spec())",
-                  "enqueue(first().queue(), failure() == null ? first().spec()"
+                  "internal/queue/QueueEntry.java",
+                  "enqueue(queue(), spec())",
+                  "enqueue(queue(), failure() == null ? spec()"
                       + " : new EntrySpec(context.scheduler.uniqueId(),"
-                      + " first().spec().kind(), first().spec().payload()))")
+                      + " spec().kind(), spec().payload()))")
               .inSchedules(
                   "LOCK",
                   "ETCD",
@@ -157,7 +157,7 @@ final class QueueDefects {
           CoreDefect.of(
                   "OTHER_NAMES_ARE_KEPT_AFTER_A_LOSS",
                   "internal/queue/EntryGroup.java",
-                  "if (!granted) { leave(); }",
+                  "entries.forEach(QueueEntry::remove);",
                   "")
               .inSchedules("SHARED", "MEMORY", Set.of(), "no wake-up is lost")
               .inContract("LockSets.aWaiterThatLosesOneEntryEnqueuesAllAgainTogether"),

@@ -2,6 +2,7 @@ package io.tenure.internal.queue;
 
 import io.tenure.Expected;
 import io.tenure.internal.session.LiveSession;
+import io.tenure.internal.session.SessionContext;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.Mutation;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import java.util.Optional;
 public final class BoundCells {
   private static final ClientLog log = ClientLog.of("io.tenure.BoundCells");
 
-  private final QueueContext context;
+  private final SessionContext context;
   private final LiveSession session;
   private final List<Created> created = new ArrayList<>(0);
 
@@ -24,7 +25,7 @@ public final class BoundCells {
 
   private record Created(String path, long version) {}
 
-  BoundCells(QueueContext context, LiveSession session, boolean over) {
+  BoundCells(SessionContext context, LiveSession session, boolean over) {
     this.context = context;
     this.session = session;
     this.over = over;

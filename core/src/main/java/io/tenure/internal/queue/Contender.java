@@ -30,12 +30,12 @@ import org.jspecify.annotations.Nullable;
  *  2. LocalQueues lets the contender wait while others of this client are ahead of it (enter), and
  *     then admits it to the store's queue (admit).
  *  3. SessionKeeper provides the client's session, and opens it if there is none (live).
- *  4. EntryGroup creates an entry for each name, with one request. RetryGate repeats that until the
- *     result is definite.
+ *  4. QueueEntry creates the entry in the store (enqueue). RetryGate repeats that until the result
+ *     is definite. For lockAll an EntryGroup has an entry for each name, and speaks for all of them.
  *  5. QueueEntry asks GrantRule whether its entry may hold with all those ahead, and passes that to
  *     EntryMachine. While it is blocked, Predecessors watches those ahead and reads the queue again.
- *  6. EntryGroup.allowed grants the lock when every entry may hold. Nothing else does.
- *  7. The contender creates the HeldLease (granted), which the caller gets if it is still held.
+ *  6. When the entry may hold (allowed), the contender grants the lock (grant). Nothing else does.
+ *  7. The grant creates the HeldLease, which the caller gets if it is still held.
  *  8. The lease ends by a release, or by a loss: the session has ended, the entry was revoked, or a
  *     time limit has passed. From then on it is not held, whatever the store still has.
  *  9. Who removes the entry? After a release, a revocation or a time limit, QueueEntry itself
@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * is deleted while it waits, it enqueues a new one. The grant creates one {@link HeldLease}, and
  * the contender ends with it. Belongs to the lane.
  */
-public final class Contender implements SessionKeeper.User {
+public final class Contender implements SessionKeeper.User, EntryOwner {
   /** The queues, without duplicates, and the conditions of the grant. */
   public record Terms(
       List<QueueName> queues, String name, String kind, long limitNanos, LossPolicy policy) {
@@ -73,7 +73,7 @@ public final class Contender implements SessionKeeper.User {
       return (queues.size() == 1 ? recipe : "locks") + " '" + name.replace(SEPARATOR, "', '") + "'";
     }
 
-    private FencingToken token(EntryGroup granted) {
+    private FencingToken token(QueueEntry granted) {
       int generation = granted.session.generation;
       long revision = granted.revision().orElse(0);
       return kind.equals(GrantRule.EXCLUSIVE)
@@ -126,7 +126,10 @@ public final class Contender implements SessionKeeper.User {
   private @Nullable Backoff reentry;
 
   private byte[] payload;
-  private @Nullable EntryGroup entries;
+
+  /** One for each name; none before there is a session, and after their removal. */
+  private List<QueueEntry> entries = List.of();
+
   private @Nullable HeldLease lease;
   private long reenteredAtNanos;
   private boolean admitted;
@@ -155,14 +158,12 @@ public final class Contender implements SessionKeeper.User {
 
   public void update(byte[] description) {
     payload = description;
-    if (entries != null) {
-      entries.updatePayload();
-    }
+    entries.forEach(QueueEntry::updatePayload);
   }
 
   /** The revision of the entry, if it is in the store's queue. */
   public OptionalLong revision() {
-    return entries == null ? OptionalLong.empty() : entries.revision();
+    return entries.isEmpty() ? OptionalLong.empty() : entries.get(0).revision();
   }
 
   /** Joins the contenders of this client, and then the store's queue. */
@@ -197,9 +198,15 @@ public final class Contender implements SessionKeeper.User {
 
   @Override
   public void live(LiveSession session) {
-    EntryGroup next = new EntryGroup(context, session, this);
-    entries = next;
-    next.enqueue();
+    if (terms.queues().size() == 1) {
+      QueueEntry entry = new QueueEntry(context, session, terms.queues().get(0), this, this);
+      entries = List.of(entry);
+      entry.enqueue();
+    } else {
+      EntryGroup group = new EntryGroup(context, session, this);
+      entries = group.entries;
+      group.enqueue();
+    }
   }
 
   @Override
@@ -208,8 +215,8 @@ public final class Contender implements SessionKeeper.User {
     leave();
   }
 
-  /** Entries ahead block this contender's; returns whether it waits for them. */
-  boolean blocked() {
+  @Override
+  public boolean blocked() {
     answered = true;
     context.problems.clear(terms.what());
     boolean waits = listener.blocked();
@@ -219,7 +226,15 @@ public final class Contender implements SessionKeeper.User {
     return waits;
   }
 
-  void granted(EntryGroup granted) {
+  @Override
+  public void allowed(QueueEntry entry) {
+    if (lease == null) {
+      grant(entry);
+    }
+  }
+
+  /** <b>Here a lock is granted</b>, and nowhere else. */
+  private void grant(QueueEntry granted) {
     FencingToken token;
     try {
       token = terms.token(granted);
@@ -245,7 +260,8 @@ public final class Contender implements SessionKeeper.User {
   }
 
   /** The entry was lost: a lease ends, and a waiting contender enqueues again. */
-  void lost(LossReason reason) {
+  @Override
+  public void lost(LossReason reason) {
     if (lease != null) {
       lease.revoke(reason);
     } else if (reason == LossReason.REVOKED) {
@@ -284,10 +300,10 @@ public final class Contender implements SessionKeeper.User {
     left = true;
     pause.cancel();
     context.sessions.forget(this);
-    if (entries == null) {
+    if (entries.isEmpty()) {
       listener.gone();
     } else {
-      entries.leave();
+      removeEntries();
     }
     context.localQueues.leave(this);
   }
@@ -301,12 +317,17 @@ public final class Contender implements SessionKeeper.User {
     }
   }
 
-  /** The entries were removed from the store, or are left to the end of their session. */
-  void gone(EntryGroup removed) {
-    if (entries != removed) {
+  void removeEntries() {
+    entries.forEach(QueueEntry::remove);
+  }
+
+  @Override
+  public void removed(QueueEntry entry) {
+    // One that was lost may have been replaced already.
+    if (!entries.contains(entry)) {
       return;
     }
-    entries = null;
+    entries = List.of();
     if (lease != null) {
       context.localQueues.leave(this);
       lease.gone().complete(null);
@@ -335,7 +356,7 @@ public final class Contender implements SessionKeeper.User {
 
   /** The newest failure of a request that this contender waits for. */
   public @Nullable StoreException failure() {
-    StoreException failure = entries == null ? null : entries.failure();
+    StoreException failure = entries.isEmpty() ? null : entries.get(0).failure();
     return failure == null ? context.sessions.newestFailure() : failure;
   }
 }

@@ -1,7 +1,5 @@
 package io.tenure.internal.queue;
 
-import static java.util.Objects.requireNonNull;
-
 import io.tenure.LossReason;
 import io.tenure.internal.session.LiveSession;
 import io.tenure.internal.session.RetryGate;
@@ -9,61 +7,49 @@ import io.tenure.spi.Enqueued;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.StoreException;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a contender, one in each of its queues: usually a single one. They are created by
- * one atomic write, and granted, lost and removed together. Belongs to the lane.
+ * The entries of {@code lockAll}, one for each name, which look like a single one to their
+ * contender. They are created by one atomic write, and allowed, lost and removed together. Belongs
+ * to the lane.
  *
  * <p>They share a revision, and each waits only for entries with smaller revisions. So contenders
  * cannot wait for each other in a cycle, whatever names they have in common.
  */
-public final class EntryGroup {
+final class EntryGroup implements EntryOwner {
   private final QueueContext context;
-  final LiveSession session;
-  public final Contender contender;
-  private final List<QueueEntry> entries;
-
-  /** The request that creates the entries, until it is answered: a lease may be held for long. */
-  private RetryGate.@Nullable Request<?> enqueue;
-
-  private boolean enqueuedLate;
+  private final LiveSession session;
+  private final Contender contender;
+  final List<QueueEntry> entries;
 
   /** Whether one of the entries was blocked, so that the others have to be watched. */
   private boolean waited;
 
-  private boolean granted;
   private boolean lost;
-  private int gone;
+  private int removed;
 
   EntryGroup(QueueContext context, LiveSession session, Contender contender) {
     this.context = context;
     this.session = session;
     this.contender = contender;
-    List<QueueEntry> created = new ArrayList<>(1);
-    for (QueueName queue : contender.terms.queues()) {
-      created.add(new QueueEntry(context, queue, this));
-    }
-    this.entries = List.copyOf(created);
+    this.entries =
+        contender.terms.queues().stream()
+            .map(queue -> new QueueEntry(context, session, queue, contender, this))
+            .toList();
   }
 
   void enqueue() {
-    Supplier<String> request = () -> contender.terms.what() + ": enqueue";
-    enqueue =
-        isSingle()
-            ? context.gate.send(
-                request,
-                () -> session.store.enqueue(first().queue(), first().spec()),
-                answer -> enqueued(List.of(answer)),
-                this::notEnqueued)
-            : context.gate.send(request, this::enqueueAll, this::enqueued, this::notEnqueued);
+    RetryGate.Request<?> request =
+        context.gate.send(
+            () -> contender.terms.what() + ": enqueue",
+            this::enqueueAll,
+            this::enqueued,
+            e -> entries.forEach(entry -> entry.notEnqueued(e)));
+    entries.forEach(entry -> entry.enqueuing(request));
   }
 
   private CompletionStage<List<Enqueued>> enqueueAll() {
@@ -73,46 +59,25 @@ public final class EntryGroup {
   }
 
   private void enqueued(List<Enqueued> answers) {
-    enqueuedLate = requireNonNull(enqueue).isAmbiguous();
-    enqueue = null;
     for (int i = 0; i < entries.size(); i++) {
       entries.get(i).enqueued(answers.get(i));
     }
   }
 
-  private void notEnqueued(StoreException e) {
-    entries.forEach(entry -> entry.notEnqueued(e));
-  }
-
-  /** Stops retrying the request that creates the entries; a pending attempt is still answered. */
-  void cancelEnqueue() {
-    if (enqueue != null) {
-      enqueue.cancel();
-    }
-  }
-
-  /** Whether an attempt to create the entries was not answered, so that it may come late. */
-  boolean isEnqueueAmbiguous() {
-    return enqueuedLate || (enqueue != null && enqueue.isAmbiguous());
-  }
-
-  /**
-   * An entry may hold. <b>Here a lock is granted</b>: when all its entries may hold, and none can
-   * be gone unnoticed.
-   */
-  void allowed(QueueEntry allowed) {
-    if (granted || lost) {
+  @Override
+  public void allowed(QueueEntry allowed) {
+    if (lost || contender.isHolding()) {
       return;
     }
-    if (isGrantedWith(allowed)) {
-      granted = true;
-      contender.granted(this);
+    if (areAllAllowedWith(allowed)) {
+      contender.allowed(entries.get(0));
     } else if (waited) {
       allowed.watchOwn();
     }
   }
 
-  private boolean isGrantedWith(QueueEntry allowed) {
+  /** Whether all entries may hold, and none can have been deleted unnoticed. */
+  private boolean areAllAllowedWith(QueueEntry allowed) {
     for (QueueEntry entry : entries) {
       if (!entry.isAllowed() || (waited && entry != allowed && !entry.isWatched())) {
         return false;
@@ -121,8 +86,8 @@ public final class EntryGroup {
     return true;
   }
 
-  /** An entry is blocked; returns whether the contender waits. */
-  boolean blocked() {
+  @Override
+  public boolean blocked() {
     waited = true;
     boolean waits = contender.blocked();
     if (waits) {
@@ -131,76 +96,31 @@ public final class EntryGroup {
     return waits;
   }
 
-  /** The store refuses an entry. */
-  void refused(StoreException e) {
+  @Override
+  public void refused(StoreException e) {
     if (!lost) {
       lost = true;
       contender.refused(e);
     }
   }
 
-  /** An entry was lost, and so are the others. */
-  void lost(LossReason reason) {
+  /** With one entry the others are lost too. A lease has to end before they are removed. */
+  @Override
+  public void lost(LossReason reason) {
     if (!lost) {
       lost = true;
-      if (!granted) {
-        leave();
+      if (!contender.isHolding()) {
+        entries.forEach(QueueEntry::remove);
       }
       contender.lost(reason);
     }
   }
 
-  /** An operator has revoked an entry. */
-  void revoked(QueueEntry revoked) {
-    contender.revoked(revoked);
-  }
-
-  /** An entry was removed from the store, or is left to the end of its session. */
-  void gone() {
-    gone++;
-    if (gone == entries.size()) {
-      contender.gone(this);
+  @Override
+  public void removed(QueueEntry entry) {
+    removed++;
+    if (removed == entries.size()) {
+      contender.removed(entry);
     }
-  }
-
-  /**
-   * Removes the entries, held or not. Those of an ended session must not be removed early: closing
-   * the session at the store does that, when the holders have had time to stop.
-   */
-  void leave() {
-    if (context.sessions.isOpen(session)) {
-      entries.forEach(QueueEntry::leave);
-    }
-  }
-
-  void updatePayload() {
-    entries.forEach(QueueEntry::updatePayload);
-  }
-
-  /** Whether one of the entries was blocked. */
-  boolean hasWaited() {
-    return waited;
-  }
-
-  boolean isGranted() {
-    return granted;
-  }
-
-  public boolean isSingle() {
-    return entries.size() == 1;
-  }
-
-  QueueEntry first() {
-    return entries.get(0);
-  }
-
-  /** The revision, which all entries share. */
-  OptionalLong revision() {
-    return first().revision();
-  }
-
-  /** The newest failure of the request that creates the entries. */
-  @Nullable StoreException failure() {
-    return enqueue == null ? null : enqueue.failure();
   }
 }

@@ -39,7 +39,7 @@ final class EntryMachine {
   /** The actions to perform, in this order. */
   enum Output {
     /**
-     * Report that this queue allows the entry to hold. The lock is granted by {@link EntryGroup},
+     * Report that this queue allows the entry to hold. The lock is granted by {@link Contender},
      * when all its queues do.
      */
     GRANT,

@@ -1,6 +1,7 @@
 package io.tenure.internal.queue;
 
 import io.tenure.Subscription;
+import io.tenure.internal.session.SessionContext;
 import io.tenure.internal.session.StoreRequests;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntryListener;
@@ -25,13 +26,13 @@ final class EntryWatch implements EntryListener {
     default void revoked() {}
   }
 
-  private final QueueContext context;
+  private final SessionContext context;
   private final Entry entry;
   private final Owner owner;
   private Subscription watch = () -> {};
   private boolean over;
 
-  private EntryWatch(QueueContext context, Entry entry, Owner owner) {
+  private EntryWatch(SessionContext context, Entry entry, Owner owner) {
     this.context = context;
     this.entry = entry;
     this.owner = owner;
@@ -39,7 +40,10 @@ final class EntryWatch implements EntryListener {
 
   /** Watches an entry with the session's method for that. */
   static EntryWatch start(
-      QueueContext context, Entry entry, Owner owner, Function<EntryListener, Subscription> begin) {
+      SessionContext context,
+      Entry entry,
+      Owner owner,
+      Function<EntryListener, Subscription> begin) {
     EntryWatch started = new EntryWatch(context, entry, owner);
     try {
       started.watch = begin.apply(started);

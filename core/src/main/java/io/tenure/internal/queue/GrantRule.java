@@ -13,8 +13,8 @@ import java.util.function.Function;
  * arrival or departure revokes a grant. A waiting writer blocks later readers, so no entry starves.
  *
  * <p>It only answers. {@link QueueEntry} and {@link Predecessors} ask it for the store's queue, and
- * {@link EntryGroup#allowed} grants; {@link LocalQueues} asks who may enter that queue, and an
- * operator's list who holds.
+ * {@link Contender} grants; {@link LocalQueues} asks who may enter that queue, and an operator's
+ * list who holds.
  */
 public final class GrantRule {
   /** The kind of an entry that tolerates no other holder. */

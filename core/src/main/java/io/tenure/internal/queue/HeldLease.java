@@ -48,7 +48,7 @@ public final class HeldLease implements Lease {
   private static final int GRACE_DIVISOR = 10;
 
   public final QueueContext context;
-  public final EntryGroup entries;
+  private final QueueEntry entry;
   private final LiveSession session;
   private final Contender.Terms terms;
 
@@ -61,10 +61,10 @@ public final class HeldLease implements Lease {
 
   // Created when first needed, for the same reason. The lock is one that users never see: they may
   // synchronize on the lease.
-  @GuardedBy("entries")
+  @GuardedBy("entry")
   private @Nullable LossFuture loss;
 
-  @GuardedBy("entries")
+  @GuardedBy("entry")
   private @Nullable CompletableFuture<Void> gone;
 
   private @Nullable BoundCells boundCells;
@@ -77,11 +77,11 @@ public final class HeldLease implements Lease {
    */
   @Nullable Object leakReference;
 
-  HeldLease(QueueContext context, EntryGroup entries, FencingToken token) {
+  HeldLease(QueueContext context, QueueEntry entry, FencingToken token) {
     this.context = context;
-    this.entries = entries;
-    this.session = entries.session;
-    this.terms = entries.contender.terms;
+    this.entry = entry;
+    this.session = entry.session;
+    this.terms = entry.contender.terms;
     this.token = token.value();
     this.scope = LossPolicyEnforcer.of(terms.policy(), context.config.safetyMarginNanos());
     this.grantedAtNanos = context.ticker.read();
@@ -182,7 +182,7 @@ public final class HeldLease implements Lease {
   }
 
   private LossFuture loss() {
-    synchronized (entries) {
+    synchronized (entry) {
       if (loss == null) {
         loss = new LossFuture();
       }
@@ -229,7 +229,7 @@ public final class HeldLease implements Lease {
             scope.leave();
             context.events.emit(
                 new CoordinationEvent.Released(terms.recipe(), name(), token(), heldFor));
-            entries.contender.ended(this, Optional.empty());
+            entry.contender.ended(this, Optional.empty());
             leave();
           });
     } else {
@@ -289,13 +289,13 @@ public final class HeldLease implements Lease {
     context.events.emit(
         new CoordinationEvent.Lost(terms.recipe(), name(), token(), why, heldFor()));
     context.dispatcher.execute("Lease.lost", () -> loss().completed.complete(why));
-    entries.contender.ended(this, Optional.of(why));
+    entry.contender.ended(this, Optional.of(why));
     return true;
   }
 
   /** Enters a final state; false if the lease has ended before. */
   private boolean end(State how, @Nullable LossReason why) {
-    synchronized (entries) {
+    synchronized (entry) {
       if (state != State.HELD) {
         return false;
       }
@@ -314,9 +314,9 @@ public final class HeldLease implements Lease {
     if (!leaving) {
       leaving = true;
       if (boundCells == null) {
-        entries.leave();
+        entry.contender.removeEntries();
       } else {
-        boundCells.delete(entries::leave);
+        boundCells.delete(entry.contender::removeEntries);
       }
     }
   }
@@ -327,7 +327,7 @@ public final class HeldLease implements Lease {
 
   /** The only entry, or the first one. */
   public QueueEntry entry() {
-    return entries.first();
+    return entry;
   }
 
   /** Why it was lost; empty if it was not. */
@@ -348,7 +348,7 @@ public final class HeldLease implements Lease {
    * takes it along later. Never fails.
    */
   public CompletableFuture<Void> gone() {
-    synchronized (entries) {
+    synchronized (entry) {
       if (gone == null) {
         gone = new CompletableFuture<>();
       }

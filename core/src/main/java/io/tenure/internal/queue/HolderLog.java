@@ -32,7 +32,7 @@ final class HolderLog {
 
   /** What the next read of the queue has to include. */
   Detail detail() {
-    boolean isLong = entry.contender().waitedNanos() > context.config.ttlNanos();
+    boolean isLong = entry.contender.waitedNanos() > context.config.ttlNanos();
     return !named && isLong ? Detail.PAYLOADS : Detail.NAMES;
   }
 
@@ -47,7 +47,7 @@ final class HolderLog {
     }
     if (first.payload().isPresent() && first.revision() != 0) {
       name(QueueReader.candidate(first, entry.session.generation));
-    } else if (entry.contender().terms.recipe() == CoordinationEvent.Kind.ELECTION) {
+    } else if (entry.contender.terms.recipe() == CoordinationEvent.Kind.ELECTION) {
       named = true;
       Stages.whenOver(
           context.queueReader.first(entry.queue()),

@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner {
   private final QueueContext context;
-  private final EntryGroup group;
+  public final Contender contender;
+  private final EntryOwner owner;
   final LiveSession session;
   private final Contender.Terms terms;
   private final SessionEntries.Slot slot;
@@ -50,6 +51,11 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   /** The contender's description at the creation; {@code updates} replace it. */
   private final byte[] description;
 
+  /** The request that creates the entry, until it is answered: a lease may be held for long. */
+  private RetryGate.@Nullable Request<?> enqueue;
+
+  private boolean enqueuedLate;
+  private boolean waited;
   private @Nullable EntryUpdates updates;
 
   /** The entry as returned by the store, and the version of the newest view. */
@@ -68,14 +74,20 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   private @Nullable EntryRemoval removal;
   private int unansweredWrites;
 
-  QueueEntry(QueueContext context, QueueName queue, EntryGroup group) {
+  QueueEntry(
+      QueueContext context,
+      LiveSession session,
+      QueueName queue,
+      Contender contender,
+      EntryOwner owner) {
     this.context = context;
-    this.group = group;
-    this.session = group.session;
-    this.terms = group.contender.terms;
+    this.contender = contender;
+    this.owner = owner;
+    this.session = session;
+    this.terms = contender.terms;
     this.slot = session.entries().add(queue, this);
     this.createdMillis = context.config.clock().millis();
-    this.description = group.contender.payload();
+    this.description = contender.payload();
   }
 
   EntrySpec spec() {
@@ -83,11 +95,45 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   }
 
   /** What others can read about this entry. */
-  byte[] payload(byte[] contender) {
-    return Identity.entry(contender, createdMillis, session.store.ttl());
+  private byte[] payload(byte[] client) {
+    return Identity.entry(client, createdMillis, session.store.ttl());
+  }
+
+  /** Creates the entry with a request of its own. */
+  void enqueue() {
+    enqueue =
+        context.gate.send(
+            () -> what() + ": enqueue",
+            () -> session.store.enqueue(queue(), spec()),
+            this::enqueued,
+            this::notEnqueued);
+  }
+
+  /** The entry is being created together with others. */
+  void enqueuing(RetryGate.Request<?> request) {
+    enqueue = request;
+  }
+
+  /** Stops retrying; a pending attempt is still answered. */
+  private void cancelEnqueue() {
+    if (enqueue != null) {
+      enqueue.cancel();
+    }
+  }
+
+  /** Whether an attempt to create the entry was not answered, so that it may come late. */
+  private boolean isEnqueueAmbiguous() {
+    return enqueue == null ? enqueuedLate : enqueue.isAmbiguous();
+  }
+
+  /** The newest failure of the request that creates the entry. */
+  @Nullable StoreException failure() {
+    return enqueue == null ? null : enqueue.failure();
   }
 
   void enqueued(Enqueued answer) {
+    enqueuedLate = isEnqueueAmbiguous();
+    enqueue = null;
     own = answer.self();
     seen(answer.ahead(), answer.version());
     updatePayload();
@@ -108,6 +154,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     if (GrantRule.grants(kind(), ahead, Entry::kind)) {
       on(Input.ALLOWED);
     } else {
+      waited = true;
       predecessors().set(ahead);
       on(Input.BLOCKED);
     }
@@ -141,14 +188,14 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
       switch (output) {
         case GRANT -> {
           forgetPredecessors();
-          group.allowed(this);
+          owner.allowed(this);
         }
         case WATCH -> watch();
         case READ -> read();
-        case CANCEL -> group.cancelEnqueue();
-        case REMOVE -> remove();
-        case REFUSE -> group.refused(requireNonNull(disruption));
-        case LOSE -> group.lost(lossReason);
+        case CANCEL -> cancelEnqueue();
+        case REMOVE -> beginRemoval();
+        case REFUSE -> owner.refused(requireNonNull(disruption));
+        case LOSE -> owner.lost(lossReason);
         case GONE -> gone();
       }
     }
@@ -159,8 +206,8 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     Predecessors ahead = predecessors;
     if (ahead == null || ahead.isEmpty()) {
       watchOwn();
-      group.allowed(this);
-    } else if (group.blocked()) {
+      owner.allowed(this);
+    } else if (owner.blocked()) {
       if (ahead.areAllWatched()) {
         watchOwn();
       }
@@ -191,7 +238,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
 
   @Override
   public void revoked() {
-    group.revoked(this);
+    contender.revoked(this);
   }
 
   /** The watch on this entry, or on one that blocks it, may have missed something. */
@@ -228,18 +275,17 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
 
   /** Stores the contender's description if that has changed. */
   void updatePayload() {
-    if (own != null && (updates != null || group.contender.payload() != description)) {
+    if (own != null && (updates != null || contender.payload() != description)) {
       if (updates == null) {
         updates = new EntryUpdates(description);
       }
-      updates.store(group.contender.payload());
+      updates.store(contender.payload());
     }
   }
 
-  private void remove() {
+  private void beginRemoval() {
     // Nothing is ahead of an exclusive entry that is not blocked any more.
-    boolean isHead =
-        group.hasWaited() && predecessors == null && kind().equals(GrantRule.EXCLUSIVE);
+    boolean isHead = waited && predecessors == null && kind().equals(GrantRule.EXCLUSIVE);
     stopLooking();
     // At the end of a session this is not necessary, since its watches end with it.
     if (ownWatch != null) {
@@ -259,19 +305,19 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
 
   private void gone() {
     // Requests of an ended session are not retried, since closing it removes its entries.
-    group.cancelEnqueue();
+    cancelEnqueue();
     stopLooking();
     if (removal != null) {
       removal.end();
     }
     session.entries().remove(slot, isAmbiguous());
-    group.gone();
+    owner.removed(this);
   }
 
   /** Whether a request that names this entry may still reach the store. */
   private boolean isAmbiguous() {
     return unansweredWrites > 0
-        || group.isEnqueueAmbiguous()
+        || isEnqueueAmbiguous()
         || (removal != null && removal.isAmbiguous());
   }
 
@@ -282,9 +328,14 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     forgetPredecessors();
   }
 
-  /** Removes the entry, held or not. */
-  void leave() {
-    on(Input.LEAVE);
+  /**
+   * Removes the entry, held or not. That of an ended session must not be removed early: closing the
+   * session at the store does that, when the holders have had time to stop.
+   */
+  void remove() {
+    if (context.sessions.isOpen(session)) {
+      on(Input.LEAVE);
+    }
   }
 
   /** A write that is guarded by this entry was sent. */
@@ -306,7 +357,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   @Override
   public void renewed() {
     // Until the grant, a lost watch is only replaced after a read.
-    if (group.isGranted()) {
+    if (contender.isHolding()) {
       on(Input.RENEWED);
     }
   }
@@ -339,10 +390,6 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   /** The contender in words, for messages: "lock 'a'". */
   String what() {
     return terms.what();
-  }
-
-  Contender contender() {
-    return group.contender;
   }
 
   /** The entry as returned by the store, which exists from the first view on. */

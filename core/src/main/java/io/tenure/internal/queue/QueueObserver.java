@@ -10,6 +10,7 @@ import io.tenure.internal.execution.Identity;
 import io.tenure.internal.session.Failures;
 import io.tenure.internal.session.GenerationCell;
 import io.tenure.internal.session.LiveSession;
+import io.tenure.internal.session.SessionContext;
 import io.tenure.internal.session.StoreRequests;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Entry;
@@ -35,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * @param <T> what the observer sees of a queue
  */
 public final class QueueObserver<T> implements ClientResource, Subscription {
-  private final QueueContext context;
+  private final SessionContext context;
+  private final QueueReader reader;
   private final QueueName queue;
   private final String what;
   private final Function<List<Candidate>, T> aspect;
@@ -56,13 +58,14 @@ public final class QueueObserver<T> implements ClientResource, Subscription {
    * @param delivery runs the calls of the observer, one at a time
    */
   public QueueObserver(
-      QueueContext context,
+      QueueReader reader,
       QueueName queue,
       String name,
       Function<List<Candidate>, T> aspect,
       Consumer<T> observer,
       Executor delivery) {
-    this.context = context;
+    this.reader = reader;
+    this.context = reader.context;
     this.queue = queue;
     this.what = "observer of election '" + name + "'";
     this.aspect = aspect;
@@ -80,7 +83,7 @@ public final class QueueObserver<T> implements ClientResource, Subscription {
 
   private void watch() {
     int begun = ++epoch;
-    context.queueReader.withGeneration(
+    reader.withGeneration(
         generation -> {
           if (begun == epoch) {
             watch(begun, generation);
@@ -194,9 +197,9 @@ public final class QueueObserver<T> implements ClientResource, Subscription {
   public static final class QueueReader {
     static final String NO_TOKEN = "the queue has an entry with an invalid revision";
 
-    private final QueueContext context;
+    private final SessionContext context;
 
-    QueueReader(QueueContext context) {
+    QueueReader(SessionContext context) {
       this.context = context;
     }
 

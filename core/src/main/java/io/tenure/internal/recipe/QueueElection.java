@@ -69,7 +69,7 @@ final class QueueElection implements LeaderElection {
   private <T> Subscription begin(Function<List<Candidate>, T> aspect, Consumer<T> observer) {
     QueueObserver<T> observation =
         new QueueObserver<>(
-            context,
+            context.queueReader,
             queue,
             name,
             aspect,

@@ -108,7 +108,7 @@ public final class QueuedLock implements DistributedLock {
       }
       // The lease has ended since the grant, for example because the process was paused.
       lease.get().releaseAsync();
-      left = left.after(lease.get().entries.contender.waitedNanos());
+      left = left.after(lease.get().entry().contender.waitedNanos());
       if (left.isOver()) {
         return Optional.empty();
       }

@@ -60,7 +60,7 @@ public final class ShardedTask implements SingletonTask {
     this.latest = ShardTable.empty(shards);
     this.observer =
         new QueueObserver<>(
-            context,
+            context.queueReader,
             context.names.election(member.name()),
             member.name(),
             members -> members,

@@ -44,7 +44,7 @@ final class StandingReader {
     if (observer == null) {
       observer =
           new QueueObserver<>(
-              context,
+              context.queueReader,
               context.names.election(latch.name()),
               latch.name(),
               members -> members,

@@ -174,7 +174,7 @@ public final class StoreCells implements Cells {
   private HeldLease own(Lease lease) {
     if (LeaseHandle.unwrap(requireNonNull(lease, "lease")) instanceof HeldLease held
         && held.context == context) {
-      if (!held.entries.isSingle()) {
+      if (held.entry().contender.terms.queues().size() > 1) {
         throw new IllegalArgumentException(
             "cells can be guarded by the lease of one name only, not by " + lease);
       }

@@ -43,7 +43,7 @@ final class SwitchedOffTask implements SingletonTask, ClientResource {
     this.backoff = context.backoff();
     this.observer =
         new QueueObserver<>(
-            context,
+            context.queueReader,
             context.names.election(name),
             name,
             List::isEmpty,

@@ -135,8 +135,9 @@ public final class Stage implements Scheduler {
           }
         };
     Contender contender = new Contender(context, terms(Long.MAX_VALUE), listener);
-    EntryGroup entries = new EntryGroup(context, session, contender);
-    return new HeldLease(context, entries, FencingToken.of(0, 1));
+    QueueEntry entry =
+        new QueueEntry(context, session, contender.terms.queues().get(0), contender, contender);
+    return new HeldLease(context, entry, FencingToken.of(0, 1));
   }
 
   /** Closes all resources, and the session. */

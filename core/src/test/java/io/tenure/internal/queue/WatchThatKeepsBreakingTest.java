@@ -92,7 +92,12 @@ class WatchThatKeepsBreakingTest extends ContenderFixture {
   void anObserverPausesLongerAndLongerUntilAWatchHasLasted() {
     QueueObserver<Integer> observation =
         new QueueObserver<>(
-            script.context, ScriptedStore.QUEUE, "a", List::size, candidates -> {}, Runnable::run);
+            script.context.queueReader,
+            ScriptedStore.QUEUE,
+            "a",
+            List::size,
+            candidates -> {},
+            Runnable::run);
     script.inLane(observation::begin);
     breakManyTimes(
         Duration.ofSeconds(1),
