@@ -27,21 +27,22 @@ final class QueueDefects {
                   "DISRUPTED_WAIT_IS_FORGOTTEN",
                   "internal/queue/QueueEntry.java",
                   "disruption = e; on(Input.OUTDATED);",
-                  "if (state == State.HELD) {" + " disruption = e; on(Input.OUTDATED); }")
+                  "if (state == State.ALLOWED) {" + " disruption = e; on(Input.OUTDATED); }")
               .inSchedules("LOCK", "ETCD", Set.of(), "no wake-up is lost"),
           // A client that loses its connection enqueues again, behind all that arrived meanwhile.
           CoreDefect.of(
                   "DISRUPTED_WAITER_ENQUEUES_AGAIN",
                   "internal/queue/QueueEntry.java",
                   "disruption = e; on(Input.OUTDATED);",
-                  "disruption = e; on(state == State.HELD" + " ? Input.OUTDATED : Input.DELETED);")
+                  "disruption = e; on(state == State.ALLOWED"
+                      + " ? Input.OUTDATED : Input.DELETED);")
               .inSchedules("LOCK", "ETCD", Set.of(), "a waiter keeps its place"),
           // The same, only for candidates.
           CoreDefect.of(
                   "DISRUPTED_CANDIDATE_ENQUEUES_AGAIN",
                   "internal/queue/QueueEntry.java",
                   "disruption = e; on(Input.OUTDATED);",
-                  "disruption = e; on(state == State.HELD"
+                  "disruption = e; on(state == State.ALLOWED"
                       + " || !what().startsWith(\"election\") ? Input.OUTDATED : Input.DELETED);")
               .inSchedules("LATCH", "ETCD", Set.of(), "a waiter keeps its place"),
           CoreDefect.of(
@@ -64,7 +65,7 @@ final class QueueDefects {
           CoreDefect.of(
                   "HELD_ENTRY_NOT_WATCHED",
                   "internal/queue/EntryMachine.java",
-                  "case RENEWED, ALLOWED -> to(State.HELD, Output.WATCH);",
+                  "case RENEWED, ALLOWED -> to(State.ALLOWED, Output.WATCH);",
                   "case RENEWED, ALLOWED -> to(state);")
               .inSchedules(
                   "LOCK", "MEMORY", Set.of("EXTERNAL_DELETION"), "an external deletion is noticed")
@@ -180,7 +181,7 @@ final class QueueDefects {
                   "internal/queue/EntryMachine.java",
                   "case ALLOWED, BLOCKED, UNCERTAIN -> to(State.REMOVING, Output.REMOVE);",
                   "case UNCERTAIN -> to(State.REMOVING, Output.REMOVE);"
-                      + " case ALLOWED, BLOCKED -> to(State.GONE, Output.GONE);")
+                      + " case ALLOWED, BLOCKED -> to(State.REMOVED, Output.FORGET);")
               .inSchedules("LOCK", "ETCD", Set.of("SLOW"), "no wake-up is lost")
               .inContract("Orphans.anInterruptedAcquireLeavesNoEntryThatRenewalsKeepAlive"),
           CoreDefect.of(

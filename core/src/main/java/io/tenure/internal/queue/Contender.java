@@ -42,7 +42,9 @@ import org.jspecify.annotations.Nullable;
  *     (EntryRemoval). After the end of the session SessionKeeper, which closes that session at the
  *     store (SessionCloser) when the holders have had time to stop: that removes all its entries. If
  *     the client is dead or cut off, the store does so after the TTL.
- * 10. The contender leaves LocalQueues, which admits the next one of this client (gone).
+ * 10. The contender leaves LocalQueues, which admits the next one of this client (removed).
+ *
+ * One word for one event: an entry is removed, a contender leaves, a lease ends.
  */
 
 /**
@@ -99,7 +101,7 @@ public final class Contender implements SessionKeeper.User, EntryOwner {
     default void ended(HeldLease lease, Optional<LossReason> loss) {}
 
     /** The contender has no entry any more, or one that its ended session takes along. */
-    default void gone() {}
+    default void left() {}
 
     /** The client is closing, and there is no lease yet. */
     default void clientClosing() {}
@@ -263,7 +265,7 @@ public final class Contender implements SessionKeeper.User, EntryOwner {
   @Override
   public void lost(LossReason reason) {
     if (lease != null) {
-      lease.revoke(reason);
+      lease.lose(reason);
     } else if (reason == LossReason.REVOKED) {
       context.events.emit(new CoordinationEvent.EntryLost(terms.recipe(), terms.name()));
       StoreException cause =
@@ -301,7 +303,7 @@ public final class Contender implements SessionKeeper.User, EntryOwner {
     pause.cancel();
     context.sessions.forget(this);
     if (entries.isEmpty()) {
-      listener.gone();
+      listener.left();
     } else {
       removeEntries();
     }
@@ -313,7 +315,7 @@ public final class Contender implements SessionKeeper.User, EntryOwner {
     if (lease == null) {
       listener.clientClosing();
     } else {
-      lease.revoke(LossReason.CLIENT_CLOSED);
+      lease.lose(LossReason.CLIENT_CLOSED);
     }
   }
 
@@ -330,10 +332,10 @@ public final class Contender implements SessionKeeper.User, EntryOwner {
     entries = List.of();
     if (lease != null) {
       context.localQueues.leave(this);
-      lease.gone().complete(null);
-      listener.gone();
+      lease.entriesRemoved().complete(null);
+      listener.left();
     } else if (left) {
-      listener.gone();
+      listener.left();
     }
   }
 

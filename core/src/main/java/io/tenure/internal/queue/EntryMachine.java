@@ -29,8 +29,8 @@ final class EntryMachine {
     /** The session will end as soon as no lease needs it. */
     RETIRED,
     /** The entry is no longer wanted. */
-    LEAVE,
-    /** The store has confirmed that the entry is gone. */
+    UNWANTED,
+    /** The store has confirmed the removal. */
     REMOVED,
     /** The session has ended, and the entry with it. */
     SESSION_OVER
@@ -42,10 +42,10 @@ final class EntryMachine {
      * Report that this queue allows the entry to hold. The lock is granted by {@link Contender},
      * when all its queues do.
      */
-    GRANT,
+    ALLOW,
     /**
      * Watch the entry itself and, while it is blocked, those that block it. If none is left that
-     * blocks it, report that as {@link #GRANT} does.
+     * blocks it, report that as {@link #ALLOW} does.
      */
     WATCH,
     /** Read the queue. */
@@ -58,8 +58,8 @@ final class EntryMachine {
     REFUSE,
     /** Report that the entry was lost, whether it was held or waiting. */
     LOSE,
-    /** Report that the entry was removed, or is left to the end of its session. */
-    GONE
+    /** Free its id, and report that it is removed. */
+    FORGET
   }
 
   enum State {
@@ -72,9 +72,10 @@ final class EntryMachine {
     /** The queue is being read to see who is ahead now. */
     READING,
     /** This queue allows the entry to hold. Those of its other names may not yet. */
-    HELD,
+    ALLOWED,
     REMOVING,
-    GONE
+    /** The store does not have it any more, or it is left to the closing of its session. */
+    REMOVED
   }
 
   /** What follows from an input. */
@@ -90,48 +91,48 @@ final class EntryMachine {
     return switch (state) {
       case ENQUEUING ->
           switch (input) {
-            case ALLOWED -> to(State.HELD, Output.GRANT);
+            case ALLOWED -> to(State.ALLOWED, Output.ALLOW);
             case BLOCKED -> to(State.WAITING, Output.WATCH);
-            case ABSENT -> to(State.GONE, Output.REFUSE, Output.GONE);
+            case ABSENT -> to(State.REMOVED, Output.REFUSE, Output.FORGET);
             case UNCERTAIN -> to(State.REMOVING, Output.REFUSE, Output.REMOVE);
-            case LEAVE -> to(State.ABANDONED, Output.CANCEL);
+            case UNWANTED -> to(State.ABANDONED, Output.CANCEL);
             default -> to(state);
           };
       case ABANDONED ->
           switch (input) {
             case ALLOWED, BLOCKED, UNCERTAIN -> to(State.REMOVING, Output.REMOVE);
-            case ABSENT -> to(State.GONE, Output.GONE);
+            case ABSENT -> to(State.REMOVED, Output.FORGET);
             default -> to(state);
           };
       case WAITING, READING ->
           switch (input) {
-            case ALLOWED -> to(State.HELD, Output.GRANT);
+            case ALLOWED -> to(State.ALLOWED, Output.ALLOW);
             case BLOCKED -> to(State.WAITING, Output.WATCH);
             case OUTDATED -> to(State.READING, Output.READ);
             case DELETED, RETIRED -> to(State.REMOVING, Output.LOSE, Output.REMOVE);
-            case LEAVE -> to(State.REMOVING, Output.REMOVE);
+            case UNWANTED -> to(State.REMOVING, Output.REMOVE);
             default -> to(state);
           };
-      case HELD ->
+      case ALLOWED ->
           switch (input) {
-            case RENEWED, ALLOWED -> to(State.HELD, Output.WATCH);
-            case OUTDATED -> to(State.HELD, Output.READ);
+            case RENEWED, ALLOWED -> to(State.ALLOWED, Output.WATCH);
+            case OUTDATED -> to(State.ALLOWED, Output.READ);
             // No entry can be inserted ahead of a holder: if the store shows one, it has lost its
-            // order. The lease ends first, and then leaves.
-            case DELETED, BLOCKED -> to(State.HELD, Output.LOSE);
-            case LEAVE -> to(State.REMOVING, Output.REMOVE);
+            // order. The lease ends first, and then has it removed.
+            case DELETED, BLOCKED -> to(State.ALLOWED, Output.LOSE);
+            case UNWANTED -> to(State.REMOVING, Output.REMOVE);
             default -> to(state);
           };
-      case REMOVING -> input == Input.REMOVED ? to(State.GONE, Output.GONE) : to(state);
-      case GONE -> to(state);
+      case REMOVING -> input == Input.REMOVED ? to(State.REMOVED, Output.FORGET) : to(state);
+      case REMOVED -> to(state);
     };
   }
 
   private static Step sessionOver(State state) {
     return switch (state) {
-      case ENQUEUING, WAITING, READING, HELD -> to(State.GONE, Output.LOSE, Output.GONE);
-      case ABANDONED, REMOVING -> to(State.GONE, Output.GONE);
-      case GONE -> to(state);
+      case ENQUEUING, WAITING, READING, ALLOWED -> to(State.REMOVED, Output.LOSE, Output.FORGET);
+      case ABANDONED, REMOVING -> to(State.REMOVED, Output.FORGET);
+      case REMOVED -> to(state);
     };
   }
 

@@ -65,12 +65,12 @@ public final class HeldLease implements Lease {
   private @Nullable LossFuture loss;
 
   @GuardedBy("entry")
-  private @Nullable CompletableFuture<Void> gone;
+  private @Nullable CompletableFuture<Void> entriesRemoved;
 
   private @Nullable BoundCells boundCells;
   private volatile @Nullable LossReason reason;
   private Scheduler.Cancellable limitTimer = () -> {};
-  private boolean leaving;
+  private boolean removing;
 
   /**
    * Keeps the {@link LeakDetector}'s reference to the handle reachable for as long as the lease.
@@ -192,10 +192,10 @@ public final class HeldLease implements Lease {
 
   @Override
   public CompletionStage<Void> releaseAsync() {
-    scope.leave();
+    scope.exit();
     release();
     CompletableFuture<Void> users = new CompletableFuture<>();
-    gone()
+    entriesRemoved()
         .whenComplete(
             (done, error) ->
                 context.dispatcher.execute("Lease.releaseAsync", () -> users.complete(null)));
@@ -204,10 +204,10 @@ public final class HeldLease implements Lease {
 
   @Override
   public void close() {
-    scope.leave();
+    scope.exit();
     release();
     try {
-      context.await(gone(), context.config.requestTimeoutNanos());
+      context.await(entriesRemoved(), context.config.requestTimeoutNanos());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -226,11 +226,11 @@ public final class HeldLease implements Lease {
       context.lane.execute(
           () -> {
             limitTimer.cancel();
-            scope.leave();
+            scope.exit();
             context.events.emit(
                 new CoordinationEvent.Released(terms.recipe(), name(), token(), heldFor));
             entry.contender.ended(this, Optional.empty());
-            leave();
+            removeEntries();
           });
     } else {
       context.lane.execute(this::releaseLate);
@@ -245,7 +245,7 @@ public final class HeldLease implements Lease {
     // After a loss with grace the entry is kept for a grace period, unless the user closes the
     // lease.
     if (state == State.LOST) {
-      leave();
+      removeEntries();
     }
   }
 
@@ -257,8 +257,8 @@ public final class HeldLease implements Lease {
 
   /** Ends the lease as lost, and removes its entry when the holder has had time to stop. */
   void loseWithGrace(LossReason why) {
-    if (lose(why)) {
-      context.after(graceNanos(), this::leave);
+    if (endAsLost(why)) {
+      context.after(graceNanos(), this::removeEntries);
     }
   }
 
@@ -271,19 +271,19 @@ public final class HeldLease implements Lease {
   }
 
   /** Ends the lease as lost, in the lane, and removes its entry if the session still exists. */
-  public void revoke(LossReason why) {
-    if (lose(why)) {
-      leave();
+  public void lose(LossReason why) {
+    if (endAsLost(why)) {
+      removeEntries();
     }
   }
 
-  private boolean lose(LossReason why) {
+  private boolean endAsLost(LossReason why) {
     if (!end(State.LOST, why)) {
       return false;
     }
     limitTimer.cancel();
     if (why == LossReason.CLIENT_CLOSED) {
-      scope.leave(context.resources.closer());
+      scope.exit(context.resources.closer());
     }
     scope.lost(name(), token(), why);
     context.events.emit(
@@ -310,9 +310,9 @@ public final class HeldLease implements Lease {
     return Duration.ofNanos(context.ticker.read() - grantedAtNanos);
   }
 
-  private void leave() {
-    if (!leaving) {
-      leaving = true;
+  private void removeEntries() {
+    if (!removing) {
+      removing = true;
       if (boundCells == null) {
         entry.contender.removeEntries();
       } else {
@@ -338,7 +338,7 @@ public final class HeldLease implements Lease {
   /** The cells that end with this lease. Called in the lane. */
   public BoundCells boundCells() {
     if (boundCells == null) {
-      boundCells = new BoundCells(context, session, leaving);
+      boundCells = new BoundCells(context, session, removing);
     }
     return boundCells;
   }
@@ -347,12 +347,12 @@ public final class HeldLease implements Lease {
    * Completes in the lane when the entry was removed, or at once when the session has ended, which
    * takes it along later. Never fails.
    */
-  public CompletableFuture<Void> gone() {
+  public CompletableFuture<Void> entriesRemoved() {
     synchronized (entry) {
-      if (gone == null) {
-        gone = new CompletableFuture<>();
+      if (entriesRemoved == null) {
+        entriesRemoved = new CompletableFuture<>();
       }
-      return gone;
+      return entriesRemoved;
     }
   }
 

@@ -60,7 +60,7 @@ final class LossPolicyEnforcer {
   }
 
   /** From now on the thread is not interrupted. */
-  void leave() {
+  void exit() {
     if (!interrupts()) {
       return;
     }
@@ -72,8 +72,8 @@ final class LossPolicyEnforcer {
     }
   }
 
-  /** Like {@link #leave()}, if it is that thread's. */
-  void leave(@Nullable Thread user) {
+  /** Like {@link #exit()}, if it is that thread's. */
+  void exit(@Nullable Thread user) {
     if (!interrupts()) {
       return;
     }

@@ -20,6 +20,7 @@ import io.tenure.spi.QueueView;
 import io.tenure.spi.Scheduler;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
@@ -27,7 +28,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /*
- * When is an entry granted? New entries only join at the end, so the first view contains everything
+ * When may an entry hold? New entries only join at the end, so the first view contains everything
  * that can ever be ahead. If all of that is watched, deletions alone show when the grant rule is
  * met. This entry itself may be deleted too, so it is also watched, and such a grant requires that
  * this watch has not failed. Otherwise the queue is read again. The session's deadline is checked
@@ -46,6 +47,10 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   private final Contender.Terms terms;
   private final SessionEntries.Slot slot;
   private State state = State.ENQUEUING;
+
+  /** Present while outputs are performed. */
+  private @Nullable List<Input> queued;
+
   private final long createdMillis;
 
   /** The contender's description at the creation; {@code updates} replace it. */
@@ -177,16 +182,32 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   }
 
   /**
-   * Something has happened to the entry: performs what follows from it. That may call this method
-   * again, for example if a recipe does not wait and leaves. So the next state is set first.
+   * Something has happened to the entry. An output may cause another input, for example if a recipe
+   * does not wait and leaves: that is queued until all outputs of this one are performed.
    */
   void on(Input input) {
     assert context.lane.isCurrent();
+    if (queued != null) {
+      queued.add(input);
+      return;
+    }
+    List<Input> caused = new ArrayList<>();
+    queued = caused;
+    try {
+      perform(input);
+    } finally {
+      // Also after a defect in an output, since the end of the session may be among them.
+      queued = null;
+      caused.forEach(this::on);
+    }
+  }
+
+  private void perform(Input input) {
     EntryMachine.Step step = EntryMachine.step(state, input);
     state = step.next();
     for (Output output : step.outputs()) {
       switch (output) {
-        case GRANT -> {
+        case ALLOW -> {
           forgetPredecessors();
           owner.allowed(this);
         }
@@ -196,7 +217,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
         case REMOVE -> beginRemoval();
         case REFUSE -> owner.refused(requireNonNull(disruption));
         case LOSE -> owner.lost(lossReason);
-        case GONE -> gone();
+        case FORGET -> forget();
       }
     }
   }
@@ -228,7 +249,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
 
   /** Whether the entry may hold, as far as its own queue is concerned. */
   boolean isAllowed() {
-    return state == State.HELD;
+    return state == State.ALLOWED;
   }
 
   @Override
@@ -303,7 +324,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     removal.begin();
   }
 
-  private void gone() {
+  private void forget() {
     // Requests of an ended session are not retried, since closing it removes its entries.
     cancelEnqueue();
     stopLooking();
@@ -334,7 +355,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
    */
   void remove() {
     if (context.sessions.isOpen(session)) {
-      on(Input.LEAVE);
+      on(Input.UNWANTED);
     }
   }
 
@@ -372,7 +393,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   public boolean sessionRetired() {
     lossReason = LossReason.SESSION_LOST;
     on(Input.RETIRED);
-    return state == State.HELD || state == State.ENQUEUING;
+    return state == State.ALLOWED || state == State.ENQUEUING;
   }
 
   private String id() {
@@ -410,6 +431,9 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
    * Stores what others can read about the entry, whenever its client's description has changed. A
    * change is sent until the store has it or the entry ends, one request at a time, so that an
    * older one cannot overwrite it. Belongs to the lane.
+   *
+   * <p>Not through the {@link RetryGate}: the update of an entry that was deleted unnoticed fails
+   * as not done, which the gate would take for an outage, and delay the client's other requests.
    */
   private final class EntryUpdates {
     /** The description, as wanted and as the store has it. */

@@ -216,7 +216,7 @@ final class Candidacy implements Contender.Listener {
   }
 
   @Override
-  public void gone() {
+  public void left() {
     contender = null;
     CoordinationException refused = refusal;
     refusal = null;

@@ -258,7 +258,9 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
   CompletableFuture<Void> resignInLane() {
     HeldLease lease = leading;
     if (lease == null) {
-      return departing == null ? CompletableFuture.completedFuture(null) : departing.gone();
+      return departing == null
+          ? CompletableFuture.completedFuture(null)
+          : departing.entriesRemoved();
     }
     if (resignation == null) {
       context.events.emit(new CoordinationEvent.Resigning(name, lease.token()));
@@ -268,7 +270,7 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
               .thenCompose(
                   done -> {
                     lease.release();
-                    return lease.gone();
+                    return lease.entriesRemoved();
                   });
     }
     return resignation;
@@ -353,7 +355,7 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
   public void clientClosing() {
     HeldLease lease = leading;
     if (lease != null) {
-      lease.revoke(LossReason.CLIENT_CLOSED);
+      lease.lose(LossReason.CLIENT_CLOSED);
     }
     closeInLane();
   }

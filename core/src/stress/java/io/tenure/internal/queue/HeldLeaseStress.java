@@ -74,7 +74,7 @@ final class HeldLeaseStress {
 
     @Actor
     public void lane() {
-      stage.context.lane.execute(() -> lease.revoke(LossReason.REVOKED));
+      stage.context.lane.execute(() -> lease.lose(LossReason.REVOKED));
     }
 
     @Actor
@@ -101,7 +101,7 @@ final class HeldLeaseStress {
 
     @Actor
     public void lane() {
-      stage.context.lane.execute(() -> lease.revoke(LossReason.REVOKED));
+      stage.context.lane.execute(() -> lease.lose(LossReason.REVOKED));
     }
 
     @Arbiter
@@ -129,7 +129,7 @@ final class HeldLeaseStress {
 
     @Signal
     public void lane() {
-      stage.context.lane.execute(() -> lease.revoke(LossReason.REVOKED));
+      stage.context.lane.execute(() -> lease.lose(LossReason.REVOKED));
     }
   }
 }

@@ -54,7 +54,7 @@ class BoundCellsTest extends LeaseFixture {
     assertThat(store.asked()).contains(CELL);
     applied();
     store.take("remove 1").complete(false);
-    assertThat(reports).containsExactly("lost REVOKED", "gone");
+    assertThat(reports).containsExactly("lost REVOKED", "left");
   }
 
   @Test

@@ -37,7 +37,7 @@ class EnqueueTest extends ContenderFixture {
 
     store.fail("enqueue 1", Outcome.REFUSED);
 
-    assertThat(reports).containsExactly("refused", "gone");
+    assertThat(reports).containsExactly("refused", "left");
     assertThat(listener.failure)
         .isInstanceOf(BackendRefusedException.class)
         .hasMessage("lock 'a': for this test");
@@ -81,7 +81,7 @@ class EnqueueTest extends ContenderFixture {
 
     assertThat(store.asked()).containsExactly("remove 1");
     store.take("remove 1").complete(true);
-    assertThat(reports).containsExactly("gone");
+    assertThat(reports).containsExactly("left");
   }
 
   @Test
@@ -112,7 +112,7 @@ class EnqueueTest extends ContenderFixture {
     store.fail("enqueue 1", Outcome.NOT_DONE);
     script.time.pass(Script.SECOND_PAUSE);
 
-    assertThat(reports).containsExactly("gone");
+    assertThat(reports).containsExactly("left");
     assertThat(store.asked()).isEmpty();
     assertThat(script.events(CoordinationEvent.Retrying.class)).isEmpty();
   }

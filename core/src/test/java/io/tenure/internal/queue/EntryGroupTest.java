@@ -123,7 +123,7 @@ class EntryGroupTest {
     store.take("remove 1").complete(true);
     assertThat(reports).containsExactly("busy");
     store.take("remove 2").complete(true);
-    assertThat(reports).containsExactly("busy", "gone");
+    assertThat(reports).containsExactly("busy", "left");
   }
 
   @Test
@@ -143,7 +143,7 @@ class EntryGroupTest {
 
     script.time.pass(ScriptedStore.TTL);
 
-    assertThat(reports).containsExactly("granted 1", "lost EXPIRED", "gone");
+    assertThat(reports).containsExactly("granted 1", "lost EXPIRED", "left");
     assertThat(store.asked()).noneMatch(request -> request.startsWith("remove"));
   }
 

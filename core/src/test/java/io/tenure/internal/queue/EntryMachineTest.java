@@ -19,45 +19,45 @@ class EntryMachineTest {
   /** State, input, next state, outputs. An input that is missing here must change nothing. */
   private static final String TABLE =
       """
-      ENQUEUING  ALLOWED       HELD       GRANT
+      ENQUEUING  ALLOWED       ALLOWED    ALLOW
       ENQUEUING  BLOCKED       WAITING    WATCH
-      ENQUEUING  ABSENT        GONE       REFUSE GONE
+      ENQUEUING  ABSENT        REMOVED    REFUSE FORGET
       ENQUEUING  UNCERTAIN     REMOVING   REFUSE REMOVE
-      ENQUEUING  LEAVE         ABANDONED  CANCEL
-      ENQUEUING  SESSION_OVER  GONE       LOSE GONE
+      ENQUEUING  UNWANTED      ABANDONED  CANCEL
+      ENQUEUING  SESSION_OVER  REMOVED    LOSE FORGET
 
       ABANDONED  ALLOWED       REMOVING   REMOVE
       ABANDONED  BLOCKED       REMOVING   REMOVE
       ABANDONED  UNCERTAIN     REMOVING   REMOVE
-      ABANDONED  ABSENT        GONE       GONE
-      ABANDONED  SESSION_OVER  GONE       GONE
+      ABANDONED  ABSENT        REMOVED    FORGET
+      ABANDONED  SESSION_OVER  REMOVED    FORGET
 
-      WAITING    ALLOWED       HELD       GRANT
+      WAITING    ALLOWED       ALLOWED    ALLOW
       WAITING    BLOCKED       WAITING    WATCH
       WAITING    OUTDATED      READING    READ
       WAITING    DELETED       REMOVING   LOSE REMOVE
       WAITING    RETIRED       REMOVING   LOSE REMOVE
-      WAITING    LEAVE         REMOVING   REMOVE
-      WAITING    SESSION_OVER  GONE       LOSE GONE
+      WAITING    UNWANTED      REMOVING   REMOVE
+      WAITING    SESSION_OVER  REMOVED    LOSE FORGET
 
-      READING    ALLOWED       HELD       GRANT
+      READING    ALLOWED       ALLOWED    ALLOW
       READING    BLOCKED       WAITING    WATCH
       READING    OUTDATED      READING    READ
       READING    DELETED       REMOVING   LOSE REMOVE
       READING    RETIRED       REMOVING   LOSE REMOVE
-      READING    LEAVE         REMOVING   REMOVE
-      READING    SESSION_OVER  GONE       LOSE GONE
+      READING    UNWANTED      REMOVING   REMOVE
+      READING    SESSION_OVER  REMOVED    LOSE FORGET
 
-      HELD       ALLOWED       HELD       WATCH
-      HELD       RENEWED       HELD       WATCH
-      HELD       OUTDATED      HELD       READ
-      HELD       BLOCKED       HELD       LOSE
-      HELD       DELETED       HELD       LOSE
-      HELD       LEAVE         REMOVING   REMOVE
-      HELD       SESSION_OVER  GONE       LOSE GONE
+      ALLOWED    ALLOWED       ALLOWED    WATCH
+      ALLOWED    RENEWED       ALLOWED    WATCH
+      ALLOWED    OUTDATED      ALLOWED    READ
+      ALLOWED    BLOCKED       ALLOWED    LOSE
+      ALLOWED    DELETED       ALLOWED    LOSE
+      ALLOWED    UNWANTED      REMOVING   REMOVE
+      ALLOWED    SESSION_OVER  REMOVED    LOSE FORGET
 
-      REMOVING   REMOVED       GONE       GONE
-      REMOVING   SESSION_OVER  GONE       GONE
+      REMOVING   REMOVED       REMOVED    FORGET
+      REMOVING   SESSION_OVER  REMOVED    FORGET
       """;
 
   /** The outcomes of the request that creates the entry. */
@@ -145,11 +145,11 @@ class EntryMachineTest {
         .forEach(
             inputs -> {
               History history = run(inputs);
-              int end = history.outputs().indexOf(Output.GONE);
-              require(history.count(Output.GRANT) <= 1, "two grants", inputs);
+              int end = history.outputs().indexOf(Output.FORGET);
+              require(history.count(Output.ALLOW) <= 1, "two grants", inputs);
               require(history.count(Output.REFUSE) <= 1, "two refusals", inputs);
               require(end < 0 || end == history.outputs().size() - 1, "more than the end", inputs);
-              require(end >= 0 == (history.state() == State.GONE), "no report", inputs);
+              require(end >= 0 == (history.state() == State.REMOVED), "no report", inputs);
             });
   }
 
@@ -162,7 +162,7 @@ class EntryMachineTest {
               History history = run(inputs);
               long losses = history.count(Output.LOSE);
               int loss = history.outputs().indexOf(Output.LOSE);
-              int grant = history.outputs().indexOf(Output.GRANT);
+              int grant = history.outputs().indexOf(Output.ALLOW);
               require(grant >= 0 || losses <= 1, "two losses", inputs);
               require(grant < 0 || loss < 0 || grant < loss, "a grant that comes late", inputs);
               require(losses == 0 || history.count(Output.REFUSE) == 0, "lost, refused", inputs);
@@ -172,13 +172,13 @@ class EntryMachineTest {
   @Test
   void anEntryThatIsNotWantedIsNeitherGrantedNorRefusedNorLost() {
     sequences()
-        .filter(inputs -> inputs.contains(Input.LEAVE))
+        .filter(inputs -> inputs.contains(Input.UNWANTED))
         .forEach(
             inputs -> {
-              List<Input> before = inputs.subList(0, inputs.indexOf(Input.LEAVE) + 1);
+              List<Input> before = inputs.subList(0, inputs.indexOf(Input.UNWANTED) + 1);
               List<Output> after = new ArrayList<>(run(inputs).outputs());
               after.subList(0, run(before).outputs().size()).clear();
-              after.retainAll(List.of(Output.GRANT, Output.REFUSE, Output.LOSE));
+              after.retainAll(List.of(Output.ALLOW, Output.REFUSE, Output.LOSE));
               require(after.isEmpty(), "a report", inputs);
             });
   }
@@ -190,8 +190,8 @@ class EntryMachineTest {
         .forEach(
             inputs -> {
               History history = run(inputs);
-              boolean over = history.state() == State.REMOVING || history.state() == State.GONE;
-              boolean created = !history.outputs().contains(Output.GONE) || !isAbsent(inputs);
+              boolean over = history.state() == State.REMOVING || history.state() == State.REMOVED;
+              boolean created = !history.outputs().contains(Output.FORGET) || !isAbsent(inputs);
               require(
                   history.count(Output.REMOVE) == (over && created ? 1 : 0), "removals", inputs);
             });
@@ -212,10 +212,10 @@ class EntryMachineTest {
         .forEach(
             inputs -> {
               require(
-                  run(then(inputs, Input.SESSION_OVER)).state() == State.GONE, "no end", inputs);
+                  run(then(inputs, Input.SESSION_OVER)).state() == State.REMOVED, "no end", inputs);
               for (Input answer : ANSWERS) {
-                List<Input> left = then(inputs, Input.LEAVE, answer, Input.REMOVED);
-                require(run(left).state() == State.GONE, "no end", left);
+                List<Input> left = then(inputs, Input.UNWANTED, answer, Input.REMOVED);
+                require(run(left).state() == State.REMOVED, "no end", left);
               }
             });
   }

@@ -56,7 +56,7 @@ class HeldEntryTest extends ContenderFixture {
     assertThat(script.events(CoordinationEvent.EntryLost.class)).isEmpty();
     store.take("remove 1").complete(false);
     assertThat(entry.session.entries().all()).isEmpty();
-    assertThat(reports).last().isEqualTo("gone");
+    assertThat(reports).last().isEqualTo("left");
     script.time.pass(Script.RENEW_EVERY);
     assertThat(store.asked()).as("a lease is never replaced").isEmpty();
   }
@@ -122,7 +122,7 @@ class HeldEntryTest extends ContenderFixture {
     script.time.pause(Script.USABLE);
     own.departs();
 
-    assertThat(reports).containsExactly("lost EXPIRED", "gone");
+    assertThat(reports).containsExactly("lost EXPIRED", "left");
     assertThat(store.asked()).isEmpty();
   }
 
@@ -133,7 +133,7 @@ class HeldEntryTest extends ContenderFixture {
     script.inLane(script.context.sessions::close);
     script.inLane(() -> entry.sessionEnded(LossReason.EXPIRED));
 
-    assertThat(reports).containsExactly("lost CLIENT_CLOSED", "gone");
+    assertThat(reports).containsExactly("lost CLIENT_CLOSED", "left");
     assertThat(entry.session.entries().all()).isEmpty();
     assertThat(store.watched()).isEmpty();
     assertThat(store.asked()).isEmpty();
@@ -147,7 +147,7 @@ class HeldEntryTest extends ContenderFixture {
     assertThat(store.watched()).isEmpty();
     store.take("remove 1").complete(false);
 
-    assertThat(reports).containsExactly("released", "gone");
+    assertThat(reports).containsExactly("released", "left");
   }
 
   @Test

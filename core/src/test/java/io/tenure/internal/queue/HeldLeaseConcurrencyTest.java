@@ -90,7 +90,7 @@ class HeldLeaseConcurrencyTest {
 
     @Operation(runOnce = true)
     public void revoke() {
-      stage.context.lane.execute(() -> lease.revoke(LossReason.CLIENT_CLOSED));
+      stage.context.lane.execute(() -> lease.lose(LossReason.CLIENT_CLOSED));
     }
 
     @Validate
@@ -98,7 +98,7 @@ class HeldLeaseConcurrencyTest {
       stage.callUsers();
       boolean released = stage.count(CoordinationEvent.Released.class) == 1;
       int held = stage.context.held.get();
-      if (held != 0 || !lease.gone().isDone() || stage.events.size() != 1) {
+      if (held != 0 || !lease.entriesRemoved().isDone() || stage.events.size() != 1) {
         throw new AssertionError(held + " are held after one end: " + stage.events);
       }
       if (released == lease.lossReason().isPresent()) {
@@ -184,7 +184,7 @@ class HeldLeaseConcurrencyTest {
         // Time passed between a request and its answer: it counts as lost, and is repeated.
         stage.moveClock(stage.nowNanos + TimeUnit.SECONDS.toNanos(1));
       }
-      assertThat(lease.gone()).isDone();
+      assertThat(lease.entriesRemoved()).isDone();
       assertThat(stage.context.localQueues.size()).isZero();
     }
   }

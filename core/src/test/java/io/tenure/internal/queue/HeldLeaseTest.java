@@ -114,7 +114,7 @@ class HeldLeaseTest extends LeaseFixture {
     time.pass(Script.RENEW_EVERY);
     time.pass(Duration.ofSeconds(2));
 
-    script.inLane(() -> lease.revoke(LossReason.REVOKED));
+    script.inLane(() -> lease.lose(LossReason.REVOKED));
 
     assertThatExceptionOfType(LeaseLostException.class)
         .isThrownBy(() -> lease.ensureHeld(Duration.ZERO))

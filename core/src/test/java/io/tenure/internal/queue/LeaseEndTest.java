@@ -31,7 +31,7 @@ class LeaseEndTest extends LeaseFixture {
     time.pass(NANO);
     assertThat(store.asked()).containsExactly("remove 1");
     store.take("remove 1").complete(true);
-    assertThat(reports).containsExactly("lost AT_MOST_ELAPSED", "gone");
+    assertThat(reports).containsExactly("lost AT_MOST_ELAPSED", "left");
   }
 
   @Test
@@ -39,7 +39,7 @@ class LeaseEndTest extends LeaseFixture {
     HeldLease lease = holdAtMost(LIMIT);
     time.pass(LIMIT);
 
-    script.inLane(() -> lease.revoke(LossReason.CLIENT_CLOSED));
+    script.inLane(() -> lease.lose(LossReason.CLIENT_CLOSED));
     assertThat(store.asked()).isEmpty();
 
     time.pass(GRACE);
@@ -97,10 +97,10 @@ class LeaseEndTest extends LeaseFixture {
         .containsExactly(
             new CoordinationEvent.Released(
                 CoordinationEvent.Kind.LOCK, "a", lease.token(), Duration.ofSeconds(2)));
-    assertThat(lease.gone()).isNotDone();
+    assertThat(lease.entriesRemoved()).isNotDone();
     store.take("remove 1").complete(true);
-    assertThat(reports).containsExactly("released", "gone");
-    assertThat(lease.gone()).isCompleted();
+    assertThat(reports).containsExactly("released", "left");
+    assertThat(lease.entriesRemoved()).isCompleted();
   }
 
   @Test
@@ -111,7 +111,7 @@ class LeaseEndTest extends LeaseFixture {
     assertThat(time.timers()).as("the session's two, and the removal's").isEqualTo(3);
     time.pass(LIMIT);
     script.inLane(script.context.sessions::close);
-    script.inLane(() -> lease.revoke(LossReason.REVOKED));
+    script.inLane(() -> lease.lose(LossReason.REVOKED));
 
     assertThat(reports).containsOnlyOnce("released").doesNotContain("lost AT_MOST_ELAPSED");
     assertThat(script.events(CoordinationEvent.Lost.class)).isEmpty();
@@ -149,7 +149,7 @@ class LeaseEndTest extends LeaseFixture {
 
     lease.release();
 
-    assertThat(reports).containsExactly("lost EXPIRED", "gone");
+    assertThat(reports).containsExactly("lost EXPIRED", "left");
     assertThat(lease.lossReason()).contains(LossReason.EXPIRED);
   }
 
@@ -159,7 +159,7 @@ class LeaseEndTest extends LeaseFixture {
     lease.lost().thenAccept(reason -> reports.add("user: " + reason));
     time.pass(Duration.ofSeconds(3));
 
-    script.inLane(() -> lease.revoke(LossReason.CLIENT_CLOSED));
+    script.inLane(() -> lease.lose(LossReason.CLIENT_CLOSED));
 
     assertThat(reports).containsExactly("lost CLIENT_CLOSED");
     assertThat(store.asked()).containsExactly("remove 1");
@@ -179,8 +179,8 @@ class LeaseEndTest extends LeaseFixture {
   void onlyTheFirstLossCounts() {
     HeldLease lease = holdAtMost(LIMIT);
 
-    script.inLane(() -> lease.revoke(LossReason.CLIENT_CLOSED));
-    script.inLane(() -> lease.revoke(LossReason.REVOKED));
+    script.inLane(() -> lease.lose(LossReason.CLIENT_CLOSED));
+    script.inLane(() -> lease.lose(LossReason.REVOKED));
     time.pass(LIMIT.plus(Script.MARGIN));
 
     assertThat(reports).containsExactly("lost CLIENT_CLOSED");
@@ -193,11 +193,11 @@ class LeaseEndTest extends LeaseFixture {
     HeldLease lease = hold();
 
     script.inLane(script.context.sessions::close);
-    assertThat(reports).containsExactly("lost CLIENT_CLOSED", "gone");
-    assertThat(lease.gone()).isCompleted();
+    assertThat(reports).containsExactly("lost CLIENT_CLOSED", "left");
+    assertThat(lease.entriesRemoved()).isCompleted();
 
     lease.release();
-    assertThat(reports).containsExactly("lost CLIENT_CLOSED", "gone");
+    assertThat(reports).containsExactly("lost CLIENT_CLOSED", "left");
     assertThat(store.asked()).isEmpty();
   }
 
@@ -206,7 +206,7 @@ class LeaseEndTest extends LeaseFixture {
     HeldLease lease = holdAtMost(LIMIT);
     int timers = time.timers();
 
-    script.inLane(() -> lease.revoke(LossReason.REVOKED));
+    script.inLane(() -> lease.lose(LossReason.REVOKED));
     store.take("remove 1").complete(true);
 
     assertThat(time.timers()).isEqualTo(timers - 1);
@@ -269,7 +269,7 @@ class LeaseEndTest extends LeaseFixture {
   void aLossInterruptsTheScopesThread() {
     HeldLease lease = holdInterrupted(LIMIT);
 
-    script.inLane(() -> lease.revoke(LossReason.REVOKED));
+    script.inLane(() -> lease.lose(LossReason.REVOKED));
 
     assertThat(Thread.interrupted()).isTrue();
   }
@@ -294,7 +294,7 @@ class LeaseEndTest extends LeaseFixture {
 
     store.fail("beat", Outcome.SESSION_GONE);
 
-    assertThat(reports).containsExactly("lost SESSION_LOST", "gone");
+    assertThat(reports).containsExactly("lost SESSION_LOST", "left");
     assertThat(lease.isHeld()).isFalse();
     assertThat(store.asked()).isEmpty();
   }

@@ -69,7 +69,7 @@ class LeavingContenderTest extends ContenderFixture {
     assertThat(store.watched()).isEmpty();
     assertThat(reports).isEmpty();
     store.take("remove 1").complete(true);
-    assertThat(reports).containsExactly("gone");
+    assertThat(reports).containsExactly("left");
   }
 
   @Test
@@ -81,7 +81,7 @@ class LeavingContenderTest extends ContenderFixture {
     script.inLane(script.context.sessions::live);
 
     assertThat(store.asked()).containsExactly("remove 1");
-    assertThat(reports).containsExactly("gone");
+    assertThat(reports).containsExactly("left");
   }
 
   /** The next contender of the same client checks the clock as it enqueues. */
@@ -108,7 +108,7 @@ class LeavingContenderTest extends ContenderFixture {
     leave();
     script.time.pass(Script.SECOND_PAUSE);
 
-    assertThat(reports).containsExactly("gone");
+    assertThat(reports).containsExactly("left");
     assertThat(store.asked()).isEmpty();
   }
 
@@ -122,7 +122,7 @@ class LeavingContenderTest extends ContenderFixture {
     assertThat(script.context.sessions.isNeeded()).isFalse();
     store.take("open").complete(store.session());
 
-    assertThat(reports).containsExactly("gone");
+    assertThat(reports).containsExactly("left");
     assertThat(store.asked()).isEmpty();
   }
 
@@ -133,6 +133,6 @@ class LeavingContenderTest extends ContenderFixture {
 
     store.fail("open", Outcome.REFUSED);
 
-    assertThat(reports).containsExactly("refused", "gone");
+    assertThat(reports).containsExactly("refused", "left");
   }
 }

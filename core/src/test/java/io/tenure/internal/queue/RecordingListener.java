@@ -10,6 +10,7 @@ import java.util.Optional;
 final class RecordingListener implements Contender.Listener {
   final List<String> reports = new ArrayList<>();
   Runnable beforeLoss = () -> {};
+  Runnable afterGrant = () -> {};
   boolean waits = true;
   HeldLease lease;
   CoordinationException failure;
@@ -18,6 +19,7 @@ final class RecordingListener implements Contender.Listener {
   public void granted(HeldLease granted) {
     lease = granted;
     reports.add("granted " + granted.token().revision());
+    afterGrant.run();
   }
 
   @Override
@@ -41,7 +43,7 @@ final class RecordingListener implements Contender.Listener {
   }
 
   @Override
-  public void gone() {
-    reports.add("gone");
+  public void left() {
+    reports.add("left");
   }
 }

@@ -26,7 +26,7 @@ class RemovalTest extends ContenderFixture {
 
     store.take("remove 1").complete(true);
 
-    assertThat(reports).containsExactly("gone");
+    assertThat(reports).containsExactly("left");
     assertThat(underway()).isZero();
     assertThat(script.session().entries().all()).isEmpty();
   }
@@ -43,7 +43,7 @@ class RemovalTest extends ContenderFixture {
     assertThat(reports).isEmpty();
     store.take("remove 1").complete(false);
 
-    assertThat(reports).containsExactly("gone");
+    assertThat(reports).containsExactly("left");
     assertThat(underway()).isZero();
     assertThat(script.events(CoordinationEvent.Retrying.class))
         .extracting(CoordinationEvent.Retrying::what)
@@ -81,7 +81,7 @@ class RemovalTest extends ContenderFixture {
     assertThat(underway()).isEqualTo(1);
     store.take("withdraw 1").complete(false);
 
-    assertThat(reports).containsExactly("gone");
+    assertThat(reports).containsExactly("left");
     assertThat(underway()).isZero();
   }
 
@@ -91,7 +91,7 @@ class RemovalTest extends ContenderFixture {
 
     store.fail("remove 1", Outcome.SESSION_GONE);
 
-    assertThat(reports).containsExactly("gone");
+    assertThat(reports).containsExactly("left");
     assertThat(underway()).isZero();
     assertThat(script.context.sessions.current()).isEmpty();
   }
@@ -106,7 +106,7 @@ class RemovalTest extends ContenderFixture {
     script.inLane(script.context.sessions::live);
     script.time.pass(Script.SECOND_PAUSE);
 
-    assertThat(reports).containsExactly("gone");
+    assertThat(reports).containsExactly("left");
     assertThat(store.asked()).doesNotContain("remove 1");
     assertThat(underway()).isZero();
   }
@@ -118,10 +118,10 @@ class RemovalTest extends ContenderFixture {
 
     script.inLane(script.context.sessions::close);
 
-    assertThat(reports).containsExactly("gone");
+    assertThat(reports).containsExactly("left");
     assertThat(underway()).isZero();
     script.time.pass(Script.PAUSE);
     assertThat(store.asked()).isEmpty();
-    assertThat(reports).containsExactly("gone");
+    assertThat(reports).containsExactly("left");
   }
 }

@@ -15,7 +15,7 @@ class LeaseMonitorTest {
   void aLossDoesNotWaitForCodeThatSynchronizesOnTheLease() throws Exception {
     Stage stage = new Stage();
     HeldLease lease = stage.lease((ended, loss) -> {});
-    Runnable loss = () -> lease.revoke(LossReason.SESSION_LOST);
+    Runnable loss = () -> lease.lose(LossReason.SESSION_LOST);
 
     synchronized (lease) {
       CompletableFuture.runAsync(() -> stage.context.lane.execute(loss)).get(10, TimeUnit.SECONDS);
