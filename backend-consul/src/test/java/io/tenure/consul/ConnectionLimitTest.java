@@ -4,6 +4,7 @@ import static io.tenure.testkit.Eventually.answer;
 import static io.tenure.testkit.Eventually.failure;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.spi.DaemonThread;
 import io.tenure.spi.StoreException;
@@ -16,15 +17,13 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** An agent that accepts no more connections from this machine. */
 class ConnectionLimitTest extends ConsulTest {
   private static final int CONNECTIONS = 10;
-
-  private final Deque<Socket> others = new ArrayDeque<>();
 
   @Test
   void aSessionIsOnlyOpenedWithAConnectionForItsRenewals() throws Exception {
@@ -36,19 +35,21 @@ class ConnectionLimitTest extends ConsulTest {
                     "{\"limits\": {\"http_max_conns_per_client\": %d}}".formatted(CONNECTIONS))
                 .start());
     ConsulBackend.Builder settings = ConsulBackend.builder(server.url()).sessionTtlMin(SHORT_TTL);
-    StoreSession session = session(started(settings, TTL));
-    for (int i = 0; i < CONNECTIONS; i++) {
-      others.push(closeLater(new Socket(server.host(), server.port())));
-    }
+    List<StoreSession> sessions = new ArrayList<>();
 
-    assertThat(failure(started(settings, TTL).openSession()))
+    // Until one fails: the agent also counts connections whose end it has yet to notice.
+    assertThatThrownBy(
+            () -> {
+              while (sessions.size() <= CONNECTIONS) {
+                sessions.add(answer(started(settings, TTL).openSession()));
+              }
+            })
         .hasMessageContaining("limits.http_max_conns_per_client");
+
+    assertThat(sessions).isNotEmpty();
     for (int i = 0; i < 5; i++) {
-      assertThat(answer(session.heartbeat())).isEqualTo(TTL);
+      sessions.forEach(session -> assertThat(answer(session.heartbeat())).isEqualTo(TTL));
     }
-    // For the end of the session.
-    others.pop().close();
-    others.pop().close();
   }
 
   /** An imitation of 1.9 and newer, which say why they close a connection. */
