@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * no leader, and a paused agent has it in its buffer. If an enqueue is applied after the removal of
  * its entry, the orphaned entry blocks the queue until the session ends.
  *
- * So a removal that may come before a late enqueue also writes a mark that the entry is withdrawn,
+ * So after an unanswered enqueue the core withdraws the entry, which also writes a mark for it,
  * and an enqueue creates its entry only if there is no such mark. Both are transactions, so no
  * entry is left in either order. The mark is held by the session and deleted with it.
  */
@@ -44,9 +43,6 @@ final class Entries {
   private final SessionRevisionKey revisionKey;
   private final TransactionGroups groups;
   private final String session;
-
-  /** How many enqueues of an entry were sent and not answered, by the key that withdraws it. */
-  private final Map<String, Integer> unanswered = new ConcurrentHashMap<>();
 
   Entries(
       Agent agent,
@@ -87,7 +83,7 @@ final class Entries {
   private CompletableFuture<List<Enqueued>> startAgain(
       List<Enqueued> enqueued, Map<QueueName, EntrySpec> specs) {
     return CompletableFuture.allOf(
-            enqueued.stream().map(it -> delete(it.self(), false)).toArray(CompletableFuture[]::new))
+            enqueued.stream().map(it -> remove(it.self(), false)).toArray(CompletableFuture[]::new))
         .thenApply(
             deleted -> {
               throw new StoreException(Outcome.NOT_DONE, "a part of " + specs + " was deleted");
@@ -99,15 +95,7 @@ final class Entries {
       Map<QueueName, EntrySpec> specs,
       Function<Transaction, CompletableFuture<Result>> send) {
     Mark sentAt = age.mark();
-    specs.forEach(
-        (queue, spec) -> unanswered.merge(keys.withdrawn(queue, spec.id()), 1, Integer::sum));
     return lock(what, specs, send)
-        .whenComplete(
-            (pairs, error) -> {
-              if (!isUnknown(error)) {
-                specs.forEach(this::answered);
-              }
-            })
         // A queue inside another one is returned twice if both were requested.
         .thenApply(pairs -> specs.size() == 1 ? pairs : pairs.stream().distinct().toList())
         .thenCompose(
@@ -121,11 +109,6 @@ final class Entries {
                   : startAgain(enqueued, specs);
             })
         .thenCompose(enqueued -> checkAge(sentAt, enqueued.get(0)).thenApply(checked -> enqueued));
-  }
-
-  private void answered(QueueName queue, EntrySpec spec) {
-    unanswered.computeIfPresent(
-        keys.withdrawn(queue, spec.id()), (key, n) -> n == 1 ? null : n - 1);
   }
 
   /**
@@ -223,12 +206,6 @@ final class Entries {
     return result.pairs();
   }
 
-  private static boolean isUnknown(@Nullable Throwable error) {
-    return error != null
-        && ErrorMapper.lost(ErrorMapper.Request.WRITE, "enqueue", error).outcome()
-            == Outcome.UNKNOWN;
-  }
-
   private Enqueued enqueued(QueueName queue, EntrySpec spec, List<Pair> pairs) {
     String key = keys.entry(queue, spec);
     long order =
@@ -279,17 +256,6 @@ final class Entries {
   }
 
   /**
-   * Removes an entry.
-   *
-   * @param isHead whether nothing is ahead of it
-   */
-  CompletableFuture<Boolean> remove(Entry own, boolean isHead) {
-    return unanswered.containsKey(keys.withdrawn(own.queue(), own.id()))
-        ? withdraw(own.queue(), own.id())
-        : delete(own, isHead);
-  }
-
-  /**
    * Reads whether an own entry is at the head of its queue, because its predecessor was.
    *
    * @return empty if the queue has to be read to find out
@@ -313,8 +279,12 @@ final class Entries {
                     .map(pair -> new QueueView(List.of(own), pair.modifyIndex())));
   }
 
-  /** Deletes an entry, and no later one with the same id, since each write has its own index. */
-  private CompletableFuture<Boolean> delete(Entry own, boolean isHead) {
+  /**
+   * Removes an entry, and no later one with the same id, since each write has its own index.
+   *
+   * @param isHead whether nothing is ahead of it
+   */
+  CompletableFuture<Boolean> remove(Entry own, boolean isHead) {
     return delete(own, own.order(), isHead)
         .thenCompose(
             result ->
@@ -355,7 +325,6 @@ final class Entries {
         .thenCompose(
             result -> {
               Queues.orElseFail(what, result);
-              unanswered.remove(mark);
               return queues.read(what, queue);
             })
         .thenCompose(
@@ -364,7 +333,7 @@ final class Entries {
               return Queues.entries(keys, queue, ours, Detail.NAMES).stream()
                   .filter(entry -> entry.id().equals(entryId))
                   .findFirst()
-                  .map(entry -> delete(entry, false))
+                  .map(entry -> remove(entry, false))
                   .orElse(CompletableFuture.completedFuture(false));
             });
   }

@@ -152,7 +152,7 @@ class EntriesTest extends ConsulTest {
   }
 
   @Test
-  void theRemovalOfAnEntryWithAnUnansweredEnqueueBehindItIsFinalToo() throws Exception {
+  void theWithdrawalOfAnEntryWithAnUnansweredEnqueueBehindItIsFinalToo() throws Exception {
     StoreServer server = SharedServer.get();
     TcpProxy proxy = closeLater(TcpProxy.to(server.host(), server.port()));
     StoreConnection backend =
@@ -172,8 +172,8 @@ class EntriesTest extends ConsulTest {
     Entry second = answered(() -> session.enqueue(queue, gone)).self();
     operator().delete(Keys.url(key(second)));
 
-    assertThat(answered(() -> session.remove(first))).isTrue();
-    assertThat(answered(() -> session.remove(second))).isFalse();
+    assertThat(answered(() -> session.withdraw(queue, first.id()))).isTrue();
+    assertThat(answered(() -> session.withdraw(queue, second.id()))).isFalse();
     for (EntrySpec spec : List.of(removed, gone)) {
       assertThat(withdrawn(spec)).hasSize(1);
       assertThat(refused(() -> session.enqueue(queue, spec))).isEqualTo(Outcome.REFUSED);

@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * partitioned with the request in its buffer. An enqueue that is applied after its entry was
  * removed would create an orphan, which blocks the queue for as long as the session lives.
  *
- * So a removal after an unanswered enqueue also marks the entry as withdrawn, and an enqueue
+ * So after an unanswered enqueue the core withdraws the entry, which also marks it, and an enqueue
  * creates its entry only without that mark. Both are transactions, and no entry is left in either
  * order. The mark is deleted with the session, after which no enqueue can succeed.
  */
@@ -48,9 +47,6 @@ final class Entries {
   private final TxnGroups groups;
   private final QueueHeads heads;
   private final Owners owners;
-
-  /** How many enqueues of an entry were sent and not answered, by the key that withdraws it. */
-  private final Map<ByteString, Integer> unanswered = new ConcurrentHashMap<>();
 
   Entries(Requests requests, Connection connection, Keys keys, long leaseId) {
     this.requests = requests;
@@ -110,32 +106,16 @@ final class Entries {
       String what,
       Map<QueueName, EntrySpec> specs,
       Function<TxnRequest, CompletableFuture<TxnResponse>> send) {
-    List<ByteString> marks = new ArrayList<>();
-    specs.forEach((queue, spec) -> marks.add(keys.withdrawn(queue, spec.id())));
-    boolean mayExist = marks.stream().anyMatch(unanswered::containsKey);
-    marks.forEach(mark -> unanswered.merge(mark, 1, Integer::sum));
     TxnRequest creation = creation(specs);
-    Supplier<CompletableFuture<TxnResponse>> createOrRead =
-        () -> send.apply(creation.toBuilder().addAllFailure(reads(specs)).build());
-    // A first request creates the entries, so it does not contain the reads.
-    CompletableFuture<TxnResponse> sent =
-        mayExist
-            ? createOrRead.get()
-            : send.apply(creation)
-                .thenCompose(
-                    answer ->
-                        answer.getSucceeded()
-                            ? CompletableFuture.completedFuture(answer)
-                            : createOrRead.get());
-    return sent.exceptionallyCompose(error -> readIfNoSpace(what, creation, specs, error))
-        .thenCompose(answer -> withOwners(what, specs.keySet(), answer))
-        .whenComplete(
-            (answer, error) -> {
-              if (!isUnknown(error)) {
-                marks.forEach(
-                    mark -> unanswered.computeIfPresent(mark, (key, n) -> n == 1 ? null : n - 1));
-              }
-            });
+    // Nearly every request creates the entries, so only a second one contains the reads.
+    return send.apply(creation)
+        .thenCompose(
+            answer ->
+                answer.getSucceeded()
+                    ? CompletableFuture.completedFuture(answer)
+                    : send.apply(creation.toBuilder().addAllFailure(reads(specs)).build()))
+        .exceptionallyCompose(error -> readIfNoSpace(what, creation, specs, error))
+        .thenCompose(answer -> withOwners(what, specs.keySet(), answer));
   }
 
   /** Without the owners nothing is known of those ahead, but the entries exist. */
@@ -209,11 +189,6 @@ final class Entries {
             });
   }
 
-  private static boolean isUnknown(@Nullable Throwable error) {
-    return error != null
-        && Codes.explain(Effect.WRITE, "enqueue", error).outcome() == Outcome.UNKNOWN;
-  }
-
   /** The answer for one entry, whose responses begin at an index. */
   private Enqueued enqueued(QueueName queue, EntrySpec spec, TxnResponse answer, int index) {
     long version = answer.getHeader().getRevision();
@@ -245,35 +220,13 @@ final class Entries {
   }
 
   CompletableFuture<Boolean> remove(Entry own) {
-    String what = "remove " + own;
-    ByteString key = keys.entry(own);
-    ByteString mark = keys.withdrawn(own.queue(), own.id());
-    TxnRequest removal = Protocol.removal(key, own.order());
-    if (!unanswered.containsKey(mark)) {
-      return groups.send(what, own.queue(), removal).thenApply(TxnResponse::getSucceeded);
-    }
-    TxnRequest withMark =
-        removal.toBuilder()
-            .addSuccess(withdrawal(mark))
-            // Created by a late enqueue, if an earlier attempt removed the entry without a mark.
-            .addFailure(Protocol.delete(key))
-            .addFailure(withdrawal(mark))
-            .build();
-    return requests
-        .txn(what, withMark)
-        .exceptionallyCompose(
-            error -> removeIfNoSpace(what, error, () -> requests.txn(what, removal)))
-        .thenApply(
-            answer -> {
-              unanswered.remove(mark);
-              return answer.getSucceeded();
-            });
+    return groups
+        .send("remove " + own, own.queue(), Protocol.removal(keys.entry(own), own.order()))
+        .thenApply(TxnResponse::getSucceeded);
   }
 
   CompletableFuture<Boolean> removeHead(Entry own) {
-    return unanswered.containsKey(keys.withdrawn(own.queue(), own.id()))
-        ? remove(own)
-        : heads.remove(own, Protocol.removal(keys.entry(own), own.order()), () -> remove(own));
+    return heads.remove(own, Protocol.removal(keys.entry(own), own.order()), () -> remove(own));
   }
 
   CompletableFuture<Optional<QueueView>> readHead(Entry own, Entry predecessor) {
@@ -286,7 +239,7 @@ final class Entries {
     RangeRequest everyone = Protocol.owned(keys.queue(queue));
     TxnRequest withdrawal =
         TxnRequest.newBuilder()
-            .addSuccess(withdrawal(mark))
+            .addSuccess(Protocol.put(mark, NOTHING, leaseId))
             .addSuccess(Protocol.get(everyone))
             .build();
     return requests
@@ -301,10 +254,7 @@ final class Entries {
                             .range(what, everyone)
                             .thenCompose(found -> remove(what, queue, entryId, found))))
         .thenCompose(
-            answer -> {
-              unanswered.remove(mark);
-              return remove(what, queue, entryId, answer.getResponses(1).getResponseRange());
-            });
+            answer -> remove(what, queue, entryId, answer.getResponses(1).getResponseRange()));
   }
 
   /** Removes an entry of this session if it is among those that were found. */
@@ -341,10 +291,6 @@ final class Entries {
 
   private boolean isEntry(QueueName queue, KeyValue kv, String entryId) {
     return keys.entryName(queue, kv.getKey()).filter(name -> name.id().equals(entryId)).isPresent();
-  }
-
-  private RequestOp withdrawal(ByteString mark) {
-    return Protocol.put(mark, NOTHING, leaseId);
   }
 
   CompletableFuture<@Nullable Void> update(Entry own, byte[] payload) {

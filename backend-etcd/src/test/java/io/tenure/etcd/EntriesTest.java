@@ -152,7 +152,7 @@ class EntriesTest extends StoreTest {
   }
 
   @Test
-  void theRemovalOfAnEntryWithAnUnansweredEnqueueBehindItIsFinalToo() throws Exception {
+  void theWithdrawalOfAnEntryWithAnUnansweredEnqueueBehindItIsFinalToo() throws Exception {
     TcpProxy proxy = proxy();
     StoreConnection backend =
         started(
@@ -167,7 +167,7 @@ class EntriesTest extends StoreTest {
     assertThat(Await.outcome(lost)).isEqualTo(Outcome.UNKNOWN);
     proxy.heal();
     Entry own = Await.answered(() -> session.enqueue(queue, spec)).self();
-    Await.answered(() -> session.remove(own));
+    Await.answered(() -> session.withdraw(queue, own.id()));
 
     assertThat(etcd.keys("tenure/.withdrawn/" + queue + "/" + spec.id())).hasSize(1);
     assertThat(Await.outcome(session.enqueue(queue, spec))).isEqualTo(Outcome.REFUSED);

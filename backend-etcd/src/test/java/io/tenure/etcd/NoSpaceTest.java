@@ -106,13 +106,13 @@ class NoSpaceTest extends StoreTest {
     proxy.heal();
     Entry own = Await.answered(() -> session.enqueue(queue, spec)).self();
     fill();
-    assertThat(Await.outcome(session.remove(own))).isEqualTo(Outcome.UNKNOWN);
+    assertThat(Await.outcome(session.withdraw(queue, own.id()))).isEqualTo(Outcome.UNKNOWN);
     assertThat(keys(queue)).isEmpty();
 
     makeRoom();
     // The same request again, as a server may still have it in its buffer.
     Await.get(session.enqueue(queue, spec));
-    Await.get(session.remove(own));
+    Await.get(session.withdraw(queue, own.id()));
     assertThat(keys(queue)).isEmpty();
     assertThat(Await.outcome(session.enqueue(queue, spec))).isEqualTo(Outcome.REFUSED);
   }

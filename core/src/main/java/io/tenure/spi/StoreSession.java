@@ -110,8 +110,9 @@ public interface StoreSession {
   }
 
   /**
-   * Finds and removes an entry of this session whose enqueue was never answered. After the answer,
-   * the store does not apply earlier requests for the entry, even if they arrive later.
+   * Finds and removes an entry of this session for which an enqueue was never answered, also if a
+   * repeated one was. After the answer, the store does not apply earlier requests for the entry,
+   * even if they arrive later. The core knows which entries these are, so {@link #remove} need not.
    *
    * @param queue the queue
    * @param entryId the entry's id

@@ -39,6 +39,22 @@ abstract class OrphanContract extends ContractGroup {
     assertThat(clients.join("b").lock("x").tryAcquire()).get().matches(Lease::isHeld);
   }
 
+  /** The first attempt may still be on its way, and would create a removed entry again. */
+  @Test
+  void anEntryWhoseEnqueueWasRepeatedIsWithdrawnAtItsRelease() throws InterruptedException {
+    TestClient a = clients.join("a");
+    a.faults().next(StoreCall.ENQUEUE).fail(Outcome.UNKNOWN);
+    Lease lease = a.lock("x").acquire();
+    CompletableFuture<Lease> next = clients.join("b").lock("x").acquireAsync();
+    awaitEntries(lockQueue("x"), 2);
+
+    answer(lease.releaseAsync());
+
+    assertThat(a.faults().calls(StoreCall.WITHDRAW)).isPositive();
+    answer(next).close();
+    assertThat(a.lock("x").acquire().isHeld()).isTrue();
+  }
+
   @Test
   @DisplayName("Immortal locks: nothing renews an acquire that was interrupted")
   void anInterruptedAcquireLeavesNoEntryThatRenewalsKeepAlive() throws InterruptedException {

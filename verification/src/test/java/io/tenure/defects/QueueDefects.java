@@ -175,6 +175,13 @@ final class QueueDefects {
                   Set.of("LOST_ANSWER", "ANSWERS_CUT", "LOSS"),
                   "no wake-up is lost")
               .inContract("Orphans.anEntryWhoseAnswerWasLostIsRemovedWhenItsCallerGivesUp"),
+          // The unanswered attempt arrives after the removal, and creates an orphan.
+          CoreDefect.of(
+                  "REPEATED_ENQUEUE_NOT_WITHDRAWN",
+                  "internal/queue/QueueEntry.java",
+                  "known == null || enqueuedLate",
+                  "known == null")
+              .inContract("Orphans.anEntryWhoseEnqueueWasRepeatedIsWithdrawnAtItsRelease"),
           // Redisson 2714: an acquire continues although its caller has given up.
           CoreDefect.of(
                   "ANSWER_AFTER_THE_END_IS_DROPPED",

@@ -316,7 +316,8 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     removal =
         new EntryRemoval(
             () -> {
-              if (known == null) {
+              // An unanswered enqueue may still reach the store, and would create it again.
+              if (known == null || enqueuedLate) {
                 return session.store.withdraw(queue(), id());
               }
               return isHead ? session.store.removeHead(known) : session.store.remove(known);

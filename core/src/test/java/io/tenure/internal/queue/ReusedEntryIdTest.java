@@ -55,13 +55,13 @@ class ReusedEntryIdTest extends ContenderFixture {
   }
 
   @Test
-  void anEnqueueWithoutAnAnswerTakesTheIdOutOfUse() {
+  void anEnqueueWithoutAnAnswerEndsInAWithdrawalAndTakesTheIdOutOfUse() {
     enter();
     store.fail("enqueue 1", Outcome.UNKNOWN);
     script.time.pass(Script.PAUSE);
     store.enqueued(1, 7);
     release();
-    store.take("remove 1").complete(true);
+    store.take("withdraw 1").complete(true);
 
     assertThat(nextEntryHasTheSameId()).isFalse();
   }

@@ -8,17 +8,13 @@ import io.tenure.spi.EntryListener;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.Mutation;
 import io.tenure.spi.QueueName;
-import io.tenure.spi.StoreException;
-import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
 import io.tenure.spi.WriteOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -27,12 +23,7 @@ final class SimulatedSession implements StoreSession {
   private final StoreProfile profile;
   private final StoredSession stored;
 
-  /** The number of unanswered enqueues of an entry, which the store may still apply. */
-  private final Map<EntryId, Integer> unanswered = new HashMap<>();
-
   private final List<SimulatedWait> waits = new ArrayList<>();
-
-  private record EntryId(QueueName queue, String id) {}
 
   SimulatedSession(NetworkLink link, StoreProfile profile, StoredSession stored) {
     this.link = link;
@@ -72,35 +63,12 @@ final class SimulatedSession implements StoreSession {
 
   @Override
   public CompletionStage<List<Enqueued>> enqueueAll(Map<QueueName, EntrySpec> specs) {
-    specs.forEach(
-        (queue, spec) -> unanswered.merge(new EntryId(queue, spec.id()), 1, Integer::sum));
-    // A separate future, since the client may remove the entry as soon as it sees the answer.
-    CompletableFuture<List<Enqueued>> answer = new CompletableFuture<>();
-    Futures.whenOver(
-        link.request(() -> link.store().enqueueAll(stored, specs)),
-        (enqueued, error) -> {
-          if (!(error instanceof StoreException e && e.outcome() == Outcome.UNKNOWN)) {
-            specs.forEach(this::answered);
-          }
-          if (error == null) {
-            answer.complete(enqueued);
-          } else {
-            answer.completeExceptionally(error);
-          }
-        });
-    return answer;
-  }
-
-  private void answered(QueueName queue, EntrySpec spec) {
-    unanswered.computeIfPresent(
-        new EntryId(queue, spec.id()), (id, count) -> count == 1 ? null : count - 1);
+    return link.request(() -> link.store().enqueueAll(stored, specs));
   }
 
   @Override
   public CompletionStage<Boolean> remove(Entry own) {
-    return unanswered.containsKey(new EntryId(own.queue(), own.id()))
-        ? withdraw(own.queue(), own.id())
-        : link.request(() -> link.store().remove(stored, own));
+    return link.request(() -> link.store().remove(stored, own));
   }
 
   @Override
