@@ -1,25 +1,21 @@
 package io.tenure.consul;
 
-import io.tenure.Subscription;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntryListener;
 import io.tenure.spi.EntrySpec;
+import io.tenure.spi.EntrySubscription;
 import io.tenure.spi.StoreException;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A watch on one entry until it is gone: its key was deleted, created again, or is no longer held
  * by a session.
  */
-final class Departure implements Follower, Subscription {
+final class Departure extends EntrySubscription implements Follower {
   private final Keys keys;
   private final Entry entry;
-  private final EntryListener listener;
   private final Set<Departure> running;
-  private final AtomicBoolean over = new AtomicBoolean();
-  private volatile boolean revoked;
 
   /**
    * Prepares a watch.
@@ -27,9 +23,9 @@ final class Departure implements Follower, Subscription {
    * @param running the session's watches, from which this one removes itself at its end
    */
   Departure(Keys keys, Entry entry, EntryListener listener, Set<Departure> running) {
+    super(listener);
     this.keys = keys;
     this.entry = entry;
-    this.listener = listener;
     this.running = running;
   }
 
@@ -48,48 +44,32 @@ final class Departure implements Follower, Subscription {
   @Override
   public boolean isAffectedBy(Snapshot shared) {
     Optional<Pair> found = shared.find(keys, entry);
-    return found.isEmpty() || (isRevoked(found) && !revoked);
+    return found.isEmpty() || (hasRevocation(found) && !isRevoked());
   }
 
   @Override
   public boolean see(Snapshot now) {
     Optional<Pair> found = now.find(keys, entry);
-    if (found.isEmpty() && end()) {
-      listener.deleted();
-    } else if (isRevoked(found) && !revoked && !isOver()) {
-      revoked = true;
-      listener.revoked();
+    if (found.isEmpty()) {
+      deleted();
+    } else if (hasRevocation(found)) {
+      revoked();
     }
     return found.isPresent();
   }
 
-  private static boolean isRevoked(Optional<Pair> found) {
+  private static boolean hasRevocation(Optional<Pair> found) {
     return found.filter(pair -> EntrySpec.isRevoked(pair.bytes())).isPresent();
   }
 
   @Override
   public void fail(StoreException e) {
-    if (end()) {
-      listener.failed(e);
-    }
-  }
-
-  private boolean end() {
-    boolean first = over.compareAndSet(false, true);
-    if (first) {
-      running.remove(this);
-    }
-    return first;
-  }
-
-  @Override
-  public boolean isOver() {
-    return over.get();
+    failed(e);
   }
 
   /** The query continues until the servers answer it; see {@link Feed}. */
   @Override
-  public void close() {
-    end();
+  protected void unregister() {
+    running.remove(this);
   }
 }

@@ -185,7 +185,7 @@ final class Departures {
     try {
       change.run();
       gone = watched.removeGone();
-      revoked = watched.newlyRevoked();
+      revoked = watched.revoked();
       // An unused watch stays open for a while.
       if (watched.isUnused() && known.get(watched.name()) == watched) {
         unused.computeIfAbsent(watched, its -> new Unused());

@@ -8,6 +8,7 @@ import io.etcd.jetcd.api.WatchCreateRequest;
 import io.tenure.Subscription;
 import io.tenure.spi.EntryListener;
 import io.tenure.spi.EntrySpec;
+import io.tenure.spi.EntrySubscription;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.StoreException;
 import java.util.List;
@@ -125,30 +126,25 @@ final class WatchedKey extends Watch {
     if (!removed.isEmpty()) {
       listeners = listeners.stream().filter(condition.negate()).toList();
     }
-    return removed.stream().map(it -> it.listener).toList();
+    return List.copyOf(removed);
   }
 
-  /** Returns the listeners to which the revocation of their entry has yet to be reported. */
-  List<EntryListener> newlyRevoked() {
-    List<Member> found =
-        listeners.stream().filter(it -> it.created == revoked && !it.isRevoked).toList();
-    found.forEach(it -> it.isRevoked = true);
-    return found.stream().map(it -> it.listener).toList();
+  /** Returns the listeners whose entry is revoked. */
+  List<EntryListener> revoked() {
+    return List.copyOf(listeners.stream().filter(it -> it.created == revoked).toList());
   }
 
   /** A listener for one of the entries. */
-  private final class Member implements Subscription {
+  private final class Member extends EntrySubscription {
     private final long created;
-    private final EntryListener listener;
-    private boolean isRevoked;
 
     Member(long created, EntryListener listener) {
+      super(listener);
       this.created = created;
-      this.listener = listener;
     }
 
     @Override
-    public void close() {
+    protected void unregister() {
       departures.update(WatchedKey.this, () -> remove(it -> it == this));
     }
   }

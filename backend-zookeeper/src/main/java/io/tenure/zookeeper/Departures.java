@@ -5,6 +5,7 @@ import io.tenure.Subscription;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.EntryListener;
 import io.tenure.spi.EntrySpec;
+import io.tenure.spi.EntrySubscription;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.util.ArrayList;
@@ -47,7 +48,14 @@ final class Departures {
   }
 
   /** Watches the node of an entry. */
-  Subscription watch(String path, EntryListener listener) {
+  Subscription watch(String path, EntryListener subscriber) {
+    EntrySubscription listener =
+        new EntrySubscription(subscriber) {
+          @Override
+          protected void unregister() {
+            cancel(path, this);
+          }
+        };
     Optional<StoreException> refusal;
     boolean first = false;
     boolean revoked = false;
@@ -75,7 +83,7 @@ final class Departures {
     } else if (revoked) {
       listener.revoked();
     }
-    return () -> cancel(path, listener);
+    return listener;
   }
 
   /** Fails all present and future watches with a reason. */
@@ -147,7 +155,7 @@ final class Departures {
       List<EntryListener> notified;
       lock.lock();
       try {
-        notified = revoked ? List.of() : listeners;
+        notified = listeners;
         revoked = true;
       } finally {
         lock.unlock();

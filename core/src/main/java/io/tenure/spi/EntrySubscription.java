@@ -1,0 +1,89 @@
+package io.tenure.spi;
+
+import io.tenure.Subscription;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+
+/**
+ * One listener's watch on an entry, as a backend returns it. The backend reports whatever it sees,
+ * however often; the listener gets the revocation once, the end once, and neither after the end or
+ * {@link #close}.
+ *
+ * <p>Thread-safe. The listener is called on the reporting thread, which must not hold a lock. A
+ * report that has begun may overlap with the end.
+ */
+public abstract class EntrySubscription implements EntryListener, Subscription {
+  private static final int OPEN = 0;
+  private static final int REVOKED = 1;
+  private static final int OVER = 2;
+
+  /** Not an object for each, since every held lock has a watch. */
+  private static final AtomicIntegerFieldUpdater<EntrySubscription> STATE =
+      AtomicIntegerFieldUpdater.newUpdater(EntrySubscription.class, "state");
+
+  private final EntryListener listener;
+  private volatile int state = OPEN;
+
+  /**
+   * Creates an open one.
+   *
+   * @param listener gets the reports
+   */
+  protected EntrySubscription(EntryListener listener) {
+    this.listener = listener;
+  }
+
+  /** Lets the backend forget this watch. Called once, at its end, before the listener. */
+  protected abstract void unregister();
+
+  @Override
+  public final void deleted() {
+    if (end()) {
+      listener.deleted();
+    }
+  }
+
+  @Override
+  public final void failed(Throwable cause) {
+    if (end()) {
+      listener.failed(cause);
+    }
+  }
+
+  @Override
+  public final void revoked() {
+    if (STATE.compareAndSet(this, OPEN, REVOKED)) {
+      listener.revoked();
+    }
+  }
+
+  @Override
+  public final void close() {
+    end();
+  }
+
+  private boolean end() {
+    boolean first = STATE.getAndSet(this, OVER) != OVER;
+    if (first) {
+      unregister();
+    }
+    return first;
+  }
+
+  /**
+   * Returns whether a revocation was reported, and the watch goes on.
+   *
+   * @return false after the end
+   */
+  public final boolean isRevoked() {
+    return state == REVOKED;
+  }
+
+  /**
+   * Returns whether the watch has ended or was closed.
+   *
+   * @return true if nothing is reported any more
+   */
+  public final boolean isOver() {
+    return state == OVER;
+  }
+}
