@@ -50,7 +50,7 @@ final class ConsulSession implements StoreSession {
   private final Entries entries;
   private final Cells cells;
   private final Followers followers;
-  private final Set<Departure> departures = ConcurrentHashMap.newKeySet();
+  private final Set<EntryWatch> entryWatches = ConcurrentHashMap.newKeySet();
   private final AtomicInteger heartbeats = new AtomicInteger();
   private final CompletableFuture<StoreException> ended;
   private final AtomicBoolean closing = new AtomicBoolean();
@@ -183,8 +183,8 @@ final class ConsulSession implements StoreSession {
 
   @Override
   public Subscription watch(Entry entry, long fromVersion, EntryListener listener) {
-    Departure departure = new Departure(keys, entry, listener, departures);
-    departures.add(departure);
+    EntryWatch departure = new EntryWatch(keys, entry, listener, entryWatches);
+    entryWatches.add(departure);
     if (!closing.get()) {
       followers.follow(departure, fromVersion);
     }
@@ -240,7 +240,7 @@ final class ConsulSession implements StoreSession {
   @Override
   public CompletionStage<@Nullable Void> close() {
     if (closing.compareAndSet(false, true)) {
-      departures.forEach(departure -> departure.fail(gone("watch an entry")));
+      entryWatches.forEach(departure -> departure.fail(gone("watch an entry")));
     }
     if (closed.isDone()) {
       return closed();

@@ -191,10 +191,10 @@ final class Connection implements AutoCloseable {
   /** A request or stream has failed. If the member is the cause, switches to the next one. */
   void failed(GrpcChannel through, Throwable error) {
     if (source.isEmpty()) {
-      closedByOwner |= Codes.isShutDown(error);
+      closedByOwner |= ErrorMapper.isShutDown(error);
       return;
     }
-    if (!Codes.isMembersFault(error)) {
+    if (!ErrorMapper.isMembersFault(error)) {
       return;
     }
     lock.lock();

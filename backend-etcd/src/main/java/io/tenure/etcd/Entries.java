@@ -7,7 +7,7 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
-import io.tenure.etcd.Codes.Effect;
+import io.tenure.etcd.ErrorMapper.Effect;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
@@ -44,7 +44,7 @@ final class Entries {
   private final Keys keys;
   private final long leaseId;
 
-  private final TxnGroups groups;
+  private final TransactionGroups groups;
   private final QueueHeads heads;
   private final Owners owners;
 
@@ -52,7 +52,7 @@ final class Entries {
     this.requests = requests;
     this.keys = keys;
     this.leaseId = leaseId;
-    this.groups = new TxnGroups(requests, connection);
+    this.groups = new TransactionGroups(requests, connection);
     this.heads = new QueueHeads(requests, keys, leaseId);
     this.owners = new Owners(requests, keys);
   }
@@ -165,8 +165,8 @@ final class Entries {
    */
   private CompletableFuture<TxnResponse> readIfNoSpace(
       String what, TxnRequest creation, Map<QueueName, EntrySpec> specs, Throwable error) {
-    StoreException failure = Codes.explain(Effect.WRITE, what, error);
-    if (!Codes.isNoSpace(failure)) {
+    StoreException failure = ErrorMapper.explain(Effect.WRITE, what, error);
+    if (!ErrorMapper.isNoSpace(failure)) {
       return CompletableFuture.failedFuture(failure);
     }
     TxnRequest read =
@@ -278,8 +278,8 @@ final class Entries {
    */
   private static <A> CompletableFuture<A> removeIfNoSpace(
       String what, Throwable error, Supplier<CompletableFuture<?>> removal) {
-    StoreException failure = Codes.explain(Effect.WRITE, what, error);
-    return Codes.isNoSpace(failure)
+    StoreException failure = ErrorMapper.explain(Effect.WRITE, what, error);
+    return ErrorMapper.isNoSpace(failure)
         ? removal
             .get()
             .handle(

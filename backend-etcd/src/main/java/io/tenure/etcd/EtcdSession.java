@@ -3,7 +3,7 @@ package io.tenure.etcd;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.etcd.jetcd.api.LeaseRevokeRequest;
 import io.tenure.Subscription;
-import io.tenure.etcd.Codes.Effect;
+import io.tenure.etcd.ErrorMapper.Effect;
 import io.tenure.etcd.RegressionDetector.Mark;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
@@ -46,8 +46,8 @@ final class EtcdSession implements StoreSession {
   private final Cells cells;
   private final Optional<ClosureDetector> closure;
   private final Set<EtcdSession> siblings;
-  private final Departures departures;
-  private final Departures ownDepartures;
+  private final EntryWatches entryWatches;
+  private final EntryWatches ownEntryWatches;
   private final AtomicBoolean closing = new AtomicBoolean();
 
   /** Whether the core knows that the store has lost history. */
@@ -78,15 +78,15 @@ final class EtcdSession implements StoreSession {
     this.queues = new Queues(requests, keys);
     this.entries = new Entries(requests, connection, keys, leaseId);
     this.cells = new Cells(requests, keys);
-    this.departures = departures(store, false);
-    this.ownDepartures = departures(store, true);
+    this.entryWatches = entryWatches(store, false);
+    this.ownEntryWatches = entryWatches(store, true);
     this.closure =
         connection.isOwn() ? Optional.empty() : Optional.of(new ClosureDetector(connection));
     closure.ifPresent(ClosureDetector::open);
   }
 
-  private Departures departures(Store.Parts store, boolean own) {
-    return new Departures(
+  private EntryWatches entryWatches(Store.Parts store, boolean own) {
+    return new EntryWatches(
         store.watches(),
         keys,
         own,
@@ -174,12 +174,12 @@ final class EtcdSession implements StoreSession {
   /** The version is not needed, since the entry is identified by its create revision. */
   @Override
   public Subscription watch(Entry entry, long fromVersion, EntryListener listener) {
-    return departures.watch(entry, listener);
+    return entryWatches.watch(entry, listener);
   }
 
   @Override
   public Subscription watchOwn(Entry own, long fromVersion, EntryListener listener) {
-    return ownDepartures.watch(own, listener);
+    return ownEntryWatches.watch(own, listener);
   }
 
   /** Sends a request, and fails it if the session is known to have ended before or afterwards. */
@@ -195,7 +195,8 @@ final class EtcdSession implements StoreSession {
               .handle(
                   (answer, error) -> {
                     if (error != null) {
-                      return this.<T>failed(Codes.explain(Effect.WRITE, "use the session", error));
+                      return this.<T>failed(
+                          ErrorMapper.explain(Effect.WRITE, "use the session", error));
                     }
                     requireSameStore();
                     return CompletableFuture.completedFuture(answer);
@@ -219,7 +220,7 @@ final class EtcdSession implements StoreSession {
             result.complete(value);
           } else {
             result.completeExceptionally(error);
-            regressionReported = regressionReported || isRegression(Codes.unwrap(error));
+            regressionReported = regressionReported || isRegression(ErrorMapper.unwrap(error));
           }
         });
     return result;
@@ -287,8 +288,8 @@ final class EtcdSession implements StoreSession {
   public CompletionStage<@Nullable Void> close() {
     if (closing.compareAndSet(false, true)) {
       closure.ifPresent(ClosureDetector::stop);
-      departures.close(closedException());
-      ownDepartures.close(closedException());
+      entryWatches.close(closedException());
+      ownEntryWatches.close(closedException());
     }
     lock.lock();
     try {
@@ -317,7 +318,7 @@ final class EtcdSession implements StoreSession {
         .handle(
             (answer, error) -> {
               if (error != null) {
-                StoreException known = Codes.explain(Effect.WRITE, "close a session", error);
+                StoreException known = ErrorMapper.explain(Effect.WRITE, "close a session", error);
                 if (known.outcome() != Outcome.SESSION_GONE) {
                   throw known;
                 }

@@ -3,7 +3,7 @@ package io.tenure.etcd;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.TxnRequest;
-import io.tenure.etcd.Codes.Effect;
+import io.tenure.etcd.ErrorMapper.Effect;
 import io.tenure.spi.Entry;
 import io.tenure.spi.QueueView;
 import io.tenure.spi.RemovedHeads;
@@ -74,7 +74,7 @@ final class QueueHeads {
             })
         .exceptionallyCompose(
             error ->
-                Codes.isNoSpace(Codes.explain(Effect.WRITE, what, error))
+                ErrorMapper.isNoSpace(ErrorMapper.explain(Effect.WRITE, what, error))
                     ? plain.get()
                     : CompletableFuture.failedFuture(error));
   }

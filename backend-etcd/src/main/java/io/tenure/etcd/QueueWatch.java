@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.tenure.Subscription;
-import io.tenure.etcd.Codes.Effect;
+import io.tenure.etcd.ErrorMapper.Effect;
 import io.tenure.spi.Detail;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.QueueView;
@@ -80,7 +80,7 @@ final class QueueWatch extends Watch implements Subscription {
         .whenComplete(
             (shown, error) -> {
               if (error != null) {
-                fail(Codes.explain(Effect.READ, "watch " + queue, error));
+                fail(ErrorMapper.explain(Effect.READ, "watch " + queue, error));
               } else if (changes.addAndGet(-answered) > 0 && !isEnded()) {
                 round();
               }

@@ -63,7 +63,7 @@ final class RegressionDetector {
   }
 
   static boolean isOutdated(Throwable error) {
-    return Codes.unwrap(error) instanceof OutdatedException;
+    return ErrorMapper.unwrap(error) instanceof OutdatedException;
   }
 
   Mark mark() {

@@ -12,7 +12,7 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.stub.StreamObserver;
-import io.tenure.etcd.Codes.Effect;
+import io.tenure.etcd.ErrorMapper.Effect;
 import io.tenure.etcd.RegressionDetector.Mark;
 import io.tenure.spi.RequestTimeouts;
 import io.tenure.spi.StoreException;
@@ -135,8 +135,10 @@ final class Requests {
                     "cannot " + what + ": the application has closed its jetcd client",
                     error);
               }
-              throw Codes.explain(
-                  effect, Codes.isMembersFault(error) ? what + " at " + connection : what, error);
+              throw ErrorMapper.explain(
+                  effect,
+                  ErrorMapper.isMembersFault(error) ? what + " at " + connection : what,
+                  error);
             });
   }
 
@@ -161,10 +163,10 @@ final class Requests {
 
   /** Completes if the request had no effect, and a retry may succeed now. */
   private CompletableFuture<@Nullable Void> prepareRetry(GrpcChannel channel, Throwable error) {
-    if (Codes.isTokenRefused(error) && channel.credentials().isPresent()) {
+    if (ErrorMapper.isTokenRefused(error) && channel.credentials().isPresent()) {
       return connection.renewToken();
     }
-    return Codes.isRefusedByMember(error) || RegressionDetector.isOutdated(error)
+    return ErrorMapper.isRefusedByMember(error) || RegressionDetector.isOutdated(error)
         ? CompletableFuture.completedFuture(null)
         : CompletableFuture.failedFuture(error);
   }

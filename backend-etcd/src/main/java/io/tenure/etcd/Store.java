@@ -5,7 +5,7 @@ import io.etcd.jetcd.api.LeaseGrantResponse;
 import io.etcd.jetcd.api.TxnRequest;
 import io.tenure.Subscription;
 import io.tenure.Versioned;
-import io.tenure.etcd.Codes.Effect;
+import io.tenure.etcd.ErrorMapper.Effect;
 import io.tenure.etcd.RegressionDetector.Mark;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.ClientSpec;
@@ -177,7 +177,7 @@ final class Store implements StoreConnection {
               if (error == null) {
                 watch.begin(new Queues(parts.requests(), keys), parts.watches(), keys);
               } else {
-                watch.broken(Codes.explain(Effect.READ, "watch " + queue, error));
+                watch.broken(ErrorMapper.explain(Effect.READ, "watch " + queue, error));
               }
             });
     return watch;
@@ -203,7 +203,7 @@ final class Store implements StoreConnection {
         .exceptionally(
             error -> {
               // Sent requests have failed with a StoreException already.
-              throw Codes.explain(Effect.READ, what, error);
+              throw ErrorMapper.explain(Effect.READ, what, error);
             });
   }
 

@@ -69,7 +69,7 @@ final class Tokens {
                   if (error == null) {
                     applier.apply(headers);
                   } else {
-                    applier.fail(Status.UNAUTHENTICATED.withCause(Codes.unwrap(error)));
+                    applier.fail(Status.UNAUTHENTICATED.withCause(ErrorMapper.unwrap(error)));
                   }
                 });
       }
@@ -123,7 +123,7 @@ final class Tokens {
             })
         .exceptionallyCompose(
             error ->
-                Codes.isAuthenticationOff(error)
+                ErrorMapper.isAuthenticationOff(error)
                     ? CompletableFuture.completedFuture(new Metadata())
                     : CompletableFuture.failedFuture(error));
   }

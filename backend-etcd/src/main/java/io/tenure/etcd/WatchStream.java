@@ -13,7 +13,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
-import io.tenure.etcd.Codes.Effect;
+import io.tenure.etcd.ErrorMapper.Effect;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.util.ArrayDeque;
@@ -197,7 +197,7 @@ final class WatchStream implements ClientResponseObserver<WatchRequest, WatchRes
       }
       return;
     } catch (RuntimeException | Error e) {
-      failure = Codes.explain(Effect.READ, "send a watch request", e);
+      failure = ErrorMapper.explain(Effect.READ, "send a watch request", e);
     } finally {
       lock.unlock();
     }
@@ -285,7 +285,8 @@ final class WatchStream implements ClientResponseObserver<WatchRequest, WatchRes
     if (watch != null) {
       boolean compacted = response.getCompactRevision() > 0;
       watch.fail(
-          Codes.watchEnded(watch.what(), compacted ? "compacted" : response.getCancelReason()));
+          ErrorMapper.watchEnded(
+              watch.what(), compacted ? "compacted" : response.getCancelReason()));
       endIfDone();
     }
   }
@@ -309,7 +310,7 @@ final class WatchStream implements ClientResponseObserver<WatchRequest, WatchRes
     CallbackExecutor.BLOCKING.execute(
         () -> {
           owner.failed(channel, error);
-          end(Codes.explain(Effect.READ, "watch", error));
+          end(ErrorMapper.explain(Effect.READ, "watch", error));
         });
   }
 

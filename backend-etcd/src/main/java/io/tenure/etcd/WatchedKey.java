@@ -20,13 +20,13 @@ import java.util.stream.Stream;
  * entries may follow each other under one key; each has its own create revision.
  *
  * <p>Starts with a watch and a later read, so that events before the watch are covered by the read.
- * What it knows is guarded by the lock of {@link Departures}.
+ * What it knows is guarded by the lock of {@link EntryWatches}.
  */
 final class WatchedKey extends Watch {
   /** What a key is made from, which the entry keeps in memory anyway. */
   record Name(QueueName queue, String kind, String id) {}
 
-  private final Departures departures;
+  private final EntryWatches entryWatches;
   private final Name name;
   private List<Member> listeners = List.of();
 
@@ -35,8 +35,8 @@ final class WatchedKey extends Watch {
 
   private long revoked;
 
-  WatchedKey(Departures departures, Name name) {
-    this.departures = departures;
+  WatchedKey(EntryWatches entryWatches, Name name) {
+    this.entryWatches = entryWatches;
     this.name = name;
   }
 
@@ -46,22 +46,22 @@ final class WatchedKey extends Watch {
 
   @Override
   WatchCreateRequest request() {
-    return departures.request(name);
+    return entryWatches.request(name);
   }
 
   @Override
   void begun() {
-    departures.read(this);
+    entryWatches.read(this);
   }
 
   @Override
   void happened(List<Event> events) {
-    departures.happened(this, events);
+    entryWatches.happened(this, events);
   }
 
   @Override
   void broken(StoreException reason) {
-    departures.end(this, reason);
+    entryWatches.end(this, reason);
   }
 
   void read(RangeResponse found) {
@@ -145,7 +145,7 @@ final class WatchedKey extends Watch {
 
     @Override
     protected void unregister() {
-      departures.update(WatchedKey.this, () -> remove(it -> it == this));
+      entryWatches.update(WatchedKey.this, () -> remove(it -> it == this));
     }
   }
 }

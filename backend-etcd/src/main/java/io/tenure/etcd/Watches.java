@@ -3,7 +3,7 @@ package io.tenure.etcd;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.WatchCreateRequest;
-import io.tenure.etcd.Codes.Effect;
+import io.tenure.etcd.ErrorMapper.Effect;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ final class Watches implements WatchStream.Owner, AutoCloseable {
               if (error == null) {
                 stream(channel, watch);
               } else {
-                watch.fail(Codes.explain(Effect.READ, watch.what(), error));
+                watch.fail(ErrorMapper.explain(Effect.READ, watch.what(), error));
               }
             });
   }
@@ -103,8 +103,8 @@ final class Watches implements WatchStream.Owner, AutoCloseable {
    */
   @Override
   public void refused(Watch watch, String reason) {
-    StoreException refusal = Codes.watchEnded(watch.what(), reason);
-    boolean token = Codes.isToken(reason) || refusal.outcome() == Outcome.REFUSED;
+    StoreException refusal = ErrorMapper.watchEnded(watch.what(), reason);
+    boolean token = ErrorMapper.isToken(reason) || refusal.outcome() == Outcome.REFUSED;
     if (!token || !watch.triesAgain()) {
       watch.fail(refusal);
       return;
@@ -116,7 +116,7 @@ final class Watches implements WatchStream.Owner, AutoCloseable {
               if (error == null) {
                 begin(watch);
               } else {
-                watch.fail(Codes.explain(Effect.READ, watch.what(), error));
+                watch.fail(ErrorMapper.explain(Effect.READ, watch.what(), error));
               }
             });
   }

@@ -4,6 +4,25 @@
  * <p>{@link io.tenure.etcd.EtcdBackend} is the public API. jetcd manages the connection, TLS and
  * tokens. Requests use the protocol's own stubs on that connection, since they need a deadline,
  * must be sent only once, and must be matched to their answers.
+ *
+ * <p>For maintainers:
+ *
+ * <pre>
+ *   Store --&gt; Queues, QueueWatch, Cells: what needs no session
+ *     +-----&gt; EtcdSession --&gt; Entries --&gt; TransactionGroups
+ *                 +-----&gt; EntryWatches --&gt; Watches
+ *   all of them --&gt; Requests --&gt; ErrorMapper: done, not done or unknown
+ * </pre>
+ *
+ * <ul>
+ *   <li>A session is a lease, and an entry is a key with that lease ({@code Keys}). Its create
+ *       revision is its place in the queue, and its token.
+ *   <li>One transaction creates an entry and reads its queue. A key without a lease is no entry,
+ *       but not every answer shows leases ({@code Owners}).
+ *   <li>A request that has timed out may be applied after later ones, so a withdrawal leaves a
+ *       mark.
+ *   <li>An answered renewal does not prove that the lease lives on ({@code Proof}).
+ * </ul>
  */
 @NullMarked
 package io.tenure.etcd;

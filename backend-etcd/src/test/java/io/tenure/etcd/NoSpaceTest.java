@@ -14,7 +14,7 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.tenure.etcd.Codes.Effect;
+import io.tenure.etcd.ErrorMapper.Effect;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntrySpec;
@@ -147,7 +147,7 @@ class NoSpaceTest extends StoreTest {
           .whenComplete(
               (enqueued, error) -> {
                 if (error != null
-                    && Codes.explain(Effect.WRITE, "enqueue", error).outcome()
+                    && ErrorMapper.explain(Effect.WRITE, "enqueue", error).outcome()
                         == Outcome.NOT_DONE) {
                   notDone.add(spec.id());
                 }

@@ -115,7 +115,7 @@ class WatchesTest extends StoreTest {
     assertThat(streams() - streamsBefore).isLessThanOrEqualTo(1);
     enqueued.forEach(each -> session.remove(each.join().self()));
     Await.get(CompletableFuture.allOf(waits.toArray(CompletableFuture[]::new)));
-    Await.until("most watches are gone", () -> watchers() <= Departures.MOST_UNUSED);
+    Await.until("most watches are gone", () -> watchers() <= EntryWatches.MOST_UNUSED);
     Await.until("the watches are gone", () -> watchers() == 0);
   }
 

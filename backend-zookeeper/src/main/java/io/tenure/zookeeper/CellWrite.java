@@ -7,7 +7,7 @@ import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.WriteOutcome;
 import io.tenure.zookeeper.CellTransaction.Step;
-import io.tenure.zookeeper.Codes.Request;
+import io.tenure.zookeeper.ErrorMapper.Request;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -56,7 +56,7 @@ final class CellWrite {
     return attempt(1)
         .exceptionally(
             error -> {
-              throw Codes.explain(Request.CELL, "write " + writes.get(0).key(), error);
+              throw ErrorMapper.explain(Request.CELL, "write " + writes.get(0).key(), error);
             });
   }
 
@@ -89,7 +89,7 @@ final class CellWrite {
     return Futures.all(reads)
         .exceptionally(
             error -> {
-              throw Codes.explain(reading, "read " + writes.get(0).key(), error);
+              throw ErrorMapper.explain(reading, "read " + writes.get(0).key(), error);
             });
   }
 
@@ -167,7 +167,7 @@ final class CellWrite {
     if (missing || failure.code() == Code.NODEEXISTS || failure.code() == Code.BADVERSION) {
       return attempt(attempt + 1);
     }
-    throw Codes.explain(
+    throw ErrorMapper.explain(
         Request.CELL,
         "write " + failure.path(),
         KeeperException.create(failure.code(), failure.path()));

@@ -44,14 +44,14 @@ final class Cells {
   CompletableFuture<Optional<CellContent>> content(Handle handle, String key) {
     String path = paths.cell(key);
     CompletableFuture<?> caughtUp = handle.sync(path);
-    return Codes.unlessMissing(handle.data(path, null))
+    return ErrorMapper.unlessMissing(handle.data(path, null))
         .thenCombine(caughtUp, (content, done) -> content.map(CellContent::of));
   }
 
   /** Writes persistent cells, without a session. */
   CompletableFuture<WriteOutcome> write(Handle handle, List<Mutation> writes) {
     return new CellWrite(
-            handle, this, Optional.empty(), writes, new SessionNodes(""), Codes.Request.LOOK)
+            handle, this, Optional.empty(), writes, new SessionNodes(""), ErrorMapper.Request.LOOK)
         .run();
   }
 
@@ -63,7 +63,7 @@ final class Cells {
    */
   CompletableFuture<WriteOutcome> write(
       Handle handle, Optional<String> guard, List<Mutation> writes, SessionNodes sessionNodes) {
-    return new CellWrite(handle, this, guard, writes, sessionNodes, Codes.Request.READ).run();
+    return new CellWrite(handle, this, guard, writes, sessionNodes, ErrorMapper.Request.READ).run();
   }
 
   /** Deletes an ephemeral cell, if it still is the incarnation of the marker. */
@@ -87,7 +87,7 @@ final class Cells {
     // Sent in order, so that the checks come after the creation of the cells.
     CompletableFuture<?> caughtUp = sessionNodes.unlessClosed(() -> handle.sync(Paths.anywhere()));
     for (String marker : markers) {
-      Codes.unlessMissing(handle.stat(marker, null))
+      ErrorMapper.unlessMissing(handle.stat(marker, null))
           .thenAcceptBoth(
               caughtUp,
               (stat, done) -> {
@@ -101,7 +101,8 @@ final class Cells {
   private static void failUnlessGone(OpResult result, String cell) {
     Code code = CellTransaction.code(result);
     if (code != Code.OK && code != Code.NONODE && code != Code.RUNTIMEINCONSISTENCY) {
-      throw Codes.explain(Codes.Request.ENTRY, "drop " + cell, KeeperException.create(code, cell));
+      throw ErrorMapper.explain(
+          ErrorMapper.Request.ENTRY, "drop " + cell, KeeperException.create(code, cell));
     }
   }
 

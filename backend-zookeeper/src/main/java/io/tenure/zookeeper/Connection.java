@@ -63,8 +63,8 @@ final class Connection {
         .limit(framework().copy())
         .exceptionally(
             error -> {
-              throw Codes.explain(
-                  Codes.Request.LOOK,
+              throw ErrorMapper.explain(
+                  ErrorMapper.Request.LOOK,
                   "start the ZooKeeper client, which waits for credentials and DNS",
                   error);
             })
@@ -81,11 +81,12 @@ final class Connection {
       return CompletableFuture.completedFuture(connected);
     }
     CompletableFuture<?> caughtUp = connected.sync(Paths.anywhere());
-    return Codes.unlessMissing(connected.stat(Paths.anywhere(), null))
+    return ErrorMapper.unlessMissing(connected.stat(Paths.anywhere(), null))
         .thenCombine(caughtUp, (stat, done) -> stat)
         .exceptionally(
             error -> {
-              throw Codes.explain(Codes.Request.LOOK, "look for the chroot " + chroot(), error);
+              throw ErrorMapper.explain(
+                  ErrorMapper.Request.LOOK, "look for the chroot " + chroot(), error);
             })
         .thenApply(
             stat -> {
@@ -181,12 +182,12 @@ final class Connection {
         .whenComplete((handle, error) -> waiting.remove(waiter))
         .exceptionally(
             error -> {
-              if (Codes.unwrap(error) instanceof TimeoutException) {
+              if (ErrorMapper.unwrap(error) instanceof TimeoutException) {
                 throw new StoreException(
                     Outcome.NOT_DONE,
                     "no ZooKeeper server of " + servers + " could be reached within " + timeout);
               }
-              throw Codes.explain(Codes.Request.LOOK, "connect", error);
+              throw ErrorMapper.explain(ErrorMapper.Request.LOOK, "connect", error);
             });
   }
 

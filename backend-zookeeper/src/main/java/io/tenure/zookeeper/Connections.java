@@ -80,7 +80,7 @@ final class Connections implements AutoCloseable {
         .whenComplete((answer, error) -> answered(connection, error == null))
         .exceptionally(
             error -> {
-              throw refusedIfNew(connection, Codes.unwrap(error));
+              throw refusedIfNew(connection, ErrorMapper.unwrap(error));
             });
   }
 

@@ -7,7 +7,7 @@ import io.tenure.spi.EntrySpec;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
-import io.tenure.zookeeper.Codes.Request;
+import io.tenure.zookeeper.ErrorMapper.Request;
 import io.tenure.zookeeper.Handle.Children;
 import io.tenure.zookeeper.Handle.Created;
 import io.tenure.zookeeper.Paths.EntryName;
@@ -109,7 +109,7 @@ final class Entries {
         .exceptionally(
             error -> {
               StoreException known =
-                  Codes.explain(Request.ENTRY, "enqueue " + specs.values(), error);
+                  ErrorMapper.explain(Request.ENTRY, "enqueue " + specs.values(), error);
               if (known.outcome() == Outcome.REFUSED || known.outcome() == Outcome.NOT_DONE) {
                 specs.forEach(
                     (queue, spec) -> sessionNodes.notMade(new EntryId(queue, spec.id()), asking));
@@ -133,7 +133,7 @@ final class Entries {
                         .mapToObj(i -> enqueued(creations.get(i), entries.get(i)))
                         .toList());
               }
-              if (Codes.is(error, Code.NONODE)) {
+              if (ErrorMapper.is(error, Code.NONODE)) {
                 creations.forEach(it -> parents.forget(it.queuePath()));
                 return Futures.all(made)
                     .thenCompose(
@@ -224,7 +224,7 @@ final class Entries {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     String node = paths.queue(queue) + "/" + own.get().node();
-    return Codes.unlessMissing(handle.stat(node, null))
+    return ErrorMapper.unlessMissing(handle.stat(node, null))
         .thenCompose(
             stat -> {
               if (stat.isEmpty()) {
@@ -237,7 +237,7 @@ final class Entries {
 
   /** The entry may exist, since a failed read proves nothing. */
   private static StoreException undecided(Object spec, Throwable error) {
-    StoreException known = Codes.explain(Request.ENTRY, "see the entry " + spec, error);
+    StoreException known = ErrorMapper.explain(Request.ENTRY, "see the entry " + spec, error);
     return known.outcome() == Outcome.SESSION_GONE
         ? known
         : new StoreException(Outcome.UNKNOWN, "it is unknown whether " + spec + " is there", error);
@@ -334,7 +334,7 @@ final class Entries {
             })
         .exceptionally(
             error -> {
-              throw Codes.explain(Request.ENTRY, "withdraw the entry " + id, error);
+              throw ErrorMapper.explain(Request.ENTRY, "withdraw the entry " + id, error);
             });
   }
 
@@ -352,8 +352,8 @@ final class Entries {
   private static CompletableFuture<Boolean> deleted(String path, CompletableFuture<?> answer) {
     return answer.handle(
         (done, error) -> {
-          if (error != null && !Codes.is(error, Code.NONODE)) {
-            throw Codes.explain(Request.ENTRY, "remove " + path, error);
+          if (error != null && !ErrorMapper.is(error, Code.NONODE)) {
+            throw ErrorMapper.explain(Request.ENTRY, "remove " + path, error);
           }
           return error == null;
         });

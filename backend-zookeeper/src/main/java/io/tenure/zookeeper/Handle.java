@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A handle never changes its session, so its requests are answered in that session or not at
  * all, in the order of sending. A future fails with the client's {@link KeeperException}, or with a
- * {@link java.util.concurrent.TimeoutException}; {@link Codes} maps these. Futures are completed on
- * the client's event thread, which must not be blocked.
+ * {@link java.util.concurrent.TimeoutException}; {@link ErrorMapper} maps these. Futures are
+ * completed on the client's event thread, which must not be blocked.
  */
 final class Handle {
   private static final byte[] NOTHING = {};

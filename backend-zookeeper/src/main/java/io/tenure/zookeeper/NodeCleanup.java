@@ -63,7 +63,7 @@ final class NodeCleanup {
               if (error == null) {
                 later(all.stream().flatMap(Optional::stream).toList());
               } else if (isRefused(error)) {
-                done.completeExceptionally(Codes.unwrap(error));
+                done.completeExceptionally(ErrorMapper.unwrap(error));
               } else {
                 later(left);
               }
@@ -71,7 +71,7 @@ final class NodeCleanup {
   }
 
   private static boolean isRefused(Throwable error) {
-    return Codes.unwrap(error) instanceof StoreException known
+    return ErrorMapper.unwrap(error) instanceof StoreException known
         && known.outcome() == Outcome.REFUSED;
   }
 
@@ -87,7 +87,8 @@ final class NodeCleanup {
                 return Optional.empty();
               }
               StoreException known =
-                  Codes.explain(Codes.Request.ENTRY, "delete " + leftover.what(), error);
+                  ErrorMapper.explain(
+                      ErrorMapper.Request.ENTRY, "delete " + leftover.what(), error);
               if (known.outcome() == Outcome.REFUSED) {
                 throw known;
               }

@@ -64,7 +64,7 @@ final class OwnerlessNodes {
       return CompletableFuture.completedFuture(ownerless);
     }
     String path = ahead.get(ownerless);
-    CompletableFuture<Optional<Stat>> read = Codes.unlessMissing(handle.stat(path, null));
+    CompletableFuture<Optional<Stat>> read = ErrorMapper.unlessMissing(handle.stat(path, null));
     return read.thenCompose(
         stat ->
             stat.isPresent() && isOwned(path, stat.get())

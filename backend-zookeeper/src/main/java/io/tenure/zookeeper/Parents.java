@@ -61,7 +61,7 @@ final class Parents {
    * reason.
    */
   private static Optional<Throwable> reason(Optional<Throwable> above, Optional<Throwable> here) {
-    return here.filter(error -> Codes.is(error, Code.NONODE)).isPresent() && above.isPresent()
+    return here.filter(error -> ErrorMapper.is(error, Code.NONODE)).isPresent() && above.isPresent()
         ? above
         : here;
   }
@@ -76,9 +76,9 @@ final class Parents {
    * @throws StoreException if another attempt cannot help
    */
   static void demandRetry(String what, Optional<Throwable> refusal, int attempt) {
-    boolean nothingAbove = refusal.filter(error -> Codes.is(error, Code.NONODE)).isPresent();
+    boolean nothingAbove = refusal.filter(error -> ErrorMapper.is(error, Code.NONODE)).isPresent();
     if (refusal.isPresent() && !nothingAbove) {
-      throw Codes.explain(Codes.Request.READ, "create " + what, refusal.get());
+      throw ErrorMapper.explain(ErrorMapper.Request.READ, "create " + what, refusal.get());
     }
     if (attempt >= ATTEMPTS) {
       throw nothingAbove
@@ -93,7 +93,7 @@ final class Parents {
         .create(level, NOTHING, acls.apply(level), CreateMode.CONTAINER)
         .handle(
             (created, error) -> {
-              if (error == null || Codes.is(error, Code.NODEEXISTS)) {
+              if (error == null || ErrorMapper.is(error, Code.NODEEXISTS)) {
                 remember(level);
                 return Optional.empty();
               }

@@ -93,9 +93,10 @@ final class QueueHeads {
   }
 
   private CompletableFuture<Optional<QueueView>> readRecord(Entry own, Entry predecessor) {
-    CompletableFuture<Optional<Stat>> self = Codes.unlessMissing(handle.stat(own.locator(), null));
+    CompletableFuture<Optional<Stat>> self =
+        ErrorMapper.unlessMissing(handle.stat(own.locator(), null));
     CompletableFuture<Optional<Content>> queue =
-        Codes.unlessMissing(handle.data(paths.queue(own.queue()), null));
+        ErrorMapper.unlessMissing(handle.data(paths.queue(own.queue()), null));
     return self.thenCombine(
         queue,
         (stat, content) ->

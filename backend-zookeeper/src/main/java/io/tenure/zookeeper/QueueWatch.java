@@ -102,13 +102,13 @@ final class QueueWatch implements Subscription, Watcher {
   }
 
   private CompletableFuture<QueueView> view() {
-    return Codes.unlessMissing(handle.children(path, this))
+    return ErrorMapper.unlessMissing(handle.children(path, this))
         .thenCompose(listed -> listed.isPresent() ? view(listed.get()) : viewOfNothing());
   }
 
   /** Waits until the queue is created, unless it exists now. */
   private CompletableFuture<QueueView> viewOfNothing() {
-    return Codes.unlessMissing(handle.stat(path, this))
+    return ErrorMapper.unlessMissing(handle.stat(path, this))
         .thenCompose(
             stat -> stat.isPresent() ? view() : CompletableFuture.completedFuture(Queues.empty()));
   }
@@ -162,7 +162,7 @@ final class QueueWatch implements Subscription, Watcher {
   private void end(Throwable error) {
     if (ended.compareAndSet(false, true)) {
       unwatch();
-      onEnd.accept(Codes.explain(Codes.Request.LOOK, "watch " + queue, error));
+      onEnd.accept(ErrorMapper.explain(ErrorMapper.Request.LOOK, "watch " + queue, error));
     }
   }
 

@@ -46,7 +46,7 @@ final class Queues {
    */
   static CompletableFuture<Optional<Children>> list(Handle handle, String queuePath) {
     CompletableFuture<?> caughtUp = handle.sync(queuePath);
-    return Codes.unlessMissing(handle.children(queuePath, null))
+    return ErrorMapper.unlessMissing(handle.children(queuePath, null))
         .thenCombine(caughtUp, (listed, done) -> listed);
   }
 
@@ -69,7 +69,7 @@ final class Queues {
 
   private static CompletableFuture<Optional<String>> ifUsed(
       Handle handle, String directory, String name) {
-    return Codes.unlessMissing(handle.stat(directory + "/" + name, null))
+    return ErrorMapper.unlessMissing(handle.stat(directory + "/" + name, null))
         .thenApply(stat -> stat.filter(it -> it.getNumChildren() > 0).map(it -> name));
   }
 
@@ -77,7 +77,7 @@ final class Queues {
   static CompletableFuture<Boolean> change(Handle handle, String node, Optional<byte[]> payload) {
     CompletableFuture<?> done =
         payload.isPresent() ? handle.setData(node, payload.get()) : handle.delete(node, -1);
-    return Codes.unlessMissing(done).thenApply(Optional::isPresent);
+    return ErrorMapper.unlessMissing(done).thenApply(Optional::isPresent);
   }
 
   /**
@@ -94,7 +94,7 @@ final class Queues {
         handle,
         own.queue(),
         Detail.NAMES,
-        Codes.unlessMissing(handle.children(paths.queue(own.queue()), null))
+        ErrorMapper.unlessMissing(handle.children(paths.queue(own.queue()), null))
             .thenApply(all -> all.map(listed -> upTo(own, listed))));
   }
 
@@ -153,7 +153,7 @@ final class Queues {
 
     /** Reads an entry's content; empty if it is gone or not an entry. */
     CompletableFuture<Optional<Content>> read(String node, @Nullable Watcher watcher) {
-      return Codes.unlessMissing(handle.data(node, watcher))
+      return ErrorMapper.unlessMissing(handle.data(node, watcher))
           .thenApply(
               found ->
                   found
@@ -178,7 +178,7 @@ final class Queues {
       return present(
           names,
           node ->
-              Codes.unlessMissing(handle.stat(node, null))
+              ErrorMapper.unlessMissing(handle.stat(node, null))
                   .thenApply(found -> found.filter(stat -> ownerless.isOwned(node, stat))),
           (name, stat) -> entry(name, stat.getCzxid(), stat.getCzxid(), Optional.empty()));
     }

@@ -12,7 +12,7 @@ import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
 import io.tenure.spi.WriteOutcome;
-import io.tenure.zookeeper.Codes.Request;
+import io.tenure.zookeeper.ErrorMapper.Request;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -96,7 +96,7 @@ final class Store implements StoreConnection {
     SessionNodes sessionNodes = new SessionNodes(connection.chroot());
     QueueHeads heads = new QueueHeads(handle, paths, queues, sessionNodes);
     Entries entries = new Entries(handle, paths, queues, parents, acls, sessionNodes, heads);
-    Departures departures = new Departures(handle, ownerless);
+    EntryWatches entryWatches = new EntryWatches(handle, ownerless);
     return new ZooKeeperSession(
         connections,
         connection,
@@ -107,7 +107,7 @@ final class Store implements StoreConnection {
         heads,
         cells,
         sessionNodes,
-        departures);
+        entryWatches);
   }
 
   @Override
@@ -154,7 +154,7 @@ final class Store implements StoreConnection {
     return Futures.attempt(send)
         .exceptionally(
             error -> {
-              throw Codes.explain(kind, what, error);
+              throw ErrorMapper.explain(kind, what, error);
             });
   }
 

@@ -100,10 +100,10 @@ final class TransactionGroups {
         .exceptionally(
             error -> {
               throw new CompletionException(
-                  Codes.unwrap(error) instanceof StoreException known
+                  ErrorMapper.unwrap(error) instanceof StoreException known
                           && known.getCause() instanceof KeeperException refused
                       ? refused
-                      : Codes.unwrap(error));
+                      : ErrorMapper.unwrap(error));
             });
   }
 
@@ -124,7 +124,7 @@ final class TransactionGroups {
         .thenApply(created -> created.get(0))
         .exceptionallyCompose(
             error -> {
-              if (!Codes.is(error, Code.NOAUTH)) {
+              if (!ErrorMapper.is(error, Code.NOAUTH)) {
                 return CompletableFuture.failedFuture(error);
               }
               mayWriteQueues = false;

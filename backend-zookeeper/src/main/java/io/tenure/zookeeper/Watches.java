@@ -88,7 +88,7 @@ final class Watches implements AutoCloseable {
         return;
       }
       open.remove(this);
-      onEnd.accept(Codes.explain(Codes.Request.LOOK, "watch " + queue, error));
+      onEnd.accept(ErrorMapper.explain(ErrorMapper.Request.LOOK, "watch " + queue, error));
     }
 
     private synchronized boolean isClosed() {

@@ -14,7 +14,7 @@ import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
 import io.tenure.spi.WriteOutcome;
-import io.tenure.zookeeper.Codes.Request;
+import io.tenure.zookeeper.ErrorMapper.Request;
 import io.tenure.zookeeper.NodeCleanup.Leftover;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ final class ZooKeeperSession implements StoreSession {
   private final QueueHeads heads;
   private final Cells cells;
   private final SessionNodes sessionNodes;
-  private final Departures departures;
+  private final EntryWatches entryWatches;
   private final Duration validityFromOpen;
   private final CompletableFuture<StoreException> ended;
   private final AtomicReference<Optional<CompletableFuture<@Nullable Void>>> closing =
@@ -61,7 +61,7 @@ final class ZooKeeperSession implements StoreSession {
       QueueHeads heads,
       Cells cells,
       SessionNodes sessionNodes,
-      Departures departures) {
+      EntryWatches entryWatches) {
     this.connections = connections;
     this.connection = connection;
     this.handle = handle;
@@ -71,7 +71,7 @@ final class ZooKeeperSession implements StoreSession {
     this.heads = heads;
     this.cells = cells;
     this.sessionNodes = sessionNodes;
-    this.departures = departures;
+    this.entryWatches = entryWatches;
     this.ended = connection.ended(handle);
   }
 
@@ -158,7 +158,7 @@ final class ZooKeeperSession implements StoreSession {
   @Override
   public Subscription watch(Entry entry, long fromVersion, EntryListener listener) {
     // Reading the node detects any earlier deletion, so the version is not needed.
-    return departures.watch(entry.locator(), listener);
+    return entryWatches.watch(entry.locator(), listener);
   }
 
   @Override
@@ -193,7 +193,7 @@ final class ZooKeeperSession implements StoreSession {
             })
         .exceptionally(
             error -> {
-              throw Codes.explain(kind, what, error);
+              throw ErrorMapper.explain(kind, what, error);
             });
   }
 
@@ -214,13 +214,13 @@ final class ZooKeeperSession implements StoreSession {
           .whenComplete(
               (deleted, refusal) -> {
                 // Now most watches have ended with their nodes, and need not be removed.
-                departures.close(reason);
+                entryWatches.close(reason);
                 if (refusal == null) {
                   connections.sessionEnded(connection);
                   log.debug("session {} is closed", handle);
                   closed.complete(null);
                 } else {
-                  endZooKeeperSession(Codes.unwrap(refusal), closed);
+                  endZooKeeperSession(ErrorMapper.unwrap(refusal), closed);
                 }
               });
     }

@@ -243,6 +243,7 @@ class TransactionGroupsTest extends StoreTest {
     return request.handle(
         (done, error) ->
             Optional.ofNullable(error)
-                .map(it -> Codes.explain(Codes.Request.ENTRY, "enqueue", it).outcome()));
+                .map(
+                    it -> ErrorMapper.explain(ErrorMapper.Request.ENTRY, "enqueue", it).outcome()));
   }
 }

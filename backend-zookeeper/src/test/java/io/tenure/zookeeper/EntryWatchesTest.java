@@ -16,7 +16,7 @@ import org.apache.zookeeper.client.ZKClientConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class DeparturesTest extends StoreTest {
+class EntryWatchesTest extends StoreTest {
   /**
    * The server has the watch before the client knows. Answers arrive in order, so the heartbeat's
    * shows that the watch's has arrived: from now on the end of the connection or of the session is

@@ -6,7 +6,7 @@ import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.tenure.Subscription;
-import io.tenure.etcd.Codes.Effect;
+import io.tenure.etcd.ErrorMapper.Effect;
 import io.tenure.etcd.WatchedKey.Name;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntryListener;
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Only watches of the session's own entries report writes, which show revocations: the names of
  * other entries are written again and again.
  */
-final class Departures {
+final class EntryWatches {
   /** How long an unused watch stays open. */
   static final Duration KEPT = Duration.ofSeconds(5);
 
@@ -89,7 +89,7 @@ final class Departures {
    * @param read reads keys for the session with one request
    * @param explain maps a failure for the session
    */
-  Departures(
+  EntryWatches(
       Watches watches,
       Keys keys,
       boolean own,
@@ -120,7 +120,8 @@ final class Departures {
               if (error == null) {
                 update(watched, () -> watched.read(found));
               } else {
-                watched.fail(Codes.explain(Effect.READ, "watch " + key.toStringUtf8(), error));
+                watched.fail(
+                    ErrorMapper.explain(Effect.READ, "watch " + key.toStringUtf8(), error));
               }
             });
   }

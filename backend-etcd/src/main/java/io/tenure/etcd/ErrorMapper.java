@@ -12,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Maps the status of a call to the outcome of a request: done, not done, or unknown. */
-final class Codes {
+final class ErrorMapper {
   private static final String TOKEN_INVALID = "etcdserver: invalid auth token";
   private static final String TOKEN_OLD = "etcdserver: revision of auth store is old";
   private static final String SERVER = "etcdserver:";
@@ -37,7 +37,7 @@ final class Codes {
   /** Longer reasons are truncated, since a proxy may answer with a page. */
   private static final int LONGEST_REASON = 300;
 
-  private Codes() {}
+  private ErrorMapper() {}
 
   /** The kinds of request, by what is known of one whose answer was lost. */
   enum Effect {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.grpc.Status.Code;
-import io.tenure.etcd.Codes.Effect;
+import io.tenure.etcd.ErrorMapper.Effect;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.io.IOException;
@@ -16,9 +16,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class CodesTest {
+class ErrorMapperTest {
   private static Outcome outcome(Effect effect, Status status) {
-    return Codes.explain(effect, "do it", status.asRuntimeException()).outcome();
+    return ErrorMapper.explain(effect, "do it", status.asRuntimeException()).outcome();
   }
 
   @ParameterizedTest
@@ -61,7 +61,7 @@ class CodesTest {
             .withDescription("io exception")
             .withCause(new ConnectException("Connection refused: /127.0.0.1:1"));
     assertThat(outcome(Effect.WRITE, refused)).isEqualTo(Outcome.NOT_DONE);
-    assertThat(Codes.explain(Effect.WRITE, "do it", refused.asException()))
+    assertThat(ErrorMapper.explain(Effect.WRITE, "do it", refused.asException()))
         .hasMessageContaining("io exception: Connection refused: /127.0.0.1:1");
     assertThat(
             outcome(
@@ -99,16 +99,16 @@ class CodesTest {
   })
   void anotherMemberIsTriedIfThisOneDoesNotAnswerForItself(Code code, String says, boolean fault) {
     Status status = code.toStatus().withDescription(says);
-    assertThat(Codes.isMembersFault(status.asException())).isEqualTo(fault);
+    assertThat(ErrorMapper.isMembersFault(status.asException())).isEqualTo(fault);
     Status withoutToken = Status.UNAUTHENTICATED.withCause(status.asException());
-    assertThat(Codes.isMembersFault(withoutToken.asException())).isEqualTo(fault);
+    assertThat(ErrorMapper.isMembersFault(withoutToken.asException())).isEqualTo(fault);
   }
 
   @Test
   void theAnswerOfAProxyIsPrintedOnOneLineAndTruncated() {
     String page = "HTTP status code 503\n\u001b[31m" + "x".repeat(10_000);
     StoreException e =
-        Codes.explain(
+        ErrorMapper.explain(
             Effect.WRITE, "do it", Status.UNIMPLEMENTED.withDescription(page).asException());
     assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN);
     assertThat(e.getMessage()).hasSizeLessThan(500).doesNotContainPattern("\\p{Cntrl}");
@@ -117,21 +117,24 @@ class CodesTest {
   @Test
   void aTimeoutIsALostAnswer() {
     Throwable timeout = new CompletionException(new TimeoutException());
-    assertThat(Codes.explain(Effect.WRITE, "do it", timeout).outcome()).isEqualTo(Outcome.UNKNOWN);
-    assertThat(Codes.explain(Effect.READ, "do it", timeout).outcome()).isEqualTo(Outcome.NOT_DONE);
+    assertThat(ErrorMapper.explain(Effect.WRITE, "do it", timeout).outcome())
+        .isEqualTo(Outcome.UNKNOWN);
+    assertThat(ErrorMapper.explain(Effect.READ, "do it", timeout).outcome())
+        .isEqualTo(Outcome.NOT_DONE);
   }
 
   @Test
   void aMappedExceptionIsNotMappedAgain() {
     StoreException known = new StoreException(Outcome.REFUSED, "because");
-    assertThat(Codes.explain(Effect.READ, "do it", new CompletionException(known))).isSameAs(known);
-    assertThat(Codes.isTokenRefused(known)).isFalse();
+    assertThat(ErrorMapper.explain(Effect.READ, "do it", new CompletionException(known)))
+        .isSameAs(known);
+    assertThat(ErrorMapper.isTokenRefused(known)).isFalse();
   }
 
   @Test
   void theMessageSaysWhatFailedAndWhatEtcdSaid() {
     StoreException e =
-        Codes.explain(
+        ErrorMapper.explain(
             Effect.READ, "read q", Status.PERMISSION_DENIED.withDescription("no").asException());
     assertThat(e).hasMessage("cannot read q: PERMISSION_DENIED, 'no'");
     assertThat(e.getCause()).isNotNull();
@@ -139,8 +142,8 @@ class CodesTest {
 
   @Test
   void aWatchThatIsNotPermittedIsRefusedAndAnyOtherEndIsADisruption() {
-    assertThat(Codes.watchEnded("watch", "etcdserver: permission denied").outcome())
+    assertThat(ErrorMapper.watchEnded("watch", "etcdserver: permission denied").outcome())
         .isEqualTo(Outcome.REFUSED);
-    assertThat(Codes.watchEnded("watch", "compacted").outcome()).isEqualTo(Outcome.NOT_DONE);
+    assertThat(ErrorMapper.watchEnded("watch", "compacted").outcome()).isEqualTo(Outcome.NOT_DONE);
   }
 }

@@ -2,7 +2,7 @@ package io.tenure.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.etcd.Codes.Effect;
+import io.tenure.etcd.ErrorMapper.Effect;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntrySpec;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Requests that are sent while another one is pending. */
-class TxnGroupsTest extends StoreTest {
+class TransactionGroupsTest extends StoreTest {
   private static final int MANY = 200;
   private static final Optional<Outcome> DONE = Optional.empty();
   private static final Optional<Outcome> REFUSED = Optional.of(Outcome.REFUSED);
@@ -123,6 +123,6 @@ class TxnGroupsTest extends StoreTest {
     return request.handle(
         (done, error) ->
             Optional.ofNullable(error)
-                .map(failure -> Codes.explain(Effect.WRITE, "enqueue", failure).outcome()));
+                .map(failure -> ErrorMapper.explain(Effect.WRITE, "enqueue", failure).outcome()));
   }
 }

@@ -12,17 +12,17 @@ import java.util.Set;
  * A watch on one entry until it is gone: its key was deleted, created again, or is no longer held
  * by a session.
  */
-final class Departure extends EntrySubscription implements Follower {
+final class EntryWatch extends EntrySubscription implements Follower {
   private final Keys keys;
   private final Entry entry;
-  private final Set<Departure> running;
+  private final Set<EntryWatch> running;
 
   /**
    * Prepares a watch.
    *
    * @param running the session's watches, from which this one removes itself at its end
    */
-  Departure(Keys keys, Entry entry, EntryListener listener, Set<Departure> running) {
+  EntryWatch(Keys keys, Entry entry, EntryListener listener, Set<EntryWatch> running) {
     super(listener);
     this.keys = keys;
     this.entry = entry;

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
  * lease, also in the branch that never runs, while all other requests wait. So transactions with a
  * token are sent alone, which takes half of the time.
  */
-final class TxnGroups {
+final class TransactionGroups {
   /**
    * etcd allows 128 operations by default ({@code --max-txn-ops}): two for each transaction in the
    * failure branch, and two in a nested one.
@@ -42,7 +42,7 @@ final class TxnGroups {
 
   private record Named(String what, TxnRequest txn) {}
 
-  TxnGroups(Requests requests, Connection connection) {
+  TransactionGroups(Requests requests, Connection connection) {
     this.requests = requests;
     this.connection = connection;
     this.groups = new RequestGroups<>(MAX_SIZE, false, this::send);

@@ -29,20 +29,20 @@ import org.jspecify.annotations.Nullable;
  * change and is set again until the node is gone. After a reconnect the client sets it again, and
  * the server then reports a deletion that happened meanwhile. Thread-safe.
  */
-final class Departures {
-  private static final ClientLog log = ClientLog.of(Departures.class);
+final class EntryWatches {
+  private static final ClientLog log = ClientLog.of("io.tenure.zookeeper.Departures");
 
   private final Handle handle;
   private final OwnerlessNodes ownerless;
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
-  private final Map<String, Departure> departures = new HashMap<>();
+  private final Map<String, WatchedNode> watched = new HashMap<>();
 
   @GuardedBy("lock")
   private Optional<StoreException> closed = Optional.empty();
 
-  Departures(Handle handle, OwnerlessNodes ownerless) {
+  EntryWatches(Handle handle, OwnerlessNodes ownerless) {
     this.handle = handle;
     this.ownerless = ownerless;
   }
@@ -59,19 +59,19 @@ final class Departures {
     Optional<StoreException> refusal;
     boolean first = false;
     boolean revoked = false;
-    Departure departure = new Departure(path);
+    WatchedNode node = new WatchedNode(path);
     lock.lock();
     try {
       refusal = closed;
       if (refusal.isEmpty()) {
-        Departure present = departures.putIfAbsent(path, departure);
+        WatchedNode present = watched.putIfAbsent(path, node);
         first = present == null;
-        departure = first ? departure : present;
-        departure.listeners =
+        node = first ? node : present;
+        node.listeners =
             first
                 ? List.of(listener)
-                : Stream.concat(departure.listeners.stream(), Stream.of(listener)).toList();
-        revoked = departure.revoked;
+                : Stream.concat(node.listeners.stream(), Stream.of(listener)).toList();
+        revoked = node.revoked;
       }
     } finally {
       lock.unlock();
@@ -79,7 +79,7 @@ final class Departures {
     if (refusal.isPresent()) {
       listener.failed(refusal.get());
     } else if (first) {
-      departure.watch();
+      node.watch();
     } else if (revoked) {
       listener.revoked();
     }
@@ -88,28 +88,28 @@ final class Departures {
 
   /** Fails all present and future watches with a reason. */
   void close(StoreException reason) {
-    List<Departure> all;
+    List<WatchedNode> all;
     lock.lock();
     try {
       if (closed.isPresent()) {
         return;
       }
       closed = Optional.of(reason);
-      all = new ArrayList<>(departures.values());
+      all = new ArrayList<>(watched.values());
     } finally {
       lock.unlock();
     }
-    for (Departure departure : all) {
-      departure.end(reason);
-      departure.unwatch();
+    for (WatchedNode node : all) {
+      node.end(reason);
+      node.unwatch();
     }
   }
 
   private void cancel(String path, EntryListener listener) {
-    Departure idle;
+    WatchedNode idle;
     lock.lock();
     try {
-      idle = departures.get(path);
+      idle = watched.get(path);
       if (idle == null) {
         return;
       }
@@ -117,7 +117,7 @@ final class Departures {
       if (!idle.listeners.isEmpty()) {
         return;
       }
-      departures.remove(path);
+      watched.remove(path);
     } finally {
       lock.unlock();
     }
@@ -125,12 +125,12 @@ final class Departures {
   }
 
   /** The deletion of one node, with all its listeners. */
-  private final class Departure implements Watcher {
+  private final class WatchedNode implements Watcher {
     private final String path;
     private List<EntryListener> listeners = List.of();
     private boolean revoked;
 
-    Departure(String path) {
+    WatchedNode(String path) {
       this.path = path;
     }
 
@@ -164,10 +164,10 @@ final class Departures {
     }
 
     private void failed(Throwable error) {
-      if (Codes.is(error, Code.NONODE)) {
+      if (ErrorMapper.is(error, Code.NONODE)) {
         end(null);
       } else {
-        end(Codes.explain(Codes.Request.READ, "watch an entry", error));
+        end(ErrorMapper.explain(ErrorMapper.Request.READ, "watch an entry", error));
         // A request that timed out may still be answered, and would set the watch then.
         unwatch();
       }
@@ -208,7 +208,7 @@ final class Departures {
     private boolean isWanted() {
       lock.lock();
       try {
-        return departures.get(path) == this;
+        return watched.get(path) == this;
       } finally {
         lock.unlock();
       }
@@ -219,7 +219,7 @@ final class Departures {
       List<EntryListener> notified;
       lock.lock();
       try {
-        if (!departures.remove(path, this)) {
+        if (!watched.remove(path, this)) {
           return;
         }
         notified = listeners;

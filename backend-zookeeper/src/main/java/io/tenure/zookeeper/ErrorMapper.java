@@ -10,8 +10,8 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 
 /** Maps ZooKeeper's error codes to the outcome of a request: done, not done, or unknown. */
-final class Codes {
-  private Codes() {}
+final class ErrorMapper {
+  private ErrorMapper() {}
 
   /** The kinds of request, by what is known of one whose answer was lost. */
   enum Request {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
-import io.tenure.zookeeper.Codes.Request;
+import io.tenure.zookeeper.ErrorMapper.Request;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import org.apache.zookeeper.KeeperException;
@@ -14,9 +14,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class CodesTest {
+class ErrorMapperTest {
   private static Outcome outcome(Request request, Code code) {
-    return Codes.explain(request, "do it", KeeperException.create(code)).outcome();
+    return ErrorMapper.explain(request, "do it", KeeperException.create(code)).outcome();
   }
 
   @ParameterizedTest
@@ -57,9 +57,9 @@ class CodesTest {
   @Test
   void anyOtherFailureOfAWriteIsUnknown() {
     assertThat(outcome(Request.ENTRY, Code.SYSTEMERROR)).isEqualTo(Outcome.UNKNOWN);
-    assertThat(Codes.explain(Request.ENTRY, "do it", new TimeoutException()).outcome())
+    assertThat(ErrorMapper.explain(Request.ENTRY, "do it", new TimeoutException()).outcome())
         .isEqualTo(Outcome.UNKNOWN);
-    assertThat(Codes.explain(Request.CELL, "do it", new IllegalStateException("x")).outcome())
+    assertThat(ErrorMapper.explain(Request.CELL, "do it", new IllegalStateException("x")).outcome())
         .isEqualTo(Outcome.UNKNOWN);
   }
 
@@ -67,14 +67,14 @@ class CodesTest {
   void aMappedFailureIsNotMappedAgain() {
     StoreException known = new StoreException(Outcome.REFUSED, "no");
 
-    assertThat(Codes.explain(Request.ENTRY, "do it", new CompletionException(known)))
+    assertThat(ErrorMapper.explain(Request.ENTRY, "do it", new CompletionException(known)))
         .isSameAs(known);
   }
 
   @Test
   void theMessageSaysWhatFailedAndHow() {
     assertThat(
-            Codes.explain(
+            ErrorMapper.explain(
                 Request.ENTRY,
                 "enqueue w.1",
                 new CompletionException(KeeperException.create(Code.QUOTAEXCEEDED))))
