@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  *  9. Who removes the entry? After a release, a revocation or a time limit, QueueEntry itself
  *     (EntryRemoval). After the end of the session SessionKeeper, which closes that session at the
  *     store (SessionCloser) when the holders have had time to stop: that removes all its entries. If
- *     the client is dead or cut off, the store does so after the TTL.
+ *     the client is dead or cut off, the store does so after the TTL. A session that the store has
+ *     ended, or whose client closes, is closed without that wait.
  * 10. The contender leaves LocalQueues, which admits the next one of this client (removed).
  *
  * One word for one event: an entry is removed, a contender leaves, a lease ends.

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 
 /**
- * The lease of a granted contender. After a release it has its entries removed; after the end of
- * the session they are left to the closing of the session.
+ * The lease of a granted contender. After a release, a revocation or a time limit it has its
+ * entries removed; after the end of the session they are left to the closing of the session.
  */
 public final class HeldLease implements Lease {
   private enum State {

@@ -12,9 +12,10 @@
  *       +-------&gt; HeldLease: from the grant to the release or the loss
  * </pre>
  *
- * <p>A lock is granted in {@code Contender.grant}, when its entry may hold. After a release the
- * {@code QueueEntry} removes itself from the store; after the loss of the session that is done by
- * closing the session. {@link io.tenure.internal.queue.Contender} tells it step by step.
+ * <p>A lock is granted in {@code Contender.grant}, when its entry may hold. After a release, a
+ * revocation or a time limit the {@code QueueEntry} removes itself from the store; after the loss
+ * of the session that is done by closing the session. {@link io.tenure.internal.queue.Contender}
+ * tells it step by step.
  *
  * <p>Internal to Tenure; it may change with every release.
  */

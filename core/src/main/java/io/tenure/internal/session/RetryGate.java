@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  * round trip. Pauses are jittered and grow to {@link #LONGEST_PAUSE_NANOS}; new requests during an
  * outage wait with the others.
  *
+ * <p>What says nothing about the connection has a {@link Backoff} of its own, so that it delays no
+ * other request: refusals, entries that others delete, and users' work. So do heartbeats, which
+ * must never wait.
+ *
  * <p>All methods are called in the lane. Callbacks come in the lane too, never from within the
  * method that causes them.
  */
