@@ -138,6 +138,10 @@
               <usedDependencies>
                 <dependency>io.tenure:tenure-fencing</dependency>
               </usedDependencies>
+              <ignoredUsedUndeclaredDependencies combine.children="append">
+                <!-- It comes with jetcd. Only tests name it, so that their servers listen on loopback. -->
+                <dependency>io.grpc:grpc-netty</dependency>
+              </ignoredUsedUndeclaredDependencies>
             </configuration>
           </execution>
         </executions>

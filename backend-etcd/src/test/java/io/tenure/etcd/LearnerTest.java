@@ -3,9 +3,7 @@ package io.tenure.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.etcd.jetcd.Client;
-import io.grpc.Grpc;
 import io.grpc.HandlerRegistry;
-import io.grpc.InsecureServerCredentials;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.Marshaller;
@@ -14,9 +12,12 @@ import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
+import io.grpc.netty.NettyServerBuilder;
 import io.tenure.spi.StoreConnection;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,7 +35,7 @@ class LearnerTest extends StoreTest {
   @BeforeEach
   void startLearner() throws Exception {
     learner =
-        Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .fallbackHandlerRegistry(
                 new HandlerRegistry() {
                   @Override
@@ -83,9 +84,14 @@ class LearnerTest extends StoreTest {
     return new String[] {"http://127.0.0.1:" + learner.getPort(), server.url()};
   }
 
+  /** Which member a request goes to is left to chance, and one has to go to the learner. */
+  private boolean needsMore(int sessions) {
+    return sessions < (refusals.get() == 0 ? 20 * CLIENTS : CLIENTS);
+  }
+
   @Test
   void everyClientOpensItsSessionAtOnce() throws Exception {
-    for (int i = 0; i < CLIENTS; i++) {
+    for (int i = 0; needsMore(i); i++) {
       Await.get(started(EtcdBackend.connect(both())).openSession());
     }
     assertThat(refusals).hasPositiveValue();
@@ -98,7 +104,7 @@ class LearnerTest extends StoreTest {
             Client.builder().endpoints(both()).interceptor(EtcdBackend.interceptor()).build());
     StoreConnection connection = started(EtcdBackend.using(jetcd));
     Await.answered(() -> connection.get("k"));
-    for (int i = 0; i < CLIENTS; i++) {
+    for (int i = 0; needsMore(i); i++) {
       Await.get(connection.openSession());
     }
     assertThat(refusals).hasPositiveValue();

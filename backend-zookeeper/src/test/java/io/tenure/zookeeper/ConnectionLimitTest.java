@@ -56,7 +56,8 @@ class ConnectionLimitTest extends StoreTest {
         .hasMessageContainingAll("maxClientCnxns", server.connectString());
 
     clients.get(0).close();
-    assertThat(late.lock("a").acquire().isHeld()).isTrue();
+    // A latch, which goes on until the server has noticed the end of that connection.
+    assertThat(late.leaderLatch("e").start().await(LONG_TIMEOUT)).isPresent();
   }
 
   @Test

@@ -32,7 +32,7 @@ class OwnerlessNodesTest extends StoreTest {
     return closeLater(
         CoordinationClient.builder(
                 ZooKeeperBackend.builder(server.connectString()).tickTime(TICK).build())
-            .leaseTtl(TTL)
+            .leaseTtl(ttl())
             .build());
   }
 

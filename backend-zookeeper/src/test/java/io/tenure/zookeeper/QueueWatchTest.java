@@ -218,7 +218,7 @@ class QueueWatchTest extends StoreTest {
             ZooKeeperBackend.builder("127.0.0.1:1")
                 .tickTime(TICK)
                 .build()
-                .open(spec(TTL, Duration.ofMillis(100))));
+                .open(spec(ttl(), Duration.ofMillis(100))));
 
     watch(backend, Detail.NAMES);
 

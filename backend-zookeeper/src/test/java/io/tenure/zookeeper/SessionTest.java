@@ -20,6 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SessionTest extends StoreTest {
+  @Override
+  Duration ttl() {
+    return TTL;
+  }
+
   @Test
   void aSessionOfItsOwnIsValidForTheWholeTimeoutFromTheStart() throws Exception {
     StoreSession session = session();

@@ -72,6 +72,11 @@ class SettingsTest extends StoreTest {
     }
   }
 
+  @Override
+  Duration ttl() {
+    return TTL;
+  }
+
   @Test
   void everyNodeGetsTheAclOfTheSettings() throws Exception {
     StoreSession session = Await.get(started(asAlice()).openSession());

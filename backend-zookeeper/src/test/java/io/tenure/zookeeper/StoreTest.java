@@ -43,9 +43,14 @@ abstract class StoreTest {
   private final Deque<AutoCloseable> open = new ArrayDeque<>();
   LocalServer server;
 
+  /** The session timeout: one that a busy machine keeps, unless the tests wait for an expiry. */
+  Duration ttl() {
+    return Duration.ofSeconds(10);
+  }
+
   @BeforeEach
   final void startServer(@TempDir Path directory) throws Exception {
-    server = closeLater(LocalServer.start(directory));
+    server = closeLater(LocalServer.start(directory, ttl()));
   }
 
   @AfterEach
@@ -125,7 +130,7 @@ abstract class StoreTest {
   }
 
   final StoreConnection started(ZooKeeperBackend.Builder builder) {
-    StoreConnection backend = closeLater(builder.tickTime(TICK).build().open(spec(TTL)));
+    StoreConnection backend = closeLater(builder.tickTime(TICK).build().open(spec(ttl())));
     return backend;
   }
 
@@ -139,8 +144,8 @@ abstract class StoreTest {
         closeLater(
             builder
                 .connectString(server.connectString())
-                .sessionTimeoutMs((int) TTL.toMillis())
-                .connectionTimeoutMs((int) TTL.toMillis())
+                .sessionTimeoutMs((int) ttl().toMillis())
+                .connectionTimeoutMs((int) ttl().toMillis())
                 .retryPolicy(new RetryOneTime(10))
                 // It would keep its own watch.
                 .ensembleTracker(false)

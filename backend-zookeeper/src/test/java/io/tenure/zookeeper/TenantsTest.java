@@ -69,7 +69,7 @@ class TenantsTest extends StoreTest {
                     .acl(Ids.CREATOR_ALL_ACL)
                     .build())
             .namespace(team)
-            .leaseTtl(TTL)
+            .leaseTtl(ttl())
             .build());
   }
 

@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Test;
 
 /** What a user learns while there is no server, or no chroot. */
 class UnreachableTest extends StoreTest {
-  private CoordinationClient client(String connectString) {
+  private CoordinationClient client(String connectString, Duration ttl) {
     return closeLater(
         CoordinationClient.builder(ZooKeeperBackend.builder(connectString).tickTime(TICK).build())
-            .leaseTtl(TTL)
+            .leaseTtl(ttl)
             // The address is known long before a request times out.
             .requestTimeout(LONG_TIMEOUT)
             .build());
@@ -27,7 +27,7 @@ class UnreachableTest extends StoreTest {
   @Test
   void aServerThatIsNotThereIsNamedBeforeRequestsTimeOut() throws Exception {
     server.stop();
-    CoordinationClient client = client(server.connectString());
+    CoordinationClient client = client(server.connectString(), TTL);
     LeaderLatch latch = client.leaderLatch("e").start();
 
     Await.until(
@@ -42,7 +42,7 @@ class UnreachableTest extends StoreTest {
 
   @Test
   void aMissingChrootIsOneProblemUntilItIsThere() throws Exception {
-    CoordinationClient client = client(server.connectString() + "/apps");
+    CoordinationClient client = client(server.connectString() + "/apps", ttl());
     Queue<CoordinationEvent> events = new ConcurrentLinkedQueue<>();
     client.onEvent(
         event -> {

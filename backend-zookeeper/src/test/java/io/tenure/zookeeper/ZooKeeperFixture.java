@@ -130,7 +130,7 @@ final class ZooKeeperFixture implements BackendFixture {
 
   @Override
   public Duration ttl() {
-    return Duration.ofMillis(1_300);
+    return Duration.ofMillis(2_500);
   }
 
   @Override
@@ -140,7 +140,7 @@ final class ZooKeeperFixture implements BackendFixture {
 
   @Override
   public Duration safetyMargin() {
-    return Duration.ofMillis(200);
+    return Duration.ofMillis(400);
   }
 
   @Override

@@ -128,7 +128,7 @@ class ExecutionTest {
   }
 
   private CommandProcess start(String... words) throws IOException {
-    List<String> all = new ArrayList<>(List.of("exec", "--ttl", "3s"));
+    List<String> all = new ArrayList<>(List.of("exec"));
     all.addAll(List.of(words));
     return CommandProcess.start(
         directory, Map.of("LC_ALL", "C", "TENURE_STORE", "etcd://" + server.address()), all);

@@ -32,7 +32,7 @@ class CoreDefectContractTest {
    */
   private static final List<SourceChange> TEMPER =
       List.of(
-          temper("Eventually", "BOUND = Duration.ofSeconds(60)", "BOUND = Duration.ofSeconds(2)"),
+          temper("Eventually", "BOUND = Duration.ofSeconds(60)", "BOUND = Duration.ofSeconds(4)"),
           temper("ContractGroup", "Duration.ofMillis(150)", "Duration.ofMillis(2_000)"));
 
   private static List<Throwable> withoutDefects;

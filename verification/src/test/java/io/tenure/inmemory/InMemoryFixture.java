@@ -36,7 +36,7 @@ final class InMemoryFixture implements BackendFixture {
 
   @Override
   public Duration ttl() {
-    return Duration.ofMillis(1_000);
+    return Duration.ofMillis(1_600);
   }
 
   @Override
@@ -46,7 +46,7 @@ final class InMemoryFixture implements BackendFixture {
 
   @Override
   public Duration safetyMargin() {
-    return Duration.ofMillis(250);
+    return Duration.ofMillis(400);
   }
 
   @Override

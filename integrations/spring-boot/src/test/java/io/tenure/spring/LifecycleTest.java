@@ -156,7 +156,7 @@ class LifecycleTest {
   @Test
   void anApplicationWithJobsStaysAliveUntilItIsClosed() throws InterruptedException {
     try (ConfigurableApplicationContext context = start(Object.class)) {
-      assertThat(keepsTheJvmAlive()).as("without a job").isFalse();
+      eventually(() -> assertThat(keepsTheJvmAlive()).as("without a job").isFalse());
     }
     try (ConfigurableApplicationContext context = start(Job.class)) {
       assertThat(keepsTheJvmAlive()).isTrue();
@@ -168,6 +168,7 @@ class LifecycleTest {
   private static final InMemoryBackend STORE = InMemoryBackend.create();
 
   static class Exiting {
+    final CountDownLatch found = new CountDownLatch(1);
     final CompletableFuture<Integer> code = new CompletableFuture<>();
     final ConfigurableApplicationContext context;
 
@@ -182,7 +183,8 @@ class LifecycleTest {
 
     /** Its drain time would be longer than this test may take. */
     @LeaderScheduled(name = "exiting", every = "1s", drainWithin = "1d")
-    void run() {
+    void run() throws InterruptedException {
+      found.await();
       code.complete(SpringApplication.exit(context));
     }
   }
@@ -190,7 +192,10 @@ class LifecycleTest {
   @Test
   void aJobCanEndTheApplicationWithoutWaitingForItself() throws Exception {
     ConfigurableApplicationContext context = start(Exiting.class);
-    assertThat(context.getBean(Exiting.class).code.get()).isZero();
+    Exiting job = context.getBean(Exiting.class);
+    job.found.countDown();
+
+    assertThat(job.code.get()).isZero();
     assertThat(context.isActive()).isFalse();
 
     try (CoordinationClient next = CoordinationClient.create(STORE)) {

@@ -11,10 +11,13 @@ class SignalsTest {
   /** As one that ends while PostgreSQL is being paused: its parent does not take notice. */
   @Test
   void aProcessThatHasEndedUnderAPausedParentCountsAsPaused() throws Exception {
-    Process parent = new ProcessBuilder("sh", "-c", "true & exec sleep 600").start();
+    Process parent = new ProcessBuilder("sh", "-c", "sleep 600 & exec sleep 600").start();
     try {
-      eventually(() -> assertThat(parent.toHandle().children()).isNotEmpty());
+      // The shell would still collect a child that has ended.
+      Path name = Path.of("/proc", Long.toString(parent.pid()), "comm");
+      eventually(() -> assertThat(Files.readString(name)).startsWith("sleep"));
       long child = parent.toHandle().children().findFirst().orElseThrow().pid();
+      parent.toHandle().children().forEach(ProcessHandle::destroyForcibly);
       Path stat = Path.of("/proc", Long.toString(child), "stat");
       eventually(() -> assertThat(Files.readString(stat)).contains(") Z "));
 
