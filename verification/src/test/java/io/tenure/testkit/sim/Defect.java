@@ -86,8 +86,12 @@ enum Defect {
       "grants come in order",
       "reports come in order"),
 
-  /** A contender that gives up does not remove its entry. */
-  GIVEN_UP_ENTRY_STAYS(StoreProfile.CONSUL, BrokenRequests.Stays::new, "no wake-up is lost"),
+  /** An entry with an unanswered enqueue is not removed, whether it was held or not. */
+  GIVEN_UP_ENTRY_STAYS(
+      StoreProfile.CONSUL,
+      BrokenRequests.Stays::new,
+      "no wake-up is lost",
+      "what has ended departs"),
 
   /** After a lost answer, the retry creates a second entry under another name. */
   RETRY_UNDER_A_NEW_NAME(
