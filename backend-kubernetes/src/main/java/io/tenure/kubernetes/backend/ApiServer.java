@@ -49,12 +49,12 @@ final class ApiServer {
   }
 
   /** Reads a Lease as it is in etcd. */
-  CompletableFuture<Answer> get(String lease) {
+  CompletableFuture<Reply> get(String lease) {
     return send("GET", "/" + lease, "json", Optional.empty());
   }
 
   /** Reads Leases from the API server's memory, which may be a moment behind. */
-  CompletableFuture<Answer> list(String label) {
+  CompletableFuture<Reply> list(String label) {
     return send(
         "GET",
         "?resourceVersion=0&labelSelector=" + label.replace("/", "%2F").replace("=", "%3D"),
@@ -62,28 +62,28 @@ final class ApiServer {
         Optional.empty());
   }
 
-  CompletableFuture<Answer> create(Map<String, Object> lease) {
+  CompletableFuture<Reply> create(Map<String, Object> lease) {
     return send("POST", "", "json", Optional.of(lease));
   }
 
-  CompletableFuture<Answer> merge(String lease, Map<String, Object> change) {
+  CompletableFuture<Reply> merge(String lease, Map<String, Object> change) {
     return send("PATCH", "/" + lease, MERGE_PATCH, Optional.of(change));
   }
 
   /** Applies all steps, or none if a test among them fails. */
-  CompletableFuture<Answer> patch(String lease, List<Map<String, Object>> steps) {
+  CompletableFuture<Reply> patch(String lease, List<Map<String, Object>> steps) {
     return send("PATCH", "/" + lease, JSON_PATCH, Optional.of(steps));
   }
 
   /** Deletes a Lease if it has these values; the server ignores them in the address. */
-  CompletableFuture<Answer> delete(String lease, Map<String, Object> preconditions) {
+  CompletableFuture<Reply> delete(String lease, Map<String, Object> preconditions) {
     Map<String, Object> options =
         Map.of("apiVersion", "v1", "kind", "DeleteOptions", "preconditions", preconditions);
     return send("DELETE", "/" + lease, "json", Optional.of(options));
   }
 
-  /** Follows a Lease; see {@link Events}. */
-  Events watch(
+  /** Follows a Lease; see {@link WatchEvents}. */
+  WatchEvents watch(
       String lease,
       long version,
       Duration atMost,
@@ -96,7 +96,7 @@ final class ApiServer {
             + version
             + "&timeoutSeconds="
             + atMost.toSeconds();
-    Events events = new Events(onEvent, onEnd);
+    WatchEvents events = new WatchEvents(onEvent, onEnd);
     withFiles(
         () ->
             events.startedBy(
@@ -143,7 +143,7 @@ final class ApiServer {
     }
   }
 
-  private CompletableFuture<Answer> send(
+  private CompletableFuture<Reply> send(
       String method, String path, String type, Optional<Object> body) {
     String what =
         method
@@ -152,7 +152,7 @@ final class ApiServer {
             + " in namespace "
             + settings.namespace();
     Call call = new Call(what, method.equals("GET"));
-    CompletableFuture<Answer> answer = call.answer;
+    CompletableFuture<Reply> answer = call.answer;
     withFiles(
         () ->
             call.send(
@@ -178,7 +178,7 @@ final class ApiServer {
     private final String what;
     private final boolean isRead;
     private final long begunNanos = System.nanoTime();
-    private final CompletableFuture<Answer> answer = new CompletableFuture<>();
+    private final CompletableFuture<Reply> answer = new CompletableFuture<>();
 
     Call(String what, boolean isRead) {
       this.what = what;

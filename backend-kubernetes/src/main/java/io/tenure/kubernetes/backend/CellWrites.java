@@ -20,25 +20,25 @@ final class CellWrites {
    * @param session owns the ephemeral cells that are created; it exists
    */
   static WriteOutcome apply(
-      Draft draft, Optional<Entry> guard, List<Mutation> writes, String session) {
-    if (guard.isPresent() && !exists(draft, guard.get())) {
+      Transaction transaction, Optional<Entry> guard, List<Mutation> writes, String session) {
+    if (guard.isPresent() && !exists(transaction, guard.get())) {
       return new WriteOutcome.HolderGone();
     }
-    List<Cell> cells = writes.stream().map(write -> draft.cell(write.key())).toList();
+    List<StoredCell> cells = writes.stream().map(write -> transaction.cell(write.key())).toList();
     for (int i = 0; i < writes.size(); i++) {
       Optional<Versioned> current = cells.get(i).content();
       if (!writes.get(i).expected().matches(current)) {
         return new WriteOutcome.Mismatch(i, current);
       }
     }
-    long number = draft.nextNumber();
+    long number = transaction.nextNumber();
     List<OptionalLong> versions = new ArrayList<>();
     for (int i = 0; i < writes.size(); i++) {
       Mutation write = writes.get(i);
-      Cell former = cells.get(i);
-      String creator = write.ephemeral() ? session : Notes.EVERYONE;
-      draft.put(
-          new Cell(
+      StoredCell former = cells.get(i);
+      String creator = write.ephemeral() ? session : Annotations.EVERYONE;
+      transaction.put(
+          new StoredCell(
               write.key(),
               number,
               former.value().isPresent() ? former.session() : creator,
@@ -49,8 +49,8 @@ final class CellWrites {
   }
 
   /** Also a test of the session's annotation, with which the entry would end. */
-  private static boolean exists(Draft draft, Entry guard) {
-    return draft.hasSession(guard.locator())
-        && draft.queue(guard.queue().path()).find(guard).isPresent();
+  private static boolean exists(Transaction transaction, Entry guard) {
+    return transaction.hasSession(guard.locator())
+        && transaction.queue(guard.queue().path()).find(guard).isPresent();
   }
 }

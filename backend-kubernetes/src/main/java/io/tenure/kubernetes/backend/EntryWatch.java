@@ -26,24 +26,24 @@ final class EntryWatch implements Subscription {
     this.listener = listener;
   }
 
-  static EntryWatch start(Feed feed, Entry entry, long fromVersion, EntryListener listener) {
+  static EntryWatch start(WatchStream watchStream, Entry entry, long fromVersion, EntryListener listener) {
     EntryWatch watch = new EntryWatch(entry, fromVersion, listener);
     // Ends at once if the entry is gone already.
-    watch.following.complete(feed.follow(watch::accept));
+    watch.following.complete(watchStream.follow(watch::accept));
     return watch;
   }
 
-  private void accept(Book book) {
-    if (book.version() < fromVersion || over.get()) {
+  private void accept(Snapshot snapshot) {
+    if (snapshot.version() < fromVersion || over.get()) {
       return;
     }
     try {
-      Optional<Place> place = book.notes().queue(entry.queue().path()).find(entry);
-      if (place.isEmpty()) {
+      Optional<StoredEntry> stored = snapshot.annotations().queue(entry.queue().path()).find(entry);
+      if (stored.isEmpty()) {
         if (end()) {
           listener.deleted();
         }
-      } else if (!revoked && EntrySpec.isRevoked(Encoding.decode(place.get().payload()))) {
+      } else if (!revoked && EntrySpec.isRevoked(Encoding.decode(stored.get().payload()))) {
         revoked = true;
         listener.revoked();
       }

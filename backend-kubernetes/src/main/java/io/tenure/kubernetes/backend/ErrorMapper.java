@@ -26,9 +26,9 @@ final class ErrorMapper {
    * @param isRead whether it changes nothing
    * @throws StoreException with the API server's reason
    */
-  static Answer answer(String what, boolean isRead, int status, Map<String, Object> body) {
-    Answer answer =
-        new Answer(status, body, what + " was answered with " + status + ": " + reason(body));
+  static Reply answer(String what, boolean isRead, int status, Map<String, Object> body) {
+    Reply answer =
+        new Reply(status, body, what + " was answered with " + status + ": " + reason(body));
     Map<String, Object> details = Json.object(body, "details");
     if (answer.isOk() && body.isEmpty()) {
       throw new StoreException(isRead ? Outcome.NOT_DONE : Outcome.UNKNOWN, answer.text());

@@ -175,7 +175,7 @@ public final class KubernetesBackend implements Backend {
      * @throws IllegalArgumentException if the name is something else
      */
     public Builder named(String store) {
-      if (!Names.isStore(store)) {
+      if (!Keys.isStore(store)) {
         throw new IllegalArgumentException(
             "a store's name has 1 to 30 of a-z, 0-9 and '-', begins with a letter and does not end"
                 + " with '-', but this is '"
@@ -194,7 +194,7 @@ public final class KubernetesBackend implements Backend {
      * @throws IllegalArgumentException if no namespace can have this name
      */
     public Builder namespace(String of) {
-      if (!Names.isNamespace(of)) {
+      if (!Keys.isNamespace(of)) {
         throw new IllegalArgumentException(
             "a namespace has 1 to 63 of a-z, 0-9 and '-', but this is '" + of + "'");
       }

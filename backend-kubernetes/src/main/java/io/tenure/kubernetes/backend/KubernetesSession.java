@@ -1,7 +1,7 @@
 package io.tenure.kubernetes.backend;
 
 import io.tenure.Subscription;
-import io.tenure.kubernetes.backend.History.Mark;
+import io.tenure.kubernetes.backend.RegressionDetector.Mark;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
@@ -86,14 +86,14 @@ final class KubernetesSession implements StoreSession {
     if (sentNanos - renewedNanos < ttl.toNanos() / RENEWALS_PER_TTL) {
       return CompletableFuture.completedFuture(Duration.ZERO);
     }
-    Mark mark = store.books().history().mark();
+    Mark mark = store.cache().regressions().mark();
     return store
         .server()
         .merge(id, SessionLease.renew(uid))
         .whenComplete(
             (answer, error) -> {
               if (error != null) {
-                store.feed().doubt();
+                store.watchStream().restart();
               }
             })
         .thenApply(
@@ -101,7 +101,7 @@ final class KubernetesSession implements StoreSession {
               if (!answer.isOk()) {
                 throw gone();
               }
-              store.books().history().check(mark, mark.version(), answer.version());
+              store.cache().regressions().check(mark, mark.version(), answer.version());
               renewedNanos = sentNanos;
               return ttl;
             });
@@ -112,8 +112,8 @@ final class KubernetesSession implements StoreSession {
     return ended;
   }
 
-  private void requireExists(Draft draft) {
-    if (closed || !draft.hasSession(id)) {
+  private void requireExists(Transaction transaction) {
+    if (closed || !transaction.hasSession(id)) {
       throw gone();
     }
   }
@@ -128,36 +128,36 @@ final class KubernetesSession implements StoreSession {
     return store
         .writer()
         .change(
-            draft -> {
-              requireExists(draft);
-              if (!specs.entrySet().stream().allMatch(each -> isThere(draft, each))) {
-                long number = draft.nextNumber();
-                specs.forEach((queue, spec) -> add(draft, queue, spec, number));
+            transaction -> {
+              requireExists(transaction);
+              if (!specs.entrySet().stream().allMatch(each -> isThere(transaction, each))) {
+                long number = transaction.nextNumber();
+                specs.forEach((queue, spec) -> add(transaction, queue, spec, number));
               }
               List<List<Entry>> upToOwn = new ArrayList<>();
-              specs.forEach((queue, spec) -> upToOwn.add(upToOwn(draft, queue, spec.id())));
+              specs.forEach((queue, spec) -> upToOwn.add(upToOwn(transaction, queue, spec.id())));
               return upToOwn;
             })
         .thenApply(all -> all.stream().map(this::enqueued).toList());
   }
 
-  private boolean isThere(Draft draft, Map.Entry<QueueName, EntrySpec> wanted) {
-    return draft.queue(wanted.getKey().path()).places().stream()
-        .anyMatch(place -> isOwn(place, wanted.getValue().id()));
+  private boolean isThere(Transaction transaction, Map.Entry<QueueName, EntrySpec> wanted) {
+    return transaction.queue(wanted.getKey().path()).entries().stream()
+        .anyMatch(stored -> isOwn(stored, wanted.getValue().id()));
   }
 
-  private boolean isOwn(Place place, String entryId) {
-    return place.session().equals(id) && place.hasId(entryId);
+  private boolean isOwn(StoredEntry stored, String entryId) {
+    return stored.session().equals(id) && stored.hasId(entryId);
   }
 
-  /** In the place of an earlier one, if others of the same call are missing. */
-  private void add(Draft draft, QueueName queue, EntrySpec spec, long number) {
-    Place place = new Place(spec.toString(), number, id, Encoding.encode(spec.payload()));
-    draft.put(draft.queue(queue.path()).only(each -> !isOwn(each, spec.id())).plus(place), number);
+  /** Instead of an earlier one, if others of the same call are missing. */
+  private void add(Transaction transaction, QueueName queue, EntrySpec spec, long number) {
+    StoredEntry stored = new StoredEntry(spec.toString(), number, id, Encoding.encode(spec.payload()));
+    transaction.put(transaction.queue(queue.path()).only(each -> !isOwn(each, spec.id())).plus(stored), number);
   }
 
-  private List<Entry> upToOwn(Draft draft, QueueName queue, String entryId) {
-    List<Entry> entries = draft.queue(queue.path()).entries(Detail.NAMES);
+  private List<Entry> upToOwn(Transaction transaction, QueueName queue, String entryId) {
+    List<Entry> entries = transaction.queue(queue.path()).toEntries(Detail.NAMES);
     int own = 0;
     while (!entries.get(own).id().equals(entryId) || !entries.get(own).locator().equals(id)) {
       own++;
@@ -168,9 +168,9 @@ final class KubernetesSession implements StoreSession {
   private Enqueued enqueued(List<Entry> upToOwn) {
     List<Entry> ahead = upToOwn.subList(0, upToOwn.size() - 1);
     if (!ahead.isEmpty()) {
-      store.undertaker().look();
+      store.expiry().look();
     }
-    return new Enqueued(upToOwn.get(upToOwn.size() - 1), ahead, store.books().newest().version());
+    return new Enqueued(upToOwn.get(upToOwn.size() - 1), ahead, store.cache().newest().version());
   }
 
   @Override
@@ -184,11 +184,11 @@ final class KubernetesSession implements StoreSession {
     return store
         .writer()
         .change(
-            draft -> {
-              Queue present = draft.queue(queue.path());
-              Queue next = present.only(place -> !isOwn(place, entryId));
-              draft.put(next, draft.nextNumber());
-              return next.places().size() < present.places().size();
+            transaction -> {
+              StoredQueue present = transaction.queue(queue.path());
+              StoredQueue next = present.only(stored -> !isOwn(stored, entryId));
+              transaction.put(next, transaction.nextNumber());
+              return next.entries().size() < present.entries().size();
             });
   }
 
@@ -207,10 +207,10 @@ final class KubernetesSession implements StoreSession {
 
   @Override
   public Subscription watch(Entry entry, long fromVersion, EntryListener listener) {
-    Subscription looking = store.undertaker().lookWhileWaiting();
+    Subscription looking = store.expiry().lookWhileWaiting();
     EntryWatch watch =
         EntryWatch.start(
-            store.feed(),
+            store.watchStream(),
             entry,
             fromVersion,
             new EntryListener() {
@@ -235,13 +235,13 @@ final class KubernetesSession implements StoreSession {
   @Override
   public Subscription watchOwn(Entry own, long fromVersion, EntryListener listener) {
     return EntryWatch.start(
-        store.feed(),
+        store.watchStream(),
         own,
         fromVersion,
         new EntryListener() {
           @Override
           public void deleted() {
-            if (!store.books().newest().notes().hasSession(id)) {
+            if (!store.cache().newest().annotations().hasSession(id)) {
               ended.complete(gone());
             }
             listener.deleted();
@@ -263,8 +263,8 @@ final class KubernetesSession implements StoreSession {
   @Override
   public CompletionStage<QueueView> readAgain(
       Entry own, Entry predecessor, StoreConnection connection) {
-    Book newest = store.books().newest();
-    Queue queue = newest.notes().queue(own.queue().path());
+    Snapshot newest = store.cache().newest();
+    StoredQueue queue = newest.annotations().queue(own.queue().path());
     return newest.exists() && queue.find(predecessor).isEmpty()
         ? CompletableFuture.completedFuture(queue.view(Detail.NAMES, newest.version()))
         : connection.read(own.queue(), Detail.NAMES);
@@ -275,11 +275,11 @@ final class KubernetesSession implements StoreSession {
     return store
         .writer()
         .change(
-            draft -> {
+            transaction -> {
               if (writes.stream().anyMatch(Mutation::ephemeral) && guard.isEmpty()) {
-                requireExists(draft);
+                requireExists(transaction);
               }
-              return CellWrites.apply(draft, guard, writes, id);
+              return CellWrites.apply(transaction, guard, writes, id);
             });
   }
 
@@ -292,7 +292,7 @@ final class KubernetesSession implements StoreSession {
     store.forget(this);
     return store
         .writer()
-        .change(draft -> draft.endSession(id))
+        .change(transaction -> transaction.endSession(id))
         .thenCompose(done -> store.server().delete(id, Map.of("uid", uid)))
         .thenApply(done -> null);
   }

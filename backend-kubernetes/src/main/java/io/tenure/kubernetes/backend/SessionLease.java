@@ -25,7 +25,7 @@ final class SessionLease {
         "kind",
         "Lease",
         "metadata",
-        Map.of("name", id, "labels", Map.of(Names.STORE, store)),
+        Map.of("name", id, "labels", Map.of(Keys.STORE, store)),
         "spec",
         Map.of(
             "holderIdentity",

@@ -2,7 +2,7 @@ package io.tenure.kubernetes.backend;
 
 import io.tenure.Subscription;
 import io.tenure.Versioned;
-import io.tenure.kubernetes.backend.History.Mark;
+import io.tenure.kubernetes.backend.RegressionDetector.Mark;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Entry;
@@ -32,41 +32,41 @@ final class Store implements StoreConnection {
   private final String name;
   private final ClientSpec spec;
   private final ApiServer server;
-  private final Books books;
+  private final SnapshotCache cache;
   private final Writer writer;
-  private final Feed feed;
-  private final Undertaker undertaker;
+  private final WatchStream watchStream;
+  private final Expiry expiry;
   private final Set<KubernetesSession> sessions = ConcurrentHashMap.newKeySet();
 
   Store(Settings settings, HttpClients clients, ClientSpec spec) {
     this.name = settings.name();
     this.spec = spec;
     this.server = new ApiServer(settings, clients, spec.requestTimeout());
-    this.books = new Books(server, name);
+    this.cache = new SnapshotCache(server, name);
     // After a TTL, others have ended a session that could not be closed.
-    this.writer = new Writer(server, name, books, settings.executor(), spec.ttl());
-    this.feed = new Feed(server, name, books);
-    this.undertaker = new Undertaker(server, name, writer, books, spec.ttl());
+    this.writer = new Writer(server, name, cache, settings.executor(), spec.ttl());
+    this.watchStream = new WatchStream(server, name, cache);
+    this.expiry = new Expiry(server, name, writer, cache, spec.ttl());
   }
 
   ApiServer server() {
     return server;
   }
 
-  Books books() {
-    return books;
+  SnapshotCache cache() {
+    return cache;
   }
 
   Writer writer() {
     return writer;
   }
 
-  Feed feed() {
-    return feed;
+  WatchStream watchStream() {
+    return watchStream;
   }
 
-  Undertaker undertaker() {
-    return undertaker;
+  Expiry expiry() {
+    return expiry;
   }
 
   void forget(KubernetesSession session) {
@@ -76,8 +76,8 @@ final class Store implements StoreConnection {
   @Override
   public CompletionStage<StoreSession> openSession() {
     long sentNanos = System.nanoTime();
-    String id = Names.newSession(name, spec.candidate());
-    Mark mark = books.history().mark();
+    String id = Keys.newSession(name, spec.candidate());
+    Mark mark = cache.regressions().mark();
     return server
         .create(SessionLease.create(id, name, spec))
         .thenCompose(
@@ -88,8 +88,8 @@ final class Store implements StoreConnection {
               String uid = Json.text(Json.object(answer.body(), "metadata"), "uid");
               return writer
                   .change(
-                      draft -> {
-                        draft.openSession(id, spec.candidate());
+                      transaction -> {
+                        transaction.openSession(id, spec.candidate());
                         return new KubernetesSession(
                             this, id, uid, spec.ttl(), sentNanos, mark.epoch());
                       })
@@ -101,19 +101,19 @@ final class Store implements StoreConnection {
                           server.delete(id, Map.of("uid", uid));
                         }
                         // Others may have died while no client waited for them.
-                        undertaker.look();
+                        expiry.look();
                       })
                   .<StoreSession>thenApply(session -> session);
             });
   }
 
-  private CompletableFuture<Book> read() {
-    return books
+  private CompletableFuture<Snapshot> read() {
+    return cache
         .read()
         .whenComplete(
-            (book, error) -> {
+            (snapshot, error) -> {
               if (error != null) {
-                feed.doubt();
+                watchStream.restart();
               }
             });
   }
@@ -122,33 +122,33 @@ final class Store implements StoreConnection {
   public CompletionStage<QueueView> read(QueueName queue, Detail detail) {
     return read()
         .thenApply(
-            book -> {
-              Queue present = book.notes().queue(queue.path());
-              lookIf(!present.places().isEmpty());
-              return present.view(detail, book.version());
+            snapshot -> {
+              StoredQueue present = snapshot.annotations().queue(queue.path());
+              lookIf(!present.entries().isEmpty());
+              return present.view(detail, snapshot.version());
             });
   }
 
   /** Who sees what others have makes sure that they live. */
   private void lookIf(boolean hasOwner) {
     if (hasOwner) {
-      undertaker.look();
+      expiry.look();
     }
   }
 
   @Override
   public Subscription watch(
       QueueName queue, Detail detail, Consumer<QueueView> onView, Consumer<Throwable> onEnd) {
-    return feed.follow(new QueueFollower(queue.path(), detail, onView, onEnd));
+    return watchStream.follow(new QueueWatch(queue.path(), detail, onView, onEnd));
   }
 
   @Override
   public CompletionStage<Optional<Versioned>> get(String key) {
     return read()
         .thenApply(
-            book -> {
-              Cell cell = book.notes().cell(key);
-              lookIf(!cell.session().equals(Notes.EVERYONE));
+            snapshot -> {
+              StoredCell cell = snapshot.annotations().cell(key);
+              lookIf(!cell.session().equals(Annotations.EVERYONE));
               return cell.content();
             });
   }
@@ -156,7 +156,7 @@ final class Store implements StoreConnection {
   @Override
   public CompletionStage<WriteOutcome> write(List<Mutation> writes) {
     return writer.change(
-        draft -> CellWrites.apply(draft, Optional.empty(), writes, Notes.EVERYONE));
+        transaction -> CellWrites.apply(transaction, Optional.empty(), writes, Annotations.EVERYONE));
   }
 
   /** A quarter of what a Lease can hold. */
@@ -169,10 +169,10 @@ final class Store implements StoreConnection {
   public CompletionStage<List<String>> queues(String directory) {
     return read()
         .thenApply(
-            book ->
-                book.notes()
+            snapshot ->
+                snapshot.annotations()
                     .queues()
-                    .filter(queue -> !queue.places().isEmpty())
+                    .filter(queue -> !queue.entries().isEmpty())
                     .map(queue -> new QueueName(queue.path()))
                     .filter(queue -> queue.directory().equals(directory))
                     .map(QueueName::name)
@@ -182,7 +182,7 @@ final class Store implements StoreConnection {
   @Override
   public CompletionStage<Boolean> change(Entry entry, Optional<byte[]> payload) {
     return writer.change(
-        draft -> draft.change(entry.queue().path(), place -> place.is(entry), payload));
+        transaction -> transaction.change(entry.queue().path(), stored -> stored.is(entry), payload));
   }
 
   @Override
@@ -196,7 +196,7 @@ final class Store implements StoreConnection {
         .exceptionally(error -> null)
         .completeOnTimeout(null, spec.requestTimeout().toMillis(), TimeUnit.MILLISECONDS)
         .join();
-    undertaker.close();
-    feed.close();
+    expiry.close();
+    watchStream.close();
   }
 }

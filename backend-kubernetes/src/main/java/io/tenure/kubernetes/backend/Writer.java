@@ -1,7 +1,7 @@
 package io.tenure.kubernetes.backend;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.tenure.kubernetes.backend.History.Mark;
+import io.tenure.kubernetes.backend.RegressionDetector.Mark;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.time.Duration;
@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * Changes the store's Lease, with one request at a time.
  *
- * <p>All changes that wait are sent together, as one patch of the newest known book. If others have
+ * <p>All changes that wait are sent together, as one patch of the newest known snapshot. If others have
  * changed the same queue, cell or session first, the patch is refused, and made again from a newer
- * book. A change that finds nothing to do is confirmed by a read.
+ * snapshot. A change that finds nothing to do is confirmed by a read.
  */
 final class Writer {
   private static final int MOST_EMPTY = 64;
@@ -32,7 +32,7 @@ final class Writer {
 
   private final ApiServer server;
   private final String name;
-  private final Books books;
+  private final SnapshotCache cache;
   private final Executor executor;
   private final Duration patience;
 
@@ -49,7 +49,7 @@ final class Writer {
   /** The last request's duration; used by the one that writes. */
   private volatile long writeMillis = 1;
 
-  /** The greatest number of any book or draft; used by the one that writes. */
+  /** The greatest number of any snapshot or transaction; used by the one that writes. */
   private volatile long greatestNumber;
 
   /**
@@ -59,14 +59,14 @@ final class Writer {
    */
   interface Step<T> {
     /** Called once or several times. Reads everything before it changes anything. */
-    T apply(Draft draft);
+    T apply(Transaction transaction);
   }
 
   private record Change<T>(Step<T> step, CompletableFuture<T> answer) {
     /** Applies the step, and returns what reports its result once that is true. */
-    Runnable apply(Draft draft) {
+    Runnable apply(Transaction transaction) {
       try {
-        T result = step.apply(draft);
+        T result = step.apply(transaction);
         return () -> answer.complete(result);
       } catch (RuntimeException e) {
         return () -> answer.completeExceptionally(e);
@@ -86,10 +86,10 @@ final class Writer {
    *
    * @param patience how long a change is repeated while others change the same
    */
-  Writer(ApiServer server, String name, Books books, Executor executor, Duration patience) {
+  Writer(ApiServer server, String name, SnapshotCache cache, Executor executor, Duration patience) {
     this.server = server;
     this.name = name;
-    this.books = books;
+    this.cache = cache;
     this.executor = executor;
     this.patience = patience;
   }
@@ -119,19 +119,19 @@ final class Writer {
       writing = !changes.isEmpty();
     }
     if (!changes.isEmpty()) {
-      write(new Batch(changes, System.nanoTime(), 0), books.newest(), false);
+      write(new Batch(changes, System.nanoTime(), 0), cache.newest(), false);
     }
   }
 
   private void readAndWrite(Batch batch) {
-    books
+    cache
         .read()
         .whenComplete(
-            (book, error) -> {
+            (snapshot, error) -> {
               if (error != null) {
                 fail(batch, error);
-              } else if (book.exists()) {
-                write(batch, book, true);
+              } else if (snapshot.exists()) {
+                write(batch, snapshot, true);
               } else {
                 create(batch);
               }
@@ -141,13 +141,13 @@ final class Writer {
   /** If another client is first, its Lease is used. */
   private void create(Batch batch) {
     long floor = Math.max(server.micros(), greatestNumber) + AHEAD_MICROS;
-    Mark mark = books.history().mark();
+    Mark mark = cache.regressions().mark();
     server
-        .create(Book.create(name, floor))
+        .create(Snapshot.create(name, floor))
         .thenAccept(
             answer -> {
               if (answer.isOk()) {
-                books.history().check(mark, mark.version(), answer.version());
+                cache.regressions().check(mark, mark.version(), answer.version());
               }
             })
         .whenComplete(
@@ -163,19 +163,19 @@ final class Writer {
   /**
    * Sends a batch.
    *
-   * @param isRead whether the book was read after the changes were asked for
+   * @param isRead whether the snapshot was read after the changes were asked for
    */
-  private void write(Batch batch, Book book, boolean isRead) {
-    if (!book.exists()) {
+  private void write(Batch batch, Snapshot snapshot, boolean isRead) {
+    if (!snapshot.exists()) {
       readAndWrite(batch);
       return;
     }
     List<Runnable> results = new ArrayList<>();
     List<Map<String, Object>> patch;
     try {
-      Draft draft = new Draft(book, server.micros());
-      batch.changes().forEach(change -> results.add(change.apply(draft)));
-      if (!draft.isChanged()) {
+      Transaction transaction = new Transaction(snapshot, server.micros());
+      batch.changes().forEach(change -> results.add(change.apply(transaction)));
+      if (!transaction.isChanged()) {
         if (isRead) {
           finish(results);
         } else {
@@ -184,24 +184,24 @@ final class Writer {
         return;
       }
       if (batch.conflicts() == 0) {
-        draft.deleteEmpty(MOST_EMPTY);
+        transaction.deleteEmpty(MOST_EMPTY);
       }
-      greatestNumber = draft.nextNumber();
-      patch = draft.patch();
+      greatestNumber = transaction.nextNumber();
+      patch = transaction.patch();
     } catch (RuntimeException e) {
       fail(batch, e);
       return;
     }
     long begunNanos = System.nanoTime();
-    Mark mark = books.history().mark();
+    Mark mark = cache.regressions().mark();
     server
         .patch(name, patch)
         .thenApply(
             answer -> {
               writeMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos) + 1;
               if (answer.isOk()) {
-                books.history().check(mark, mark.version(), answer.version());
-                books.publish(Book.of(answer.body()));
+                cache.regressions().check(mark, mark.version(), answer.version());
+                cache.publish(Snapshot.of(answer.body()));
               }
               return answer;
             })
@@ -212,13 +212,13 @@ final class Writer {
               } else if (answer.isOk()) {
                 finish(results);
               } else {
-                repeat(batch.afterConflict(), book, answer);
+                repeat(batch.afterConflict(), snapshot, answer);
               }
             });
   }
 
   /** After others have written: the more often, the longer the pause, measured in writes. */
-  private void repeat(Batch batch, Book outdated, Answer answer) {
+  private void repeat(Batch batch, Snapshot outdated, Reply answer) {
     if (System.nanoTime() - batch.begunNanos() > patience.toNanos()) {
       fail(
           batch,
@@ -231,7 +231,7 @@ final class Writer {
     CompletableFuture.delayedExecutor(pause, TimeUnit.MILLISECONDS, executor)
         .execute(
             () -> {
-              Book now = books.newest();
+              Snapshot now = cache.newest();
               // A watch may have shown what the others wrote.
               if (now.exists() && now.version() > outdated.version()) {
                 write(batch, now, false);

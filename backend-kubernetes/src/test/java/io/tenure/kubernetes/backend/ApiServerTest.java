@@ -27,12 +27,12 @@ import org.junit.jupiter.api.Test;
 class ApiServerTest {
   private static final String LEASE = "{\"metadata\":{\"resourceVersion\":\"7\"}}";
 
-  private final Deque<Reply> replies = new ArrayDeque<>();
+  private final Deque<Response> replies = new ArrayDeque<>();
   private volatile CompletableFuture<String> token = CompletableFuture.completedFuture("");
   private HttpServer http;
   private ApiServer server;
 
-  private record Reply(int status, String retryAfter, String body) {}
+  private record Response(int status, String retryAfter, String body) {}
 
   @BeforeEach
   void start() throws Exception {
@@ -41,7 +41,7 @@ class ApiServerTest {
         "/",
         exchange -> {
           try (exchange) {
-            Reply reply = replies.remove();
+            Response reply = replies.remove();
             byte[] body = reply.body().getBytes(UTF_8);
             if (!reply.retryAfter().isEmpty()) {
               exchange.getResponseHeaders().set("Retry-After", reply.retryAfter());
@@ -75,9 +75,9 @@ class ApiServerTest {
   /** A live client would lose its session. */
   @Test
   void a404OfAServerThatIsStartingSaysNothingAboutTheLease() {
-    replies.add(new Reply(404, "", "404 page not found"));
-    replies.add(new Reply(404, "", "{\"kind\":\"Status\",\"details\":{}}"));
-    replies.add(new Reply(404, "", "{\"kind\":\"Status\",\"details\":{\"name\":\"x\"}}"));
+    replies.add(new Response(404, "", "404 page not found"));
+    replies.add(new Response(404, "", "{\"kind\":\"Status\",\"details\":{}}"));
+    replies.add(new Response(404, "", "{\"kind\":\"Status\",\"details\":{\"name\":\"x\"}}"));
 
     assertThat(outcome(server.get("x"))).isEqualTo(Outcome.NOT_DONE);
     assertThat(outcome(server.merge("x", Map.of()))).isEqualTo(Outcome.NOT_DONE);
@@ -87,10 +87,10 @@ class ApiServerTest {
   /** Callers must not wait, not even for a file. */
   @Test
   void aTokenThatIsSlowToReadDelaysOnlyItsRequest() {
-    replies.add(new Reply(200, "", LEASE));
+    replies.add(new Response(200, "", LEASE));
     token = new CompletableFuture<String>().completeOnTimeout("late", 60, TimeUnit.SECONDS);
 
-    CompletableFuture<Answer> request = server.get("x");
+    CompletableFuture<Reply> request = server.get("x");
 
     assertThat(token.complete("in time")).isTrue();
     assertThat(answer(request).version()).isEqualTo(7);
@@ -98,13 +98,13 @@ class ApiServerTest {
 
   @Test
   void aBusyServerGetsTheTimeThatItAsksForIfThereIsAny() {
-    replies.add(new Reply(429, "1", ""));
-    replies.add(new Reply(200, "", LEASE));
+    replies.add(new Response(429, "1", ""));
+    replies.add(new Response(200, "", LEASE));
     long begun = System.nanoTime();
     assertThat(answer(server.merge("x", Map.of())).version()).isEqualTo(7);
     assertThat(System.nanoTime() - begun).isGreaterThan(Duration.ofMillis(950).toNanos());
 
-    replies.add(new Reply(429, "60", ""));
+    replies.add(new Response(429, "60", ""));
     assertThat(outcome(server.merge("x", Map.of()))).isEqualTo(Outcome.NOT_DONE);
   }
 
@@ -112,12 +112,12 @@ class ApiServerTest {
   void everyOtherStatusHasItsOutcome() {
     replies.addAll(
         List.of(
-            new Reply(503, "", ""),
-            new Reply(503, "", ""),
-            new Reply(403, "", "{\"message\":\"cannot patch\"}"),
-            new Reply(422, "", "{\"message\":\"too long\",\"details\":{\"name\":\"x\"}}"),
-            new Reply(422, "", "{\"message\":\"the test failed\"}"),
-            new Reply(200, "", "<html>")));
+            new Response(503, "", ""),
+            new Response(503, "", ""),
+            new Response(403, "", "{\"message\":\"cannot patch\"}"),
+            new Response(422, "", "{\"message\":\"too long\",\"details\":{\"name\":\"x\"}}"),
+            new Response(422, "", "{\"message\":\"the test failed\"}"),
+            new Response(200, "", "<html>")));
 
     assertThat(outcome(server.get("x"))).isEqualTo(Outcome.NOT_DONE);
     assertThat(outcome(server.merge("x", Map.of()))).isEqualTo(Outcome.UNKNOWN);

@@ -86,7 +86,7 @@ final class KubernetesFixture implements BackendFixture {
   @Override
   public void expireSession(String sessionId) {
     cluster.send("DELETE", Cluster.LEASES + "/" + sessionId, "");
-    change(draft -> draft.endSession(sessionId));
+    change(transaction -> transaction.endSession(sessionId));
   }
 
   private <T> T change(Writer.Step<T> step) {
@@ -102,14 +102,14 @@ final class KubernetesFixture implements BackendFixture {
   /** Also ends the sessions of dead clients, as the clients of other processes do. */
   @Override
   public List<String> keys(String path) {
-    operator.undertaker().look();
-    Notes notes = Eventually.answer(operator.books().read()).notes();
+    operator.expiry().look();
+    Annotations annotations = Eventually.answer(operator.cache().read()).annotations();
     return Stream.concat(
-            notes
+            annotations
                 .queues()
                 .flatMap(
-                    queue -> queue.places().stream().map(it -> queue.path() + "/" + it.name())),
-            notes.cells().filter(cell -> cell.value().isPresent()).map(Cell::path))
+                    queue -> queue.entries().stream().map(it -> queue.path() + "/" + it.name())),
+            annotations.cells().filter(cell -> cell.value().isPresent()).map(StoredCell::path))
         .filter(key -> key.startsWith(path + "/"))
         .toList();
   }
@@ -117,10 +117,10 @@ final class KubernetesFixture implements BackendFixture {
   @Override
   public void plantForeign(QueueName queue, String name, byte[] bytes) {
     change(
-        draft -> {
-          long number = draft.nextNumber();
-          Place foreign = new Place(name, number, Notes.EVERYONE, Encoding.encode(bytes));
-          draft.put(draft.queue(queue.path()).plus(foreign), number);
+        transaction -> {
+          long number = transaction.nextNumber();
+          StoredEntry foreign = new StoredEntry(name, number, Annotations.EVERYONE, Encoding.encode(bytes));
+          transaction.put(transaction.queue(queue.path()).plus(foreign), number);
           return true;
         });
   }
@@ -128,16 +128,16 @@ final class KubernetesFixture implements BackendFixture {
   @Override
   public void deleteEntry(QueueName queue, String entryId) {
     boolean was =
-        change(draft -> draft.change(queue.path(), it -> it.hasId(entryId), Optional.empty()));
+        change(transaction -> transaction.change(queue.path(), it -> it.hasId(entryId), Optional.empty()));
     assertThat(was).as("entry %s", entryId).isTrue();
   }
 
   @Override
   public void deleteQueue(QueueName queue) {
     change(
-        draft -> {
-          draft.put(draft.queue(queue.path()).only(place -> false), draft.nextNumber());
-          draft.deleteEmpty(0);
+        transaction -> {
+          transaction.put(transaction.queue(queue.path()).only(stored -> false), transaction.nextNumber());
+          transaction.deleteEmpty(0);
           return true;
         });
   }

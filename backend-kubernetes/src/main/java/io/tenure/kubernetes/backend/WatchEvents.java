@@ -10,13 +10,13 @@ import java.util.function.Consumer;
  * The events of a watch, one JSON object in each line. Both callbacks come on threads of the HTTP
  * client, one at a time; the end is reported once, unless {@link #close()} came first.
  */
-final class Events implements Flow.Subscriber<String>, AutoCloseable {
+final class WatchEvents implements Flow.Subscriber<String>, AutoCloseable {
   private final Consumer<Map<String, Object>> onEvent;
   private final Runnable onEnd;
   private final AtomicBoolean over = new AtomicBoolean();
   private final CompletableFuture<Flow.Subscription> lines = new CompletableFuture<>();
 
-  Events(Consumer<Map<String, Object>> onEvent, Runnable onEnd) {
+  WatchEvents(Consumer<Map<String, Object>> onEvent, Runnable onEnd) {
     this.onEvent = onEvent;
     this.onEnd = onEnd;
   }

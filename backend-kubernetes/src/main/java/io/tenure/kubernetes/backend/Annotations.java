@@ -16,68 +16,68 @@ import java.util.stream.Stream;
  *
  * @param texts by annotation, without those of others
  */
-record Notes(Map<String, String> texts) {
+record Annotations(Map<String, String> texts) {
   /** The owner of what does not end with a session. */
   static final String EVERYONE = "-";
 
   private static final int WORDS = 3;
 
   boolean hasSession(String id) {
-    return id.equals(EVERYONE) || texts.containsKey(Names.session(id));
+    return id.equals(EVERYONE) || texts.containsKey(Keys.session(id));
   }
 
   /** The sessions' ids. */
   Stream<String> sessions() {
     return texts.keySet().stream()
-        .filter(name -> name.startsWith(Names.SESSION_PREFIX))
-        .map(name -> name.substring(Names.SESSION_PREFIX.length()));
+        .filter(name -> name.startsWith(Keys.SESSION_PREFIX))
+        .map(name -> name.substring(Keys.SESSION_PREFIX.length()));
   }
 
   /** A queue with the entries that count; one that is missing has none. */
-  Queue queue(String path) {
-    return living(read(Names.queue(path), Queue::parse).orElse(new Queue(path, 0, List.of())));
+  StoredQueue queue(String path) {
+    return living(read(Keys.queue(path), StoredQueue::parse).orElse(new StoredQueue(path, 0, List.of())));
   }
 
-  private Queue living(Queue queue) {
-    return queue.only(place -> hasSession(place.session()));
+  private StoredQueue living(StoredQueue queue) {
+    return queue.only(stored -> hasSession(stored.session()));
   }
 
   /** A cell; one that is missing has no value. */
-  Cell cell(String path) {
+  StoredCell cell(String path) {
     return living(
-        read(Names.cell(path), Cell::parse).orElse(new Cell(path, 0, EVERYONE, Optional.empty())));
+        read(Keys.cell(path), StoredCell::parse).orElse(new StoredCell(path, 0, EVERYONE, Optional.empty())));
   }
 
-  private Cell living(Cell cell) {
+  private StoredCell living(StoredCell cell) {
     return hasSession(cell.session())
         ? cell
-        : new Cell(cell.path(), cell.last(), EVERYONE, Optional.empty());
+        : new StoredCell(cell.path(), cell.last(), EVERYONE, Optional.empty());
   }
 
   /** All queues, those without an entry too. */
-  Stream<Queue> queues() {
-    return all(Names.QUEUE_PREFIX, Queue::parse).map(this::living);
+  Stream<StoredQueue> queues() {
+    return all(Keys.QUEUE_PREFIX, StoredQueue::parse).map(this::living);
   }
 
   /** All cells, those without a value too. */
-  Stream<Cell> cells() {
-    return all(Names.CELL_PREFIX, Cell::parse).map(this::living);
+  Stream<StoredCell> cells() {
+    return all(Keys.CELL_PREFIX, StoredCell::parse).map(this::living);
   }
 
   /** The annotations that are kept only for their numbers. */
   List<String> empty() {
     return Stream.concat(
-            queues().filter(queue -> queue.places().isEmpty()).map(Queue::path).map(Names::queue),
-            cells().filter(cell -> cell.value().isEmpty()).map(Cell::path).map(Names::cell))
+            queues().filter(queue -> queue.entries().isEmpty()).map(StoredQueue::path).map(Keys::queue),
+            cells().filter(cell -> cell.value().isEmpty()).map(StoredCell::path).map(Keys::cell))
         .toList();
   }
 
   /** At least every number that was ever given out, as far as the Lease knows. */
   long greatestNumber() {
     return Stream.of(
-            all(Names.FLOOR, Long::parseLong),
-            all(Names.QUEUE_PREFIX, Notes::number),
-            all(Names.CELL_PREFIX, Notes::number))
+            all(Keys.FLOOR, Long::parseLong),
+            all(Keys.QUEUE_PREFIX, Annotations::number),
+            all(Keys.CELL_PREFIX, Annotations::number))
         .flatMap(numbers -> numbers)
         .reduce(0L, Math::max);
   }
@@ -90,8 +90,8 @@ record Notes(Map<String, String> texts) {
   /** What people have edited, so that it cannot be read, is left out. */
   private <T> Stream<T> all(String prefix, Function<String, T> form) {
     return texts.entrySet().stream()
-        .filter(note -> note.getKey().startsWith(prefix))
-        .flatMap(note -> parse(note.getValue(), form).stream());
+        .filter(annotation -> annotation.getKey().startsWith(prefix))
+        .flatMap(annotation -> parse(annotation.getValue(), form).stream());
   }
 
   private static <T> Optional<T> parse(String text, Function<String, T> form) {

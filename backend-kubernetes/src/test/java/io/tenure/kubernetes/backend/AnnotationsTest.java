@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The form of the annotations. */
-class NotesTest {
+class AnnotationsTest {
   private static final String ID = "0123456789abcdef0123456789abcdef";
 
   @Test
@@ -40,55 +40,55 @@ class NotesTest {
   void everyPathHasItsOwnValidAnnotation() {
     List<String> paths =
         List.of("a/lock/x", "a/lock/x%2Fy", "a/lock/x/y", "a/lock/x_", "a/lock/" + "n".repeat(300));
-    List<String> names = paths.stream().map(Names::queue).toList();
+    List<String> names = paths.stream().map(Keys::queue).toList();
 
     assertThat(names)
         .doesNotHaveDuplicates()
         .allMatch(
             name -> name.matches("tenure\\.io/[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?"));
     assertThat(names.get(0)).isEqualTo("tenure.io/q.a.lock.x");
-    assertThat(Names.cell("a/lock/x")).isNotEqualTo(names.get(0));
-    assertThat(Names.newSession("s".repeat(30), "Pod \u20ac ".repeat(30)))
+    assertThat(Keys.cell("a/lock/x")).isNotEqualTo(names.get(0));
+    assertThat(Keys.newSession("s".repeat(30), "Pod \u20ac ".repeat(30)))
         .matches("[a-z0-9]([-a-z0-9]{0,59}[a-z0-9])?");
   }
 
   @Test
   void whatASessionHasEndsWithItsAnnotation() {
     Map<String, String> texts = new HashMap<>();
-    Place place = new Place("w." + ID, 7, "s1", "'p");
-    texts.put(Names.queue("a/lock/x"), new Queue("a/lock/x", 7, List.of(place)).text());
-    texts.put(Names.cell("a/cell/k"), new Cell("a/cell/k", 8, "s1", Optional.of("'v")).text());
-    texts.put(Names.session("s1"), "'pod-1");
-    Notes notes = new Notes(texts);
+    StoredEntry stored = new StoredEntry("w." + ID, 7, "s1", "'p");
+    texts.put(Keys.queue("a/lock/x"), new StoredQueue("a/lock/x", 7, List.of(stored)).text());
+    texts.put(Keys.cell("a/cell/k"), new StoredCell("a/cell/k", 8, "s1", Optional.of("'v")).text());
+    texts.put(Keys.session("s1"), "'pod-1");
+    Annotations annotations = new Annotations(texts);
 
     Entry entry =
-        notes
+        annotations
             .queue("a/lock/x")
-            .places()
+            .entries()
             .get(0)
             .entry(new QueueName("a/lock/x"), true)
             .orElseThrow();
     assertThat(entry.id()).isEqualTo(ID);
     assertThat(entry.payload().orElseThrow()).isEqualTo("p".getBytes(UTF_8));
-    assertThat(notes.cell("a/cell/k").content().orElseThrow().text()).isEqualTo("v");
-    assertThat(notes.empty()).isEmpty();
+    assertThat(annotations.cell("a/cell/k").content().orElseThrow().text()).isEqualTo("v");
+    assertThat(annotations.empty()).isEmpty();
 
-    texts.remove(Names.session("s1"));
-    assertThat(notes.queue("a/lock/x").places()).isEmpty();
-    assertThat(notes.cell("a/cell/k").content()).isEmpty();
-    assertThat(notes.empty()).hasSize(2);
-    assertThat(notes.greatestNumber()).isEqualTo(8);
+    texts.remove(Keys.session("s1"));
+    assertThat(annotations.queue("a/lock/x").entries()).isEmpty();
+    assertThat(annotations.cell("a/cell/k").content()).isEmpty();
+    assertThat(annotations.empty()).hasSize(2);
+    assertThat(annotations.greatestNumber()).isEqualTo(8);
   }
 
   @Test
   void anAnnotationThatWasChangedByHandIsRefusedByName() {
     for (String text : Stream.of("", "x", "a/lock/x 1; w.", "a/lock/x one").toList()) {
-      Notes notes = new Notes(Map.of(Names.queue("a/lock/x"), text));
+      Annotations annotations = new Annotations(Map.of(Keys.queue("a/lock/x"), text));
       assertThatExceptionOfType(StoreException.class)
-          .isThrownBy(() -> notes.queue("a/lock/x"))
+          .isThrownBy(() -> annotations.queue("a/lock/x"))
           .withMessageContaining("tenure.io/q.a.lock.x")
           .matches(e -> e.outcome() == Outcome.REFUSED);
-      assertThat(notes.queue("a/lock/y").places()).isEmpty();
+      assertThat(annotations.queue("a/lock/y").entries()).isEmpty();
     }
   }
 
@@ -100,8 +100,8 @@ class NotesTest {
             + " tenure-a-0d94e1778910 'tenure/1%0Aid=a%0A; r.cdbf4ad3bab969077dd7affa00000001"
             + " 1797895846000005 tenure-b-4f7049ca132e =/wD+";
     String cell = "shop/cell/k 1797895845000001 - 'v%3B";
-    Notes notes =
-        new Notes(
+    Annotations annotations =
+        new Annotations(
             Map.of(
                 "tenure.io/format", "1",
                 "tenure.io/floor", "1797895827000004",
@@ -110,11 +110,11 @@ class NotesTest {
                 "tenure.io/q.shop.lock.a..2Fb", queue,
                 "tenure.io/c.shop.cell.k", cell));
 
-    assertThat(notes.queue("shop/lock/a%2Fb").places()).hasSize(2);
-    assertThat(notes.queue("shop/lock/a%2Fb").text()).isEqualTo(queue);
-    assertThat(notes.cell("shop/cell/k").content().orElseThrow().text()).isEqualTo("v;");
-    assertThat(notes.cell("shop/cell/k").text()).isEqualTo(cell);
-    assertThat(notes.greatestNumber()).isEqualTo(1797895846000005L);
+    assertThat(annotations.queue("shop/lock/a%2Fb").entries()).hasSize(2);
+    assertThat(annotations.queue("shop/lock/a%2Fb").text()).isEqualTo(queue);
+    assertThat(annotations.cell("shop/cell/k").content().orElseThrow().text()).isEqualTo("v;");
+    assertThat(annotations.cell("shop/cell/k").text()).isEqualTo(cell);
+    assertThat(annotations.greatestNumber()).isEqualTo(1797895846000005L);
   }
 
   /** Kubernetes refuses any other number of digits. */

@@ -2,7 +2,7 @@ package io.tenure.kubernetes.backend;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tenure.Subscription;
-import io.tenure.kubernetes.backend.History.Mark;
+import io.tenure.kubernetes.backend.RegressionDetector.Mark;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,19 +14,19 @@ import org.jspecify.annotations.Nullable;
  * The newest known state of the store's Lease, from every answer and event. It never goes back,
  * unless the cluster's history does.
  */
-final class Books {
-  private static final Book UNKNOWN = Book.missing(-1);
+final class SnapshotCache {
+  private static final Snapshot UNKNOWN = Snapshot.missing(-1);
 
   private final ApiServer server;
   private final String name;
-  private final History history = new History(this::forget);
+  private final RegressionDetector regressions = new RegressionDetector(this::forget);
 
   @GuardedBy("this")
-  private Book newest = UNKNOWN;
+  private Snapshot newest = UNKNOWN;
 
   /** For those who asked while another read was on its way, which may miss what they know. */
   @GuardedBy("this")
-  private @Nullable CompletableFuture<Book> nextRead;
+  private @Nullable CompletableFuture<Snapshot> nextRead;
 
   @GuardedBy("this")
   private boolean reading;
@@ -39,34 +39,34 @@ final class Books {
 
   /** Compared by identity. */
   private static final class Follower {
-    private final Consumer<Book> onBook;
-    private Book seen = UNKNOWN;
+    private final Consumer<Snapshot> onSnapshot;
+    private Snapshot seen = UNKNOWN;
 
-    Follower(Consumer<Book> onBook) {
-      this.onBook = onBook;
+    Follower(Consumer<Snapshot> onSnapshot) {
+      this.onSnapshot = onSnapshot;
     }
   }
 
-  Books(ApiServer server, String name) {
+  SnapshotCache(ApiServer server, String name) {
     this.server = server;
     this.name = name;
   }
 
-  History history() {
-    return history;
+  RegressionDetector regressions() {
+    return regressions;
   }
 
   private synchronized void forget() {
     newest = UNKNOWN;
   }
 
-  synchronized Book newest() {
+  synchronized Snapshot newest() {
     return newest;
   }
 
   /** Reads the Lease from etcd, after this call. */
-  CompletableFuture<Book> read() {
-    CompletableFuture<Book> answer;
+  CompletableFuture<Snapshot> read() {
+    CompletableFuture<Snapshot> answer;
     synchronized (this) {
       if (nextRead == null) {
         nextRead = new CompletableFuture<>();
@@ -82,8 +82,8 @@ final class Books {
   }
 
   private void sendRead() {
-    CompletableFuture<Book> answer;
-    Book known;
+    CompletableFuture<Snapshot> answer;
+    Snapshot known;
     synchronized (this) {
       answer = nextRead;
       nextRead = null;
@@ -93,22 +93,22 @@ final class Books {
     if (answer == null) {
       return;
     }
-    Mark mark = history.mark();
+    Mark mark = regressions.mark();
     server
         .get(name)
         .thenApply(
             got -> {
               if (got.isMissing()) {
-                return Book.missing(Math.max(0, known.version()));
+                return Snapshot.missing(Math.max(0, known.version()));
               }
-              history.check(mark, known.version(), got.version());
-              return Book.of(got.body());
+              regressions.check(mark, known.version(), got.version());
+              return Snapshot.of(got.body());
             })
         .whenComplete(
-            (book, error) -> {
+            (snapshot, error) -> {
               if (error == null) {
-                publish(book);
-                answer.complete(book);
+                publish(snapshot);
+                answer.complete(snapshot);
               } else {
                 answer.completeExceptionally(ErrorMapper.unwrap(error));
               }
@@ -117,13 +117,13 @@ final class Books {
   }
 
   /** Takes a state, which may be older than the newest. */
-  void publish(Book book) {
+  void publish(Snapshot snapshot) {
     synchronized (this) {
-      boolean isDeletion = book.version() == newest.version() && newest.exists() && !book.exists();
-      if (book.version() <= newest.version() && !isDeletion) {
+      boolean isDeletion = snapshot.version() == newest.version() && newest.exists() && !snapshot.exists();
+      if (snapshot.version() <= newest.version() && !isDeletion) {
         return;
       }
-      newest = book;
+      newest = snapshot;
     }
     deliver();
   }
@@ -131,10 +131,10 @@ final class Books {
   /**
    * Follows the Lease: the newest known state, then later ones, one at a time, on any thread.
    *
-   * @param onBook must not throw
+   * @param onSnapshot must not throw
    */
-  Subscription follow(Consumer<Book> onBook) {
-    Follower follower = new Follower(onBook);
+  Subscription follow(Consumer<Snapshot> onSnapshot) {
+    Follower follower = new Follower(onSnapshot);
     synchronized (this) {
       followers.add(follower);
     }
@@ -155,18 +155,18 @@ final class Books {
       delivering = true;
     }
     while (true) {
-      Book book;
+      Snapshot snapshot;
       List<Follower> late;
       synchronized (this) {
-        book = newest;
-        late = followers.stream().filter(follower -> follower.seen != book).toList();
-        if (late.isEmpty() || book == UNKNOWN) {
+        snapshot = newest;
+        late = followers.stream().filter(follower -> follower.seen != snapshot).toList();
+        if (late.isEmpty() || snapshot == UNKNOWN) {
           delivering = false;
           return;
         }
-        late.forEach(follower -> follower.seen = book);
+        late.forEach(follower -> follower.seen = snapshot);
       }
-      late.forEach(follower -> follower.onBook.accept(book));
+      late.forEach(follower -> follower.onSnapshot.accept(snapshot));
     }
   }
 }

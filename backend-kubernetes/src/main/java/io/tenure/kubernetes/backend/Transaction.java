@@ -14,12 +14,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes of a {@link Book}, which become one JSON Patch: it tests that everything that was read or
+ * Changes of a {@link Snapshot}, which become one JSON Patch: it tests that everything that was read or
  * changed here is still the same, so that what others do elsewhere in the Lease does not matter.
  */
-final class Draft {
-  private final Book before;
-  private final Notes now;
+final class Transaction {
+  private final Snapshot before;
+  private final Annotations now;
   private final Set<String> tested = new LinkedHashSet<>();
   private final Set<String> changed = new LinkedHashSet<>();
   private long number;
@@ -27,15 +27,15 @@ final class Draft {
   /**
    * Begins without a change.
    *
-   * @param least all numbers given out here are greater, as well as greater than those in the book
+   * @param least all numbers given out here are greater, as well as greater than those in the snapshot
    */
-  Draft(Book before, long least) {
+  Transaction(Snapshot before, long least) {
     this.before = before;
-    this.now = new Notes(new HashMap<>(before.notes().texts()));
-    this.number = Math.max(before.notes().greatestNumber(), least);
+    this.now = new Annotations(new HashMap<>(before.annotations().texts()));
+    this.number = Math.max(before.annotations().greatestNumber(), least);
   }
 
-  /** The next number. Each step takes one, also if others of this draft change the same queue. */
+  /** The next number. Each step takes one, also if others of this transaction change the same queue. */
   long nextNumber() {
     return ++number;
   }
@@ -45,17 +45,17 @@ final class Draft {
   }
 
   boolean hasSession(String id) {
-    tested.add(Names.session(id));
+    tested.add(Keys.session(id));
     return now.hasSession(id);
   }
 
   void openSession(String id, String candidate) {
-    set(Names.session(id), Encoding.encode(candidate.getBytes(UTF_8)));
+    set(Keys.session(id), Encoding.encode(candidate.getBytes(UTF_8)));
   }
 
   /** Ends a session, and with it everything that it has; false if there is none. */
   boolean endSession(String id) {
-    String name = Names.session(id);
+    String name = Keys.session(id);
     tested.add(name);
     if (now.texts().remove(name) == null) {
       return false;
@@ -64,49 +64,49 @@ final class Draft {
     return true;
   }
 
-  Queue queue(String path) {
-    tested.add(Names.queue(path));
+  StoredQueue queue(String path) {
+    tested.add(Keys.queue(path));
     return now.queue(path);
   }
 
-  void put(Queue queue, long newest) {
-    set(Names.queue(queue.path()), new Queue(queue.path(), newest, queue.places()).text());
+  void put(StoredQueue queue, long newest) {
+    set(Keys.queue(queue.path()), new StoredQueue(queue.path(), newest, queue.entries()).text());
   }
 
   /** Replaces or deletes an entry; false if it is gone. */
-  boolean change(String path, Predicate<Place> which, Optional<byte[]> payload) {
-    Queue queue = queue(path);
-    Optional<Place> found = queue.places().stream().filter(which).findFirst();
+  boolean change(String path, Predicate<StoredEntry> which, Optional<byte[]> payload) {
+    StoredQueue queue = queue(path);
+    Optional<StoredEntry> found = queue.entries().stream().filter(which).findFirst();
     if (found.isEmpty()) {
       return false;
     }
-    Queue next =
+    StoredQueue next =
         payload.isEmpty()
-            ? queue.only(place -> place != found.get())
-            : new Queue(
+            ? queue.only(stored -> stored != found.get())
+            : new StoredQueue(
                 path,
                 0,
-                queue.places().stream()
-                    .map(place -> place == found.get() ? place.with(payload.get()) : place)
+                queue.entries().stream()
+                    .map(stored -> stored == found.get() ? stored.with(payload.get()) : stored)
                     .toList());
     put(next, nextNumber());
     return true;
   }
 
-  Cell cell(String path) {
-    tested.add(Names.cell(path));
+  StoredCell cell(String path) {
+    tested.add(Keys.cell(path));
     return now.cell(path);
   }
 
-  void put(Cell cell) {
-    set(Names.cell(cell.path()), cell.text());
+  void put(StoredCell cell) {
+    set(Keys.cell(cell.path()), cell.text());
   }
 
   private void set(String name, String text) {
     tested.add(name);
-    if (!before.notes().texts().containsKey(name)) {
+    if (!before.annotations().texts().containsKey(name)) {
       // A former annotation of this name had a number that may be in the floor now.
-      tested.add(Names.FLOOR);
+      tested.add(Keys.FLOOR);
     }
     now.texts().put(name, text);
     changed.add(name);
@@ -126,24 +126,24 @@ final class Draft {
       now.texts().remove(name);
       changed.add(name);
     }
-    set(Names.FLOOR, Long.toString(nextNumber()));
+    set(Keys.FLOOR, Long.toString(nextNumber()));
   }
 
   /** The tests, and then the changes. */
   List<Map<String, Object>> patch() {
     List<Map<String, Object>> steps = new ArrayList<>();
     for (String name : tested) {
-      steps.add(step("test", name, before.notes().texts().get(name)));
+      steps.add(step("test", name, before.annotations().texts().get(name)));
     }
     for (String name : changed) {
       String text = now.texts().get(name);
       if (text != null) {
         steps.add(step("add", name, text));
-      } else if (before.notes().texts().containsKey(name)) {
+      } else if (before.annotations().texts().containsKey(name)) {
         steps.add(Map.of("op", "remove", "path", path(name)));
       }
     }
-    String leaders = Book.leaders(now);
+    String leaders = Snapshot.leaders(now);
     if (!leaders.equals(before.holder())) {
       steps.add(Map.of("op", "add", "path", "/spec/holderIdentity", "value", leaders));
     }

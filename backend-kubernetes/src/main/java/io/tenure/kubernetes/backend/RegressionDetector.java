@@ -5,7 +5,7 @@ import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 
 /** Notices that the cluster has lost history, by the versions in the API server's answers. */
-final class History {
+final class RegressionDetector {
   private final Runnable onLoss;
 
   @GuardedBy("this")
@@ -27,7 +27,7 @@ final class History {
    *
    * @param onLoss called at a loss, before the epoch's end is reported
    */
-  History(Runnable onLoss) {
+  RegressionDetector(Runnable onLoss) {
     this.onLoss = onLoss;
   }
 

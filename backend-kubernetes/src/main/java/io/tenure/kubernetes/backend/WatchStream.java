@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * <p>It begins again every minute with a read, since the API server keeps silent if it is asked for
  * changes after a version that it has lost, and a connection may die without a word.
  */
-final class Feed {
-  private static final ClientLog log = ClientLog.of(Feed.class);
+final class WatchStream {
+  private static final ClientLog log = ClientLog.of(WatchStream.class);
   private static final Duration LONGEST = Duration.ofSeconds(55);
   private static final long OVERDUE_MILLIS = LONGEST.plusSeconds(10).toMillis();
   private static final long AFTER_FAILURE_MILLIS = 500;
@@ -28,7 +28,7 @@ final class Feed {
 
   private final ApiServer server;
   private final String name;
-  private final Books books;
+  private final SnapshotCache cache;
 
   @GuardedBy("this")
   private int followers;
@@ -44,23 +44,23 @@ final class Feed {
   private boolean closed;
 
   @GuardedBy("this")
-  private @Nullable Events events;
+  private @Nullable WatchEvents events;
 
-  Feed(ApiServer server, String name, Books books) {
+  WatchStream(ApiServer server, String name, SnapshotCache cache) {
     this.server = server;
     this.name = name;
-    this.books = books;
+    this.cache = cache;
   }
 
-  /** Like {@link Books#follow}, with changes by others. */
-  Subscription follow(Consumer<Book> onBook) {
-    Subscription following = books.follow(onBook);
+  /** Like {@link SnapshotCache#follow}, with changes by others. */
+  Subscription follow(Consumer<Snapshot> onSnapshot) {
+    Subscription following = cache.follow(onSnapshot);
     synchronized (this) {
       followers++;
       if (!running && !closed) {
         running = true;
         int mine = ++round;
-        Book known = books.newest();
+        Snapshot known = cache.newest();
         if (known.exists()) {
           watch(mine, known);
         } else {
@@ -74,9 +74,9 @@ final class Feed {
       @Override
       public void close() {
         following.close();
-        synchronized (Feed.this) {
+        synchronized (WatchStream.this) {
           if (!over && --followers == 0) {
-            after(UNUSED_MILLIS, Feed.this::stopUnused);
+            after(UNUSED_MILLIS, WatchStream.this::stopUnused);
           }
           over = true;
         }
@@ -85,7 +85,7 @@ final class Feed {
   }
 
   /** Begins again, since an unanswered request suggests that connections are dead. */
-  void doubt() {
+  void restart() {
     int present;
     synchronized (this) {
       present = round;
@@ -106,24 +106,24 @@ final class Feed {
   }
 
   private void read(int mine) {
-    books
+    cache
         .read()
         .whenComplete(
-            (book, error) -> {
+            (snapshot, error) -> {
               if (error != null) {
                 after(AFTER_FAILURE_MILLIS, () -> again(mine));
                 return;
               }
               synchronized (this) {
                 if (mine == round && running) {
-                  watch(mine, book);
+                  watch(mine, snapshot);
                 }
               }
             });
   }
 
   @GuardedBy("this")
-  private void watch(int mine, Book known) {
+  private void watch(int mine, Snapshot known) {
     long begunNanos = System.nanoTime();
     events =
         server.watch(
@@ -144,8 +144,8 @@ final class Feed {
     Map<String, Object> lease = Json.object(event, "object");
     try {
       switch (Json.text(event, "type")) {
-        case "ADDED", "MODIFIED" -> books.publish(Book.of(lease));
-        case "DELETED" -> books.publish(Book.missing(Answer.version(lease)));
+        case "ADDED", "MODIFIED" -> cache.publish(Snapshot.of(lease));
+        case "DELETED" -> cache.publish(Snapshot.missing(Reply.version(lease)));
         default -> {
           // The version is too old, or the watch was refused.
           log.debug("the watch on the Lease {} begins again: {}", name, event);

@@ -13,12 +13,12 @@ import java.util.Optional;
  * @param session the owner
  * @param payload see {@link Encoding}
  */
-record Place(String name, long number, String session, String payload) {
+record StoredEntry(String name, long number, String session, String payload) {
   private static final int WORDS = 4;
 
-  static Place parse(String text) {
+  static StoredEntry parse(String text) {
     String[] words = text.split(" ", WORDS);
-    return new Place(words[0], Long.parseLong(words[1]), words[2], words[3]);
+    return new StoredEntry(words[0], Long.parseLong(words[1]), words[2], words[3]);
   }
 
   String text() {
@@ -33,8 +33,8 @@ record Place(String name, long number, String session, String payload) {
     return name.endsWith("." + id);
   }
 
-  Place with(byte[] newPayload) {
-    return new Place(name, number, session, Encoding.encode(newPayload));
+  StoredEntry with(byte[] newPayload) {
+    return new StoredEntry(name, number, session, Encoding.encode(newPayload));
   }
 
   /** Empty for a foreign one. */

@@ -22,15 +22,15 @@ import java.util.concurrent.TimeUnit;
  * <p>It looks while this client waits for others, and otherwise until it has seen each session
  * renewed or ended.
  */
-final class Undertaker {
-  private static final ClientLog log = ClientLog.of(Undertaker.class);
+final class Expiry {
+  private static final ClientLog log = ClientLog.of(Expiry.class);
   private static final int LOOKS_PER_TTL = 4;
   private static final long SHORTEST_PAUSE_MILLIS = 20;
 
   private final ApiServer server;
   private final String label;
   private final Writer writer;
-  private final Books books;
+  private final SnapshotCache cache;
   private final Duration usualPause;
 
   /** By session; used by one round at a time. */
@@ -64,11 +64,11 @@ final class Undertaker {
     }
   }
 
-  Undertaker(ApiServer server, String store, Writer writer, Books books, Duration ttl) {
+  Expiry(ApiServer server, String store, Writer writer, SnapshotCache cache, Duration ttl) {
     this.server = server;
-    this.label = Names.STORE + "=" + store;
+    this.label = Keys.STORE + "=" + store;
     this.writer = writer;
-    this.books = books;
+    this.cache = cache;
     this.usualPause = ttl.dividedBy(LOOKS_PER_TTL);
   }
 
@@ -109,7 +109,7 @@ final class Undertaker {
       }
     }
     // Sessions that are added after this are not missing in the list.
-    Set<String> listed = new HashSet<>(books.newest().notes().sessions().toList());
+    Set<String> listed = new HashSet<>(cache.newest().annotations().sessions().toList());
     server
         .list(label)
         .thenApply(answer -> look(Json.list(answer.body(), "items"), listed))
@@ -144,7 +144,7 @@ final class Undertaker {
       Map<String, Object> lease = Json.object(item);
       String session = Json.text(Json.object(lease, "metadata"), "name");
       found.add(session);
-      Sighting sighting = sightings.merge(session, sighting(lease), Undertaker::newer);
+      Sighting sighting = sightings.merge(session, sighting(lease), Expiry::newer);
       Duration left = sighting.left();
       if (left.isNegative() || left.isZero()) {
         bury(session, sighting);
@@ -166,7 +166,7 @@ final class Undertaker {
     String seconds = Json.text(Json.object(lease, "spec"), "leaseDurationSeconds");
     return new Sighting(
         Json.text(Json.object(lease, "metadata"), "uid"),
-        Answer.version(lease),
+        Reply.version(lease),
         // Others can delete this field, and then the session lives as long as it can have asked
         // for.
         seconds.isEmpty()
@@ -216,7 +216,7 @@ final class Undertaker {
 
   /** If this fails, a later look finds that the session's Lease is missing. */
   private void end(String session) {
-    writer.change(draft -> draft.endSession(session));
+    writer.change(transaction -> transaction.endSession(session));
   }
 
   synchronized void close() {

@@ -7,15 +7,15 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Shows a queue whenever it has changed. Called by one thread at a time. */
-final class QueueFollower implements Consumer<Book> {
+final class QueueWatch implements Consumer<Snapshot> {
   private final String path;
   private final Detail detail;
   private final Consumer<QueueView> onView;
   private final Consumer<Throwable> onEnd;
-  private Optional<Queue> shown = Optional.empty();
+  private Optional<StoredQueue> shown = Optional.empty();
   private boolean ended;
 
-  QueueFollower(String path, Detail detail, Consumer<QueueView> onView, Consumer<Throwable> onEnd) {
+  QueueWatch(String path, Detail detail, Consumer<QueueView> onView, Consumer<Throwable> onEnd) {
     this.path = path;
     this.detail = detail;
     this.onView = onView;
@@ -23,15 +23,15 @@ final class QueueFollower implements Consumer<Book> {
   }
 
   @Override
-  public void accept(Book book) {
+  public void accept(Snapshot snapshot) {
     if (ended) {
       return;
     }
     try {
-      Queue present = book.notes().queue(path);
-      if (!shown.map(queue -> queue.places().equals(present.places())).orElse(false)) {
+      StoredQueue present = snapshot.annotations().queue(path);
+      if (!shown.map(queue -> queue.entries().equals(present.entries())).orElse(false)) {
         shown = Optional.of(present);
-        onView.accept(present.view(detail, book.version()));
+        onView.accept(present.view(detail, snapshot.version()));
       }
     } catch (StoreException e) {
       ended = true;

@@ -8,15 +8,15 @@ import java.util.Optional;
  *
  * @param path the cell's
  * @param last the number of its newest change, which is its version
- * @param session the one that it ends with, or {@link Notes#EVERYONE}
+ * @param session the one that it ends with, or {@link Annotations#EVERYONE}
  * @param value see {@link Encoding}; empty if the cell was deleted
  */
-record Cell(String path, long last, String session, Optional<String> value) {
+record StoredCell(String path, long last, String session, Optional<String> value) {
   private static final int WORDS = 4;
 
-  static Cell parse(String text) {
+  static StoredCell parse(String text) {
     String[] words = text.split(" ");
-    return new Cell(
+    return new StoredCell(
         words[0],
         Long.parseLong(words[1]),
         words[2],

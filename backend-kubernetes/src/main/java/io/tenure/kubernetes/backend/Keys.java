@@ -10,7 +10,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /** The names of Leases and their annotations. */
-final class Names {
+final class Keys {
   static final String PREFIX = "tenure.io/";
 
   /** The version of all other annotations' form. */
@@ -33,7 +33,7 @@ final class Names {
   private static final int LONGEST_CANDIDATE = 14;
   private static final int RANDOM_DIGITS = 12;
 
-  private Names() {}
+  private Keys() {}
 
   static boolean isStore(String name) {
     return STORE_NAME.matcher(name).matches();

@@ -9,7 +9,7 @@ import java.util.Map;
  * @param body the object, or the reason
  * @param text for messages: what was asked, and how it was answered
  */
-record Answer(int status, Map<String, Object> body, String text) {
+record Reply(int status, Map<String, Object> body, String text) {
   static final int NOT_FOUND = 404;
 
   boolean isOk() {
