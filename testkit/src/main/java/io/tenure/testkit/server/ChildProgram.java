@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -38,19 +39,33 @@ public final class ChildProgram implements AutoCloseable {
    * @return the process
    */
   public static ChildProgram start(Class<?> main, List<String> arguments) {
+    return start(main, arguments, Map.of());
+  }
+
+  /**
+   * Starts a program like {@link #start(Class, List)}, with more in its environment.
+   *
+   * @param main has the main method
+   * @param arguments the program's arguments
+   * @param environment is added to that of this process
+   * @return the process
+   */
+  public static ChildProgram start(
+      Class<?> main, List<String> arguments, Map<String, String> environment) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx128m"));
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
     command.addAll(arguments);
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().putAll(environment);
     Path errors = Directories.servers().resolve("child-programs.log");
     try {
       Files.createDirectories(errors.getParent());
       ChildProgram program =
           new ChildProgram(
               ChildProcesses.start(
-                  new ProcessBuilder(command)
-                      .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))),
+                  builder.redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))),
               errors);
       Thread reader = new Thread(program::read, "testkit-child-program");
       reader.setDaemon(true);
