@@ -22,9 +22,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Kubernetes API server on an etcd of its own: the part that serves custom resources, with the
- * storage of the real one. EndpointSlices and Leases are declared with the rules of the built-in
- * types. There are no other types, no controllers, and no priority levels.
+ * A Kubernetes API server on an etcd: the part that serves custom resources, with the storage of
+ * the real one. EndpointSlices and Leases are declared with the rules of the built-in types. There
+ * are no other types, no controllers, and no priority levels.
  *
  * <p>Go builds it once for each user, which takes up to ten minutes. It listens on the loopback
  * interface only, and ends with {@link #close()}, at the latest with this JVM. Thread-safe.
@@ -47,15 +47,19 @@ public final class KubernetesServer implements AutoCloseable {
   private final Path directory;
   private final Path root;
   private final int port = Ports.free(Set.of(Port.CLIENT)).values().iterator().next();
+  private final int proxyPort = Ports.free(Set.of(Port.CLIENT)).values().iterator().next();
+  private final boolean ownsEtcd;
   private final NodeRuntime runtime;
   private @Nullable HttpClient client;
 
-  private KubernetesServer(StoreServer etcd, Path directory, List<String> arguments) {
+  private KubernetesServer(StoreServer etcd, boolean ownsEtcd, List<String> arguments) {
+    this.ownsEtcd = ownsEtcd;
     this.etcd = etcd;
-    this.directory = directory;
+    this.directory = Directories.next(ID);
     this.root = directory.resolve("server");
     List<String> flags = new ArrayList<>();
     flags.add("-port=" + port);
+    flags.add("-proxy=" + proxyPort);
     flags.add("-etcd=" + etcd.url());
     flags.add("-data=" + root);
     flags.add("-accounts=" + accounts());
@@ -76,14 +80,29 @@ public final class KubernetesServer implements AutoCloseable {
   public static KubernetesServer launch(String... arguments) {
     program();
     StoreServer etcd = Servers.etcd().processes().unsafeNoFsync().start();
+    return new KubernetesServer(etcd, true, List.of(arguments)).started();
+  }
+
+  /**
+   * Starts a server on an etcd that others may use too, and waits until it serves. It has a memory,
+   * a certificate and service accounts of its own.
+   *
+   * @param etcd a running member without TLS, which is not closed with the server
+   * @return the server, to be closed
+   * @throws IllegalStateException if it cannot be built or does not serve; the message says why
+   */
+  public static KubernetesServer launchOn(StoreServer etcd) {
+    program();
+    return new KubernetesServer(etcd, false, List.of()).started();
+  }
+
+  private KubernetesServer started() {
     try {
-      KubernetesServer server =
-          new KubernetesServer(etcd, Directories.next(ID), List.of(arguments));
-      server.runtime.start();
-      server.awaitReady();
-      return server;
+      start();
+      awaitReady();
+      return this;
     } catch (RuntimeException e) {
-      etcd.close();
+      close();
       throw e;
     }
   }
@@ -119,7 +138,7 @@ public final class KubernetesServer implements AutoCloseable {
   /**
    * Returns the store of all its objects.
    *
-   * @return the etcd, which is closed with this server
+   * @return the etcd
    */
   public StoreServer etcd() {
     return etcd;
@@ -161,12 +180,36 @@ public final class KubernetesServer implements AutoCloseable {
   }
 
   /**
+   * Serves as {@code kubectl proxy} does, without TLS or a token, for a user who may do everything
+   * with the Leases of a namespace.
+   *
+   * @param namespace is added to those of earlier calls
+   * @return the port on the address 127.0.0.1, always the same
+   */
+  public int proxy(String namespace) {
+    allow(
+        directory.resolve("kubectl"),
+        namespace,
+        """
+        rules:
+          - apiGroups: [coordination.k8s.io]
+            resources: [leases]
+            verbs: [get, list, watch, create, update, patch, delete]
+        """);
+    return proxyPort;
+  }
+
+  /**
    * Ends a service account: its token is no longer accepted.
    *
    * @param folder as for {@link #allow}
    */
   public void revoke(Path folder) {
     Directories.delete(accounts().resolve(folder.getFileName()));
+  }
+
+  private Path key() {
+    return root.resolve("apiserver.key");
   }
 
   private Path certificate() {
@@ -232,9 +275,30 @@ public final class KubernetesServer implements AutoCloseable {
     runtime.stop();
   }
 
+  /** Kills the server (SIGKILL); its etcd goes on. */
+  public void kill() {
+    runtime.kill();
+  }
+
+  /**
+   * Restarts the server with the certificate of a new authority, and waits until it serves. A
+   * service account gets that with its next {@link #allow}.
+   */
+  public void replaceAuthority() {
+    kill();
+    Directories.delete(certificate());
+    Directories.delete(key());
+    synchronized (this) {
+      client = null;
+    }
+    start();
+    awaitReady();
+  }
+
   /** Stops the server and its etcd, starts both on their data, and waits until they serve. */
   public void restart() {
-    stop();
+    // In good order, it would wait for the end of its clients' watches.
+    kill();
     etcd.restart();
     start();
     awaitReady();
@@ -254,7 +318,8 @@ public final class KubernetesServer implements AutoCloseable {
             throw new IllegalStateException(
                 this + " has ended; see " + runtime.log().orElseThrow());
           }
-          return Files.exists(certificate()) && servesAll();
+          // The key is written when the certificate is complete.
+          return Files.exists(key()) && servesAll();
         });
     Stores.tested(description());
   }
@@ -285,11 +350,13 @@ public final class KubernetesServer implements AutoCloseable {
     }
   }
 
-  /** Stops the server and its etcd, and deletes their data; the logs are kept. Idempotent. */
+  /** Stops the server and its own etcd, and deletes their data but not the logs. Idempotent. */
   @Override
   public void close() {
     runtime.discard();
-    etcd.close();
+    if (ownsEtcd) {
+      etcd.close();
+    }
   }
 
   @Override

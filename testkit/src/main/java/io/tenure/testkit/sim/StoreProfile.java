@@ -28,7 +28,12 @@ public enum StoreProfile {
 
   /** Exact TTLs; other clients end a session, after up to twice its TTL. */
   POSTGRESQL(
-      false, traits("PostgreSQL", 1_000, 86_400_000, 2.0, 3_000, 128, "sequence tenure_revision"));
+      false, traits("PostgreSQL", 1_000, 86_400_000, 2.0, 3_000, 128, "sequence tenure_revision")),
+
+  /** TTLs of at least 2 s; other clients end a session, up to a quarter of its TTL late. */
+  KUBERNETES(
+      false,
+      traits("Kubernetes", 2_000, 3_600_000, 1.25, 2_000, 64, "number in the Lease's annotation"));
 
   private static final Duration ZOOKEEPER_TICK = Duration.ofSeconds(2);
 
@@ -80,7 +85,7 @@ public enum StoreProfile {
   /** The TTL that the store grants for a requested one. */
   long grantNanos(long askedNanos) {
     return switch (this) {
-      case MEMORY, CONSUL, POSTGRESQL -> askedNanos;
+      case MEMORY, CONSUL, POSTGRESQL, KUBERNETES -> askedNanos;
       case ETCD -> roundUp(askedNanos, 1_000_000_000L);
       case ZOOKEEPER -> roundUp(askedNanos, 1_000_000L);
     };

@@ -13,6 +13,7 @@ spec:
     - name: v1
       served: true
       storage: true
+      additionalPrinterColumns: [{ name: Holder, type: string, jsonPath: .spec.holderIdentity }]
       schema:
         openAPIV3Schema:
           type: object
