@@ -1,5 +1,10 @@
 package io.tenure.testkit.sim;
 
+import static io.tenure.testkit.Eventually.failure;
+import io.tenure.testkit.sim.StoreProfile;
+import io.tenure.testkit.sim.SimulatedTest;
+import io.tenure.testkit.sim.Simulation;
+import io.tenure.testkit.sim.SimulationFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
@@ -150,7 +155,7 @@ class SimulatedTestTest {
     assertThat(SEEN.subList(0, 8))
         .extracting(Seen::profile)
         .contains(StoreProfile.values())
-        .endsWith(StoreProfile.CONSUL);
+        .endsWith(StoreProfile.ZOOKEEPER);
     assertThat(SEEN.get(8)).isEqualTo(SEEN.get(0));
     assertThat(SEEN).extracting(Seen::kinds).containsOnly(EnumSet.allOf(FaultKind.class));
   }
