@@ -28,11 +28,11 @@
     <module>verification</module>
     <module>backend-zookeeper</module>
     <module>backend-consul</module>
+    <module>integrations/kubernetes</module>
     <module>backend-kubernetes</module>
     <module>backend-etcd</module>
     <module>backend-postgresql</module>
     <module>integrations/grpc</module>
-    <module>integrations/kubernetes</module>
     <module>integrations/micrometer</module>
     <module>integrations/servlet</module>
     <module>integrations/shedlock</module>
@@ -884,6 +884,16 @@
     <!-- mvn -Pperformance -pl benchmarks -am package: locks beside those of their peers. -->
     <profile>
       <id>performance</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+    </profile>
+    <!-- mvn -Pelectors -pl benchmarks/electors -am package: elections on Kubernetes. Other builds spare its large peers. -->
+    <profile>
+      <id>electors</id>
+      <modules>
+        <module>benchmarks/electors</module>
+      </modules>
       <properties>
         <maven.test.skip>true</maven.test.skip>
       </properties>

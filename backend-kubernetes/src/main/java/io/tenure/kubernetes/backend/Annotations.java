@@ -35,7 +35,8 @@ record Annotations(Map<String, String> texts) {
 
   /** A queue with the entries that count; one that is missing has none. */
   StoredQueue queue(String path) {
-    return living(read(Keys.queue(path), StoredQueue::parse).orElse(new StoredQueue(path, 0, List.of())));
+    return living(
+        read(Keys.queue(path), StoredQueue::parse).orElse(new StoredQueue(path, 0, List.of())));
   }
 
   private StoredQueue living(StoredQueue queue) {
@@ -45,7 +46,8 @@ record Annotations(Map<String, String> texts) {
   /** A cell; one that is missing has no value. */
   StoredCell cell(String path) {
     return living(
-        read(Keys.cell(path), StoredCell::parse).orElse(new StoredCell(path, 0, EVERYONE, Optional.empty())));
+        read(Keys.cell(path), StoredCell::parse)
+            .orElse(new StoredCell(path, 0, EVERYONE, Optional.empty())));
   }
 
   private StoredCell living(StoredCell cell) {
@@ -67,7 +69,10 @@ record Annotations(Map<String, String> texts) {
   /** The annotations that are kept only for their numbers. */
   List<String> empty() {
     return Stream.concat(
-            queues().filter(queue -> queue.entries().isEmpty()).map(StoredQueue::path).map(Keys::queue),
+            queues()
+                .filter(queue -> queue.entries().isEmpty())
+                .map(StoredQueue::path)
+                .map(Keys::queue),
             cells().filter(cell -> cell.value().isEmpty()).map(StoredCell::path).map(Keys::cell))
         .toList();
   }

@@ -1,12 +1,15 @@
 package io.tenure.kubernetes.backend;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.tenure.internal.kubernetes.ApiClient;
 import io.tenure.spi.RequestTimeouts;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
-import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
+import java.io.IOException;
+import java.net.URLEncoder;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -16,10 +19,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * One client's requests for the Leases of a namespace. They never block, and fail with a {@link
@@ -29,16 +34,17 @@ final class ApiServer {
   private static final String MERGE_PATCH = "merge-patch+json";
   private static final String JSON_PATCH = "json-patch+json";
   private static final int MICROS_PER_SECOND = 1_000_000;
+  private static final String BY_NAME = "?fieldSelector=metadata.name%3D";
 
   private final Settings settings;
-  private final HttpClients clients;
+  private final Executor executor;
   private final Duration timeout;
   private final RequestTimeouts timeouts;
   private final AtomicLong micros = new AtomicLong();
 
-  ApiServer(Settings settings, HttpClients clients, Duration timeout) {
+  ApiServer(Settings settings, Duration timeout) {
     this.settings = settings;
-    this.clients = clients;
+    this.executor = settings.client().executor();
     this.timeout = timeout;
     this.timeouts = new RequestTimeouts(timeout);
   }
@@ -50,36 +56,38 @@ final class ApiServer {
 
   /** Reads a Lease as it is in etcd. */
   CompletableFuture<Reply> get(String lease) {
-    return send("GET", "/" + lease, "json", Optional.empty());
+    return send("GET", "/" + lease, "json", "");
   }
 
-  /** Reads Leases from the API server's memory, which may be a moment behind. */
-  CompletableFuture<Reply> list(String label) {
-    return send(
-        "GET",
-        "?resourceVersion=0&labelSelector=" + label.replace("/", "%2F").replace("=", "%3D"),
-        "json",
-        Optional.empty());
+  /** The same as a list of at most one, whose version is the cluster's newest. */
+  CompletableFuture<Reply> list(String lease) {
+    return send("GET", BY_NAME + lease, "json", "");
+  }
+
+  /** Reads the sessions' Leases from the API server's memory, which may be behind. */
+  CompletableFuture<Reply> listSessions() {
+    String label = URLEncoder.encode(Keys.STORE + "=" + settings.name(), UTF_8);
+    return send("GET", "?resourceVersion=0&labelSelector=" + label, "json", "");
   }
 
   CompletableFuture<Reply> create(Map<String, Object> lease) {
-    return send("POST", "", "json", Optional.of(lease));
+    return send("POST", "", "json", Json.write(lease));
   }
 
   CompletableFuture<Reply> merge(String lease, Map<String, Object> change) {
-    return send("PATCH", "/" + lease, MERGE_PATCH, Optional.of(change));
+    return send("PATCH", "/" + lease, MERGE_PATCH, Json.write(change));
   }
 
   /** Applies all steps, or none if a test among them fails. */
   CompletableFuture<Reply> patch(String lease, List<Map<String, Object>> steps) {
-    return send("PATCH", "/" + lease, JSON_PATCH, Optional.of(steps));
+    return send("PATCH", "/" + lease, JSON_PATCH, Json.write(steps));
   }
 
   /** Deletes a Lease if it has these values; the server ignores them in the address. */
   CompletableFuture<Reply> delete(String lease, Map<String, Object> preconditions) {
     Map<String, Object> options =
         Map.of("apiVersion", "v1", "kind", "DeleteOptions", "preconditions", preconditions);
-    return send("DELETE", "/" + lease, "json", Optional.of(options));
+    return send("DELETE", "/" + lease, "json", Json.write(options));
   }
 
   /** Follows a Lease; see {@link WatchEvents}. */
@@ -90,105 +98,72 @@ final class ApiServer {
       Consumer<Map<String, Object>> onEvent,
       Runnable onEnd) {
     String query =
-        "?watch=1&fieldSelector=metadata.name%3D"
+        BY_NAME
             + lease
-            + "&resourceVersion="
+            + "&watch=1&resourceVersion="
             + version
             + "&timeoutSeconds="
             + atMost.toSeconds();
     WatchEvents events = new WatchEvents(onEvent, onEnd);
-    withFiles(
+    executor.execute(
         () ->
             events.startedBy(
-                clients
-                    .current()
-                    .sendAsync(request(query).build(), BodyHandlers.fromLineSubscriber(events))),
-        events::onError);
+                request("GET", query, "json", "", BodyHandlers.fromLineSubscriber(events))));
     return events;
   }
 
-  /** Not on the caller's thread, which must not wait: the token and the authorities are files. */
-  private void withFiles(Runnable send, Consumer<StoreException> failed) {
-    settings
-        .executor()
-        .execute(
-            () -> {
-              try {
-                send.run();
-              } catch (StoreException e) {
-                failed.accept(e);
-              }
-            });
+  /** Sends a request that changes nothing, and returns the reply whatever its status. */
+  CompletableFuture<Reply> probe(String method, String path) {
+    return new Call(method, path, "json", "").start(true);
   }
 
-  private HttpRequest.Builder request(String path) {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(
-                URI.create(
-                    settings.server()
-                        + "/apis/coordination.k8s.io/v1/namespaces/"
-                        + settings.namespace()
-                        + "/leases"
-                        + path))
-            .header("Accept", "application/json");
-    String token = token();
-    return token.isEmpty() ? request : request.header("Authorization", "Bearer " + token);
+  private CompletableFuture<Reply> send(String method, String path, String type, String body) {
+    boolean isRead = method.equals("GET");
+    return new Call(method, path, type, body)
+        .start(isRead)
+        .thenApply(reply -> ErrorMapper.checked(reply, isRead));
   }
 
-  private String token() {
+  /** Only on the executor, since callers must not wait: the token and the authorities are files. */
+  private <T> CompletableFuture<HttpResponse<T>> request(
+      String method, String path, String type, String body, BodyHandler<T> handler) {
+    String leases = "/apis/coordination.k8s.io/v1/namespaces/" + settings.namespace() + "/leases";
     try {
-      return settings.token().get();
-    } catch (RuntimeException e) {
-      throw new StoreException(Outcome.NOT_DONE, "the token cannot be read: " + e.getMessage(), e);
+      return settings.client().send(method, leases + path, type, body, handler);
+    } catch (IOException | RuntimeException e) {
+      return CompletableFuture.failedFuture(
+          new StoreException(
+              Outcome.NOT_DONE,
+              settings + ": the token or a file for TLS cannot be used: " + e,
+              e));
     }
-  }
-
-  private CompletableFuture<Reply> send(
-      String method, String path, String type, Optional<Object> body) {
-    String what =
-        method
-            + " leases"
-            + path.replaceFirst("\\?.*", "")
-            + " in namespace "
-            + settings.namespace();
-    Call call = new Call(what, method.equals("GET"));
-    CompletableFuture<Reply> answer = call.answer;
-    withFiles(
-        () ->
-            call.send(
-                request(path)
-                    .header("Content-Type", "application/" + type)
-                    .method(
-                        method,
-                        body.map(Json::write)
-                            .map(BodyPublishers::ofString)
-                            .orElse(BodyPublishers.noBody()))
-                    .build()),
-        answer::completeExceptionally);
-    return timeouts
-        .limit(answer)
-        .exceptionally(
-            error -> {
-              throw ErrorMapper.lost(call.what, call.isRead, error);
-            });
   }
 
   /** A request, which is sent again if the server was too busy to begin with it. */
   private final class Call {
     private final String what;
-    private final boolean isRead;
+    private final Supplier<CompletableFuture<HttpResponse<String>>> request;
     private final long begunNanos = System.nanoTime();
-    private final CompletableFuture<Reply> answer = new CompletableFuture<>();
+    private final CompletableFuture<Reply> reply = new CompletableFuture<>();
 
-    Call(String what, boolean isRead) {
-      this.what = what;
-      this.isRead = isRead;
+    Call(String method, String path, String type, String body) {
+      this.what = settings + ": " + method + " leases" + (path.startsWith("/") ? path : "");
+      this.request = () -> request(method, path, type, body, BodyHandlers.ofString());
     }
 
-    void send(HttpRequest request) {
-      CompletableFuture<HttpResponse<String>> sent =
-          clients.current().sendAsync(request, BodyHandlers.ofString());
-      answer.whenComplete(
+    CompletableFuture<Reply> start(boolean isRead) {
+      executor.execute(this::send);
+      return timeouts
+          .limit(reply)
+          .exceptionally(
+              error -> {
+                throw ErrorMapper.lost(what, isRead, error);
+              });
+    }
+
+    private void send() {
+      CompletableFuture<HttpResponse<String>> sent = request.get();
+      reply.whenComplete(
           (done, error) -> {
             if (error instanceof TimeoutException) {
               // Closes the connection, which may be dead without telling so.
@@ -198,50 +173,26 @@ final class ApiServer {
       sent.whenComplete(
           (response, error) -> {
             if (error != null) {
-              answer.completeExceptionally(error);
+              reply.completeExceptionally(error);
             } else {
-              received(request, response);
+              received(response);
             }
           });
     }
 
-    private void received(HttpRequest request, HttpResponse<String> response) {
+    /** A busy server gets the pause that it asks for, if that leaves time for the answer. */
+    private void received(HttpResponse<String> response) {
       noteTime(response);
-      Optional<Duration> pause = pause(response);
-      if (pause.isPresent()) {
-        CompletableFuture.delayedExecutor(
-                pause.get().toMillis(), TimeUnit.MILLISECONDS, settings.executor())
-            .execute(() -> sendAgain(request));
-        return;
-      }
-      try {
-        answer.complete(
-            ErrorMapper.answer(what, isRead, response.statusCode(), body(response.body())));
-      } catch (StoreException e) {
-        answer.completeExceptionally(e);
-      }
-    }
-
-    private void sendAgain(HttpRequest request) {
-      try {
-        send(request);
-      } catch (StoreException e) {
-        answer.completeExceptionally(e);
-      }
-    }
-
-    /** What a busy server asks for, if that leaves time for the answer. */
-    private Optional<Duration> pause(HttpResponse<String> response) {
-      if (response.statusCode() != ErrorMapper.TOO_MANY_REQUESTS) {
-        return Optional.empty();
-      }
       Duration left = timeout.minusNanos(System.nanoTime() - begunNanos).dividedBy(2);
-      return response
-          .headers()
-          .firstValue("Retry-After")
-          .filter(seconds -> seconds.matches("\\d{1,4}"))
-          .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)))
-          .filter(asked -> asked.compareTo(left) < 0);
+      Optional<Duration> pause =
+          ApiClient.retryAfter(response)
+              .filter(asked -> !asked.isZero() && asked.compareTo(left) < 0);
+      if (response.statusCode() == ErrorMapper.TOO_MANY_REQUESTS && pause.isPresent()) {
+        CompletableFuture.delayedExecutor(pause.get().toMillis(), TimeUnit.MILLISECONDS, executor)
+            .execute(this::send);
+      } else {
+        reply.complete(new Reply(response.statusCode(), body(response.body()), what));
+      }
     }
   }
 

@@ -26,7 +26,8 @@ final class EntryWatch implements Subscription {
     this.listener = listener;
   }
 
-  static EntryWatch start(WatchStream watchStream, Entry entry, long fromVersion, EntryListener listener) {
+  static EntryWatch start(
+      WatchStream watchStream, Entry entry, long fromVersion, EntryListener listener) {
     EntryWatch watch = new EntryWatch(entry, fromVersion, listener);
     // Ends at once if the entry is gone already.
     watch.following.complete(watchStream.follow(watch::accept));

@@ -3,7 +3,6 @@ package io.tenure.kubernetes.backend;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.net.ConnectException;
-import java.net.http.HttpConnectTimeoutException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
 import java.util.Map;
@@ -20,15 +19,15 @@ final class ErrorMapper {
   private ErrorMapper() {}
 
   /**
-   * Returns an answer that says something about the object, and fails for every other one.
+   * Returns a reply that says something about the object: 200, 201, 404, 409, or 422 if a test of a
+   * patch has failed. Fails for every other one.
    *
-   * @param what the request, for messages
    * @param isRead whether it changes nothing
    * @throws StoreException with the API server's reason
    */
-  static Reply answer(String what, boolean isRead, int status, Map<String, Object> body) {
-    Reply answer =
-        new Reply(status, body, what + " was answered with " + status + ": " + reason(body));
+  static Reply checked(Reply answer, boolean isRead) {
+    int status = answer.status();
+    Map<String, Object> body = answer.body();
     Map<String, Object> details = Json.object(body, "details");
     if (answer.isOk() && body.isEmpty()) {
       throw new StoreException(isRead ? Outcome.NOT_DONE : Outcome.UNKNOWN, answer.text());
@@ -42,7 +41,7 @@ final class ErrorMapper {
     if (status >= SERVER_ERROR) {
       throw new StoreException(Outcome.UNKNOWN, answer.text());
     }
-    if (answer.isMissing()) {
+    if (answer.isMissing() && !Json.text(details, "kind").equals("namespaces")) {
       if (Json.text(details, "name").isEmpty()) {
         // From a server that is starting and does not know Leases yet, or from a proxy.
         throw new StoreException(Outcome.NOT_DONE, answer.text());
@@ -54,11 +53,6 @@ final class ErrorMapper {
       return answer;
     }
     throw new StoreException(Outcome.REFUSED, answer.text());
-  }
-
-  private static String reason(Map<String, Object> body) {
-    String message = Json.text(body, "message");
-    return message.isEmpty() ? "it is not the Kubernetes API" : message;
   }
 
   /** Maps a missing answer. */
@@ -74,9 +68,7 @@ final class ErrorMapper {
     if (cause instanceof SSLHandshakeException) {
       return isDistrust(cause) ? Outcome.REFUSED : Outcome.NOT_DONE;
     }
-    boolean unsent =
-        cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException;
-    return isRead || unsent ? Outcome.NOT_DONE : Outcome.UNKNOWN;
+    return isRead || cause instanceof ConnectException ? Outcome.NOT_DONE : Outcome.UNKNOWN;
   }
 
   private static boolean isDistrust(Throwable error) {

@@ -22,6 +22,12 @@ final class Keys {
   /** The label of sessions' Leases, with the store's name. */
   static final String STORE = PREFIX + "store";
 
+  /** Of a session's Lease: a counter, since a write that changes nothing makes no new version. */
+  static final String RENEWALS = PREFIX + "renewals";
+
+  /** Of a session's Lease: a version, and the milliseconds in which others saw no renewal of it. */
+  static final String SILENT = PREFIX + "silent";
+
   static final String SESSION_PREFIX = PREFIX + "s.";
   static final String QUEUE_PREFIX = PREFIX + "q";
   static final String CELL_PREFIX = PREFIX + "c";

@@ -2,23 +2,19 @@ package io.tenure.kubernetes.backend;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tenure.internal.kubernetes.ApiClient;
+import io.tenure.internal.kubernetes.Pod;
+import io.tenure.internal.kubernetes.TlsFiles;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;
-import io.tenure.spi.DaemonThread;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.Traits;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -39,7 +35,6 @@ import java.util.function.Supplier;
 public final class KubernetesBackend implements Backend {
   static final Duration LONGEST_TTL = Duration.ofHours(1);
   private static final Duration SHORTEST_TTL = Duration.ofSeconds(2);
-  private static final long IDLE_SECONDS = 1;
 
   /** A session is looked at every quarter of a TTL, and its TTL counts from the first look. */
   private static final Traits TRAITS =
@@ -54,11 +49,10 @@ public final class KubernetesBackend implements Backend {
           "number in the Lease's annotation");
 
   private final Settings settings;
-  private final HttpClients clients;
+  private final Permissions permissions = new Permissions();
 
   private KubernetesBackend(Settings settings) {
     this.settings = settings;
-    this.clients = new HttpClients(settings);
   }
 
   /**
@@ -73,13 +67,14 @@ public final class KubernetesBackend implements Backend {
   }
 
   /**
-   * Returns a builder for a backend in a pod. Reads the namespace of its service account.
+   * Returns a builder for a backend in a pod. Reads the namespace of its service account, whose
+   * folder {@code TENURE_SERVICE_ACCOUNT} in the environment names if it is not the usual one.
    *
    * @return the builder
    * @throws IllegalStateException if this process does not run in a pod
    */
   public static Builder builder() {
-    return Builder.inPod(System.getenv(), Path.of("/var/run/secrets/kubernetes.io/serviceaccount"));
+    return Builder.inPod(System.getenv(), Pod.accountOf(System.getenv()));
   }
 
   /**
@@ -107,7 +102,7 @@ public final class KubernetesBackend implements Backend {
           "leaseTtl must be between %s and %s on Kubernetes, was %s"
               .formatted(SHORTEST_TTL, LONGEST_TTL, ttl));
     }
-    return new Store(settings, clients, spec);
+    return new Store(settings, permissions, spec);
   }
 
   @Override
@@ -117,13 +112,11 @@ public final class KubernetesBackend implements Backend {
 
   /** Settings of a {@link KubernetesBackend}. */
   public static final class Builder {
-    private static final String HOST = "KUBERNETES_SERVICE_HOST";
-    private static final String PORT = "KUBERNETES_SERVICE_PORT";
 
     private final URI server;
     private String namespace = "default";
     private String name = "tenure";
-    private Supplier<String> token = () -> "";
+    private ApiClient.Token token = () -> "";
     private TlsFiles files = TlsFiles.NONE;
     private String threads = "tenure-kubernetes";
 
@@ -133,19 +126,25 @@ public final class KubernetesBackend implements Backend {
 
     /** The builder of a pod with this environment and the files of this service account. */
     static Builder inPod(Map<String, String> environment, Path account) {
-      String host = environment.getOrDefault(HOST, "");
-      String port = environment.getOrDefault(PORT, "");
-      if (host.isEmpty() || port.isEmpty()) {
+      try {
+        Pod pod = Pod.of(environment, account);
+        return new Builder(pod.server())
+            .namespace(pod.namespace())
+            .token(pod.token())
+            .trust(pod.authorities());
+      } catch (IllegalStateException e) {
         throw new IllegalStateException(
-            "this process does not run in a Kubernetes pod, since "
-                + HOST
-                + " is not set. Outside, run 'kubectl proxy' and connect to http://127.0.0.1:8001");
+            e.getMessage()
+                + ". Outside, run 'kubectl proxy' and use kubernetes://127.0.0.1:8001/NAMESPACE,"
+                + " or KubernetesBackend.builder(\"http://127.0.0.1:8001\")",
+            e);
+      } catch (IOException e) {
+        throw new IllegalStateException(
+            "this pod has no service account in "
+                + account
+                + ": set automountServiceAccountToken to true",
+            e);
       }
-      String literal = host.contains(":") ? "[" + host + "]" : host;
-      return new Builder(URI.create("https://" + literal + ":" + port))
-          .namespace(read(account.resolve("namespace")))
-          .token(account.resolve("token"))
-          .trust(account.resolve("ca.crt"));
     }
 
     private static URI checked(String server) {
@@ -209,8 +208,8 @@ public final class KubernetesBackend implements Backend {
      * @return this builder
      */
     public Builder token(Path file) {
-      requireNonNull(file, "file");
-      return token(() -> read(file));
+      this.token = ApiClient.Token.in(requireNonNull(file, "file"));
+      return this;
     }
 
     /**
@@ -221,7 +220,7 @@ public final class KubernetesBackend implements Backend {
      * @return this builder
      */
     public Builder token(Supplier<String> source) {
-      this.token = requireNonNull(source, "source");
+      this.token = requireNonNull(source, "source")::get;
       return this;
     }
 
@@ -256,32 +255,14 @@ public final class KubernetesBackend implements Backend {
       return this;
     }
 
-    private static String read(Path file) {
-      try {
-        return Files.readString(file).strip();
-      } catch (IOException e) {
-        throw new UncheckedIOException("cannot read " + file, e);
-      }
-    }
-
-    private Executor executor() {
-      String prefix = threads;
-      return new ThreadPoolExecutor(
-          0,
-          Integer.MAX_VALUE,
-          IDLE_SECONDS,
-          TimeUnit.SECONDS,
-          new SynchronousQueue<>(),
-          task -> DaemonThread.of(prefix, task));
-    }
-
     /**
      * Creates the backend. Does no I/O.
      *
      * @return the backend
      */
     public KubernetesBackend build() {
-      return new KubernetesBackend(new Settings(server, namespace, name, token, files, executor()));
+      return new KubernetesBackend(
+          new Settings(new ApiClient(server, token, files, threads), namespace, name));
     }
   }
 }

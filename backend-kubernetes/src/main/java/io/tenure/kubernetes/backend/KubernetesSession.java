@@ -2,6 +2,7 @@ package io.tenure.kubernetes.backend;
 
 import io.tenure.Subscription;
 import io.tenure.kubernetes.backend.RegressionDetector.Mark;
+import io.tenure.spi.ClientSpec;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
@@ -16,12 +17,14 @@ import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
 import io.tenure.spi.WriteOutcome;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** A session: a Lease of its own that its client renews, and an annotation of the store's Lease. */
@@ -32,8 +35,12 @@ final class KubernetesSession implements StoreSession {
   private final String id;
   private final String uid;
   private final Duration ttl;
+  private final long patienceNanos;
+  private final long skipNanos;
+  private final AtomicLong renewals = new AtomicLong();
   private final CompletableFuture<StoreException> ended = new CompletableFuture<>();
   private volatile boolean closed;
+  private volatile boolean deleted;
   private volatile long renewedNanos;
 
   /**
@@ -44,11 +51,15 @@ final class KubernetesSession implements StoreSession {
    * @param epoch ends the session
    */
   KubernetesSession(
-      Store store, String id, String uid, Duration ttl, long openedNanos, Epoch epoch) {
+      Store store, String id, String uid, ClientSpec spec, long openedNanos, Epoch epoch) {
     this.store = store;
     this.id = id;
     this.uid = uid;
-    this.ttl = ttl;
+    this.ttl = spec.ttl();
+    this.patienceNanos = spec.requestTimeout().toNanos() / 2;
+    // After a skipped heartbeat, one may be lost, and the next must have time for its answer.
+    Duration spare = ttl.minus(spec.safetyMargin()).minus(spec.renewEvery().multipliedBy(3));
+    this.skipNanos = Math.min(ttl.toNanos() / RENEWALS_PER_TTL, spare.toNanos());
     // So that the first heartbeat proves something.
     this.renewedNanos = openedNanos - ttl.toNanos();
     epoch.end().thenAccept(ended::complete);
@@ -70,10 +81,11 @@ final class KubernetesSession implements StoreSession {
   }
 
   private StoreException gone() {
-    return new StoreException(Outcome.SESSION_GONE, "there is no session " + id + " any more");
+    return new StoreException(
+        Outcome.SESSION_GONE, store + ": there is no session " + id + " any more");
   }
 
-  /** Writes four times in a TTL; calls between prove nothing. */
+  /** Calls within a quarter of a TTL after a renewal write nothing, and prove nothing. */
   @Override
   public CompletionStage<Duration> heartbeat() {
     if (closed) {
@@ -83,13 +95,13 @@ final class KubernetesSession implements StoreSession {
       return CompletableFuture.failedFuture(ended.join());
     }
     long sentNanos = System.nanoTime();
-    if (sentNanos - renewedNanos < ttl.toNanos() / RENEWALS_PER_TTL) {
+    if (sentNanos - renewedNanos < skipNanos) {
       return CompletableFuture.completedFuture(Duration.ZERO);
     }
     Mark mark = store.cache().regressions().mark();
     return store
         .server()
-        .merge(id, SessionLease.renew(uid))
+        .merge(id, SessionLease.renew(uid, renewals.incrementAndGet(), Instant.now()))
         .whenComplete(
             (answer, error) -> {
               if (error != null) {
@@ -125,6 +137,7 @@ final class KubernetesSession implements StoreSession {
 
   @Override
   public CompletionStage<List<Enqueued>> enqueueAll(Map<QueueName, EntrySpec> specs) {
+    long endNanos = System.nanoTime() + patienceNanos;
     return store
         .writer()
         .change(
@@ -138,7 +151,24 @@ final class KubernetesSession implements StoreSession {
               specs.forEach((queue, spec) -> upToOwn.add(upToOwn(transaction, queue, spec.id())));
               return upToOwn;
             })
-        .thenApply(all -> all.stream().map(this::enqueued).toList());
+        .thenCompose(
+            all ->
+                awaitDeadHeads(all, endNanos)
+                    .thenApply(done -> all.stream().map(this::enqueued).toList()));
+  }
+
+  private CompletableFuture<?> awaitDeadHeads(List<List<Entry>> queues, long endNanos) {
+    return CompletableFuture.allOf(
+        queues.stream()
+            .flatMap(
+                queue ->
+                    queue.stream()
+                        .map(Entry::locator)
+                        .filter(other -> !other.equals(id) && !other.equals(Annotations.EVERYONE))
+                        .limit(1))
+            .distinct()
+            .map(head -> store.expiry().awaitEnd(head, endNanos - System.nanoTime()))
+            .toArray(CompletableFuture<?>[]::new));
   }
 
   private boolean isThere(Transaction transaction, Map.Entry<QueueName, EntrySpec> wanted) {
@@ -152,8 +182,10 @@ final class KubernetesSession implements StoreSession {
 
   /** Instead of an earlier one, if others of the same call are missing. */
   private void add(Transaction transaction, QueueName queue, EntrySpec spec, long number) {
-    StoredEntry stored = new StoredEntry(spec.toString(), number, id, Encoding.encode(spec.payload()));
-    transaction.put(transaction.queue(queue.path()).only(each -> !isOwn(each, spec.id())).plus(stored), number);
+    StoredEntry stored =
+        new StoredEntry(spec.toString(), number, id, Encoding.encode(spec.payload()));
+    transaction.put(
+        transaction.queue(queue.path()).only(each -> !isOwn(each, spec.id())).plus(stored), number);
   }
 
   private List<Entry> upToOwn(Transaction transaction, QueueName queue, String entryId) {
@@ -165,12 +197,18 @@ final class KubernetesSession implements StoreSession {
     return entries.subList(0, own + 1);
   }
 
+  /** Without the entries of sessions that have ended, which does not change a queue's text. */
   private Enqueued enqueued(List<Entry> upToOwn) {
-    List<Entry> ahead = upToOwn.subList(0, upToOwn.size() - 1);
-    if (!ahead.isEmpty()) {
-      store.expiry().look();
-    }
-    return new Enqueued(upToOwn.get(upToOwn.size() - 1), ahead, store.cache().newest().version());
+    Entry own = upToOwn.get(upToOwn.size() - 1);
+    Snapshot newest = store.cache().newest();
+    Annotations now = newest.annotations();
+    boolean showsOwn = now.queue(own.queue().path()).find(own).isPresent();
+    List<Entry> ahead =
+        upToOwn.stream()
+            .limit(upToOwn.size() - 1L)
+            .filter(entry -> !showsOwn || now.hasSession(entry.locator()))
+            .toList();
+    return new Enqueued(own, ahead, newest.version());
   }
 
   @Override
@@ -207,7 +245,7 @@ final class KubernetesSession implements StoreSession {
 
   @Override
   public Subscription watch(Entry entry, long fromVersion, EntryListener listener) {
-    Subscription looking = store.expiry().lookWhileWaiting();
+    Subscription looking = store.expiry().lookWhileWaiting(Optional.of(entry.locator()));
     EntryWatch watch =
         EntryWatch.start(
             store.watchStream(),
@@ -216,6 +254,7 @@ final class KubernetesSession implements StoreSession {
             new EntryListener() {
               @Override
               public void deleted() {
+                endIfGone();
                 looking.close();
                 listener.deleted();
               }
@@ -241,9 +280,7 @@ final class KubernetesSession implements StoreSession {
         new EntryListener() {
           @Override
           public void deleted() {
-            if (!store.cache().newest().annotations().hasSession(id)) {
-              ended.complete(gone());
-            }
+            endIfGone();
             listener.deleted();
           }
 
@@ -257,6 +294,13 @@ final class KubernetesSession implements StoreSession {
             listener.revoked();
           }
         });
+  }
+
+  /** Before a departure is reported, which may be that of the whole Lease, and no turn of ours. */
+  private void endIfGone() {
+    if (!store.cache().newest().annotations().hasSession(id)) {
+      ended.complete(gone());
+    }
   }
 
   /** Without a request if the departure is known. */
@@ -285,7 +329,7 @@ final class KubernetesSession implements StoreSession {
 
   @Override
   public CompletionStage<@Nullable Void> close() {
-    if (closed) {
+    if (deleted) {
       return CompletableFuture.completedFuture(null);
     }
     closed = true;
@@ -294,6 +338,10 @@ final class KubernetesSession implements StoreSession {
         .writer()
         .change(transaction -> transaction.endSession(id))
         .thenCompose(done -> store.server().delete(id, Map.of("uid", uid)))
-        .thenApply(done -> null);
+        .thenApply(
+            done -> {
+              deleted = true;
+              return null;
+            });
   }
 }

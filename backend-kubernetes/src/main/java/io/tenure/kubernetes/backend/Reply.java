@@ -3,14 +3,23 @@ package io.tenure.kubernetes.backend;
 import java.util.Map;
 
 /**
- * An answer of the API server that says something about the object.
+ * An answer of the API server.
  *
- * @param status the HTTP status: 200, 201, 404, 409, or 422 if a test of a patch has failed
+ * @param status the HTTP status; see {@link ErrorMapper#checked}
  * @param body the object, or the reason
- * @param text for messages: what was asked, and how it was answered
+ * @param request for messages
  */
-record Reply(int status, Map<String, Object> body, String text) {
+record Reply(int status, Map<String, Object> body, String request) {
   static final int NOT_FOUND = 404;
+
+  /** For messages: what was asked, and how it was answered. */
+  String text() {
+    return request
+        + " was answered with "
+        + status
+        + ": "
+        + body.getOrDefault("message", "it is not the Kubernetes API");
+  }
 
   boolean isOk() {
     return status / 100 == 2;

@@ -116,10 +116,32 @@ final class SnapshotCache {
             });
   }
 
+  /**
+   * Reads the Lease from etcd, and returns the version to watch it from. That of the Lease itself
+   * may be older than all changes that the API server remembers.
+   */
+  CompletableFuture<Long> list() {
+    Mark mark = regressions.mark();
+    long known = Math.max(mark.version(), newest().version());
+    return server
+        .list(name)
+        .thenApply(
+            reply -> {
+              regressions.check(mark, known, reply.version());
+              List<?> items = Json.list(reply.body(), "items");
+              publish(
+                  items.isEmpty()
+                      ? Snapshot.missing(reply.version())
+                      : Snapshot.of(Json.object(items.get(0))));
+              return reply.version();
+            });
+  }
+
   /** Takes a state, which may be older than the newest. */
   void publish(Snapshot snapshot) {
     synchronized (this) {
-      boolean isDeletion = snapshot.version() == newest.version() && newest.exists() && !snapshot.exists();
+      boolean isDeletion =
+          snapshot.version() == newest.version() && newest.exists() && !snapshot.exists();
       if (snapshot.version() <= newest.version() && !isDeletion) {
         return;
       }

@@ -29,6 +29,8 @@ import java.util.stream.Stream;
 final class Store implements StoreConnection {
   private static final int MOST_BYTES = 64 * 1024;
 
+  private final Settings settings;
+  private final Permissions permissions;
   private final String name;
   private final ClientSpec spec;
   private final ApiServer server;
@@ -38,15 +40,17 @@ final class Store implements StoreConnection {
   private final Expiry expiry;
   private final Set<KubernetesSession> sessions = ConcurrentHashMap.newKeySet();
 
-  Store(Settings settings, HttpClients clients, ClientSpec spec) {
+  Store(Settings settings, Permissions permissions, ClientSpec spec) {
+    this.settings = settings;
+    this.permissions = permissions;
     this.name = settings.name();
     this.spec = spec;
-    this.server = new ApiServer(settings, clients, spec.requestTimeout());
+    this.server = new ApiServer(settings, spec.requestTimeout());
     this.cache = new SnapshotCache(server, name);
     // After a TTL, others have ended a session that could not be closed.
-    this.writer = new Writer(server, name, cache, settings.executor(), spec.ttl());
+    this.writer = new Writer(server, name, cache, settings.client().executor(), spec.ttl());
     this.watchStream = new WatchStream(server, name, cache);
-    this.expiry = new Expiry(server, name, writer, cache, spec.ttl());
+    this.expiry = new Expiry(server, writer, cache, spec.ttl());
   }
 
   ApiServer server() {
@@ -75,6 +79,10 @@ final class Store implements StoreConnection {
 
   @Override
   public CompletionStage<StoreSession> openSession() {
+    return permissions.check(server).thenCompose(granted -> createSession());
+  }
+
+  private CompletableFuture<StoreSession> createSession() {
     long sentNanos = System.nanoTime();
     String id = Keys.newSession(name, spec.candidate());
     Mark mark = cache.regressions().mark();
@@ -90,8 +98,7 @@ final class Store implements StoreConnection {
                   .change(
                       transaction -> {
                         transaction.openSession(id, spec.candidate());
-                        return new KubernetesSession(
-                            this, id, uid, spec.ttl(), sentNanos, mark.epoch());
+                        return new KubernetesSession(this, id, uid, spec, sentNanos, mark.epoch());
                       })
                   .whenComplete(
                       (session, error) -> {
@@ -139,7 +146,19 @@ final class Store implements StoreConnection {
   @Override
   public Subscription watch(
       QueueName queue, Detail detail, Consumer<QueueView> onView, Consumer<Throwable> onEnd) {
-    return watchStream.follow(new QueueWatch(queue.path(), detail, onView, onEnd));
+    Subscription looking = expiry.lookWhileWaiting(Optional.empty());
+    Consumer<Throwable> stopLooking = cause -> looking.close();
+    Subscription following =
+        watchStream.follow(
+            new QueueWatch(
+                queue.path(),
+                detail,
+                onView.andThen(view -> expiry.look()),
+                stopLooking.andThen(onEnd)));
+    return () -> {
+      following.close();
+      looking.close();
+    };
   }
 
   @Override
@@ -156,7 +175,8 @@ final class Store implements StoreConnection {
   @Override
   public CompletionStage<WriteOutcome> write(List<Mutation> writes) {
     return writer.change(
-        transaction -> CellWrites.apply(transaction, Optional.empty(), writes, Annotations.EVERYONE));
+        transaction ->
+            CellWrites.apply(transaction, Optional.empty(), writes, Annotations.EVERYONE));
   }
 
   /** A quarter of what a Lease can hold. */
@@ -170,7 +190,8 @@ final class Store implements StoreConnection {
     return read()
         .thenApply(
             snapshot ->
-                snapshot.annotations()
+                snapshot
+                    .annotations()
                     .queues()
                     .filter(queue -> !queue.entries().isEmpty())
                     .map(queue -> new QueueName(queue.path()))
@@ -182,7 +203,8 @@ final class Store implements StoreConnection {
   @Override
   public CompletionStage<Boolean> change(Entry entry, Optional<byte[]> payload) {
     return writer.change(
-        transaction -> transaction.change(entry.queue().path(), stored -> stored.is(entry), payload));
+        transaction ->
+            transaction.change(entry.queue().path(), stored -> stored.is(entry), payload));
   }
 
   @Override
@@ -192,11 +214,15 @@ final class Store implements StoreConnection {
             .map(session -> session.close().toCompletableFuture())
             .toArray(CompletableFuture[]::new);
     // Others end what cannot be ended now.
-    CompletableFuture.allOf(ending)
+    CompletableFuture.allOf(CompletableFuture.allOf(ending), expiry.close())
         .exceptionally(error -> null)
         .completeOnTimeout(null, spec.requestTimeout().toMillis(), TimeUnit.MILLISECONDS)
         .join();
-    expiry.close();
     watchStream.close();
+  }
+
+  @Override
+  public String toString() {
+    return settings.toString();
   }
 }

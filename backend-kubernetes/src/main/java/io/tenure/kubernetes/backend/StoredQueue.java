@@ -29,7 +29,9 @@ record StoredQueue(String path, long last, List<StoredEntry> entries) {
     String[] parts = text.split(SEPARATOR);
     String[] head = parts[0].split(" ");
     return new StoredQueue(
-        head[0], Long.parseLong(head[1]), Arrays.stream(parts).skip(1).map(StoredEntry::parse).toList());
+        head[0],
+        Long.parseLong(head[1]),
+        Arrays.stream(parts).skip(1).map(StoredEntry::parse).toList());
   }
 
   String text() {

@@ -14,8 +14,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes of a {@link Snapshot}, which become one JSON Patch: it tests that everything that was read or
- * changed here is still the same, so that what others do elsewhere in the Lease does not matter.
+ * Changes of a {@link Snapshot}, which become one JSON Patch: it tests that everything that was
+ * read or changed here is still the same, so that what others do elsewhere in the Lease does not
+ * matter.
  */
 final class Transaction {
   private final Snapshot before;
@@ -27,7 +28,8 @@ final class Transaction {
   /**
    * Begins without a change.
    *
-   * @param least all numbers given out here are greater, as well as greater than those in the snapshot
+   * @param least all numbers given out here are greater, as well as greater than those in the
+   *     snapshot
    */
   Transaction(Snapshot before, long least) {
     this.before = before;
@@ -35,7 +37,9 @@ final class Transaction {
     this.number = Math.max(before.annotations().greatestNumber(), least);
   }
 
-  /** The next number. Each step takes one, also if others of this transaction change the same queue. */
+  /**
+   * The next number. Each step takes one, also if others of this transaction change the same queue.
+   */
   long nextNumber() {
     return ++number;
   }

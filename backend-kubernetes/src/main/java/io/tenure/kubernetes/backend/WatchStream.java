@@ -50,6 +50,21 @@ final class WatchStream {
     this.server = server;
     this.name = name;
     this.cache = cache;
+    restartAfterRegression();
+  }
+
+  /** The present watch would wait for a version that the cluster is far from. */
+  private void restartAfterRegression() {
+    cache
+        .regressions()
+        .mark()
+        .epoch()
+        .end()
+        .thenRun(
+            () -> {
+              restartAfterRegression();
+              restart();
+            });
   }
 
   /** Like {@link SnapshotCache#follow}, with changes by others. */
@@ -62,7 +77,7 @@ final class WatchStream {
         int mine = ++round;
         Snapshot known = cache.newest();
         if (known.exists()) {
-          watch(mine, known);
+          watch(mine, known.version());
         } else {
           after(0, () -> read(mine));
         }
@@ -107,28 +122,30 @@ final class WatchStream {
 
   private void read(int mine) {
     cache
-        .read()
+        .list()
         .whenComplete(
-            (snapshot, error) -> {
+            (version, error) -> {
               if (error != null) {
+                // A server that fills its memory refuses lists, but answers this.
+                cache.read();
                 after(AFTER_FAILURE_MILLIS, () -> again(mine));
                 return;
               }
               synchronized (this) {
                 if (mine == round && running) {
-                  watch(mine, snapshot);
+                  watch(mine, version);
                 }
               }
             });
   }
 
   @GuardedBy("this")
-  private void watch(int mine, Snapshot known) {
+  private void watch(int mine, long version) {
     long begunNanos = System.nanoTime();
     events =
         server.watch(
             name,
-            known.version(),
+            version,
             LONGEST,
             event -> onEvent(mine, event),
             () -> {

@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * Changes the store's Lease, with one request at a time.
  *
- * <p>All changes that wait are sent together, as one patch of the newest known snapshot. If others have
- * changed the same queue, cell or session first, the patch is refused, and made again from a newer
- * snapshot. A change that finds nothing to do is confirmed by a read.
+ * <p>All changes that wait are sent together, as one patch of the newest known snapshot. If others
+ * have changed the same queue, cell or session first, the patch is refused, and made again from a
+ * newer snapshot. A change that finds nothing to do is confirmed by a read.
  */
 final class Writer {
   private static final int MOST_EMPTY = 64;
@@ -200,7 +200,9 @@ final class Writer {
             answer -> {
               writeMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos) + 1;
               if (answer.isOk()) {
-                cache.regressions().check(mark, mark.version(), answer.version());
+                cache
+                    .regressions()
+                    .check(mark, Math.max(mark.version(), snapshot.version()), answer.version());
                 cache.publish(Snapshot.of(answer.body()));
               }
               return answer;
@@ -210,11 +212,28 @@ final class Writer {
               if (error != null) {
                 fail(batch, error);
               } else if (answer.isOk()) {
-                finish(results);
+                CompletableFuture.completedFuture(cache.newest())
+                    .thenCompose(this::correctHolder)
+                    .whenComplete((done, ignored) -> finish(results));
               } else {
                 repeat(batch.afterConflict(), snapshot, answer);
               }
             });
+  }
+
+  /**
+   * A patch names the leaders as its client knew them, and other elections may have changed. If
+   * this fails, the next writer does the same.
+   */
+  private CompletableFuture<Boolean> correctHolder(Snapshot now) {
+    String leaders = Snapshot.leaders(now.annotations());
+    if (!now.exists() || leaders.equals(now.holder())) {
+      return CompletableFuture.completedFuture(true);
+    }
+    Map<String, Object> unchanged = Map.of("resourceVersion", Long.toString(now.version()));
+    return server
+        .merge(name, Map.of("metadata", unchanged, "spec", Map.of("holderIdentity", leaders)))
+        .thenApply(Reply::isOk);
   }
 
   /** After others have written: the more often, the longer the pause, measured in writes. */

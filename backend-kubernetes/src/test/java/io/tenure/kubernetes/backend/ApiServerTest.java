@@ -6,18 +6,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.tenure.internal.kubernetes.ApiClient;
+import io.tenure.internal.kubernetes.TlsFiles;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
+import io.tenure.testkit.Eventually;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class ApiServerTest {
   private static final String LEASE = "{\"metadata\":{\"resourceVersion\":\"7\"}}";
 
-  private final Deque<Response> replies = new ArrayDeque<>();
+  private final Deque<Response> replies = new ConcurrentLinkedDeque<>();
   private volatile CompletableFuture<String> token = CompletableFuture.completedFuture("");
   private HttpServer http;
   private ApiServer server;
@@ -52,15 +54,9 @@ class ApiServerTest {
           }
         });
     http.start();
-    Settings settings =
-        new Settings(
-            URI.create("http://127.0.0.1:" + http.getAddress().getPort()),
-            "shop",
-            "tenure",
-            () -> token.join(),
-            TlsFiles.NONE,
-            ForkJoinPool.commonPool());
-    server = new ApiServer(settings, new HttpClients(settings), Duration.ofSeconds(10));
+    URI address = URI.create("http://127.0.0.1:" + http.getAddress().getPort());
+    ApiClient client = new ApiClient(address, () -> token.join(), TlsFiles.NONE, "test");
+    server = new ApiServer(new Settings(client, "shop", "tenure"), Eventually.BOUND);
   }
 
   @AfterEach
@@ -82,6 +78,23 @@ class ApiServerTest {
     assertThat(outcome(server.get("x"))).isEqualTo(Outcome.NOT_DONE);
     assertThat(outcome(server.merge("x", Map.of()))).isEqualTo(Outcome.NOT_DONE);
     assertThat(answer(server.get("x")).isMissing()).isTrue();
+  }
+
+  /** The store's Lease would be created again and again. */
+  @Test
+  void aNamespaceThatDoesNotExistIsRefused() {
+    replies.add(new Response(404, "", "{\"details\":{\"name\":\"shop\",\"kind\":\"namespaces\"}}"));
+
+    assertThat(outcome(server.create(Map.of()))).isEqualTo(Outcome.REFUSED);
+  }
+
+  @Test
+  void aMalformedTokenIsNotRepeated() {
+    token = CompletableFuture.completedFuture("canary\ncanary");
+
+    assertThat(failure(server.get("x")))
+        .hasMessageContaining("one line")
+        .hasMessageNotContaining("canary");
   }
 
   /** Callers must not wait, not even for a file. */

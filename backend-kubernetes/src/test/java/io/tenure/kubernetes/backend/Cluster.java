@@ -20,20 +20,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An API server, a pod's service account with the Role of {@code docs/backends/kubernetes.md}, and
+ * An API server, a pod's service account with the Role of {@code docs/guides/kubernetes.md}, and
  * what an administrator sees.
  */
 final class Cluster implements AutoCloseable {
   static final String NAMESPACE = "shop";
   static final String LEASES = "/apis/coordination.k8s.io/v1/namespaces/" + NAMESPACE + "/leases";
 
-  private static final Path PAGE = Path.of("..", "docs", "backends", "kubernetes.md");
-  private static final Pattern ROLE = Pattern.compile("(?s)```yaml\n([^`]*kind: Role\n.*?)```");
+  private static final Path PAGE = Path.of("..", "docs", "guides", "kubernetes.md");
+  private static final Pattern ROLE = Pattern.compile("(?s)(kind: Role\n.*?)---");
   private static final String IN_ETCD =
       "/registry/apiextensions.kubernetes.io/coordination.k8s.io/leases/" + NAMESPACE + "/";
 
   private final KubernetesServer server;
   private final String role;
+  private final HttpClient http = HttpClient.newHttpClient();
   private final Path account;
 
   private Cluster(KubernetesServer server, String role, Path account) {
@@ -44,11 +45,17 @@ final class Cluster implements AutoCloseable {
   }
 
   static Cluster start(String... arguments) {
+    return of(KubernetesServer.launch(arguments));
+  }
+
+  static Cluster of(KubernetesServer server) {
     try {
       Matcher role = ROLE.matcher(Files.readString(PAGE));
       assertThat(role.find()).as("a Role in " + PAGE).isTrue();
       return new Cluster(
-          KubernetesServer.launch(arguments), role.group(1), Files.createTempDirectory("account"));
+          server,
+          role.group(1),
+          Files.createTempDirectory(Path.of("target").toAbsolutePath(), "account"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -63,9 +70,8 @@ final class Cluster implements AutoCloseable {
     server.allow(files, NAMESPACE, role);
   }
 
-  /** Refuses the first token of these files from now on. */
-  void revoke(Path files) {
-    server.revoke(files);
+  String role() {
+    return role;
   }
 
   /** The files that a pod has. */
@@ -100,19 +106,20 @@ final class Cluster implements AutoCloseable {
     }
   }
 
-  /** How often a Lease was written since it was created, by etcd's count. */
-  long writes(String lease) {
+  /** A Lease as etcd had it at a revision, or has it at 0; empty if that is not known. */
+  Map<String, Object> inEtcd(String lease, long revision) {
     String key =
         Base64.getEncoder().encodeToString((IN_ETCD + lease).getBytes(StandardCharsets.UTF_8));
     HttpRequest request =
         HttpRequest.newBuilder(URI.create(server.etcd().url() + "/v3/kv/range"))
-            .POST(BodyPublishers.ofString("{\"key\":\"" + key + "\"}"))
+            .POST(BodyPublishers.ofString(Json.write(Map.of("key", key, "revision", revision))))
             .build();
     try {
-      String answer = HttpClient.newHttpClient().send(request, BodyHandlers.ofString()).body();
-      Matcher version = Pattern.compile("\"version\":\"(\\d+)\"").matcher(answer);
-      assertThat(version.find()).as(answer).isTrue();
-      return Long.parseLong(version.group(1));
+      String answer = http.send(request, BodyHandlers.ofString()).body();
+      return Json.list(Json.parse(answer), "kvs").stream()
+          .findFirst()
+          .map(Json::object)
+          .orElse(Map.of());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {

@@ -1,5 +1,6 @@
 package io.tenure.kubernetes.backend;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.spi.Backend;
@@ -12,7 +13,9 @@ import io.tenure.testkit.TcpProxy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -20,6 +23,7 @@ import java.util.stream.Stream;
 final class KubernetesFixture implements BackendFixture {
   private static final String STORE = "tenure";
   private static final Duration TTL = Duration.ofSeconds(15);
+  private static final int MOST_WRITES_OF_A_TEST = 50;
 
   private final Cluster cluster = Cluster.start();
 
@@ -32,6 +36,9 @@ final class KubernetesFixture implements BackendFixture {
               .open(
                   new ClientSpec(
                       "operator", TTL, TTL.dividedBy(4), TTL.dividedBy(10), Eventually.BOUND));
+
+  private long counted;
+  private long sessionEnds;
 
   Cluster cluster() {
     return cluster;
@@ -77,10 +84,36 @@ final class KubernetesFixture implements BackendFixture {
     return Duration.ofMillis(400);
   }
 
-  /** Without the renewals, which are writes of the sessions' own Leases. */
+  /**
+   * By etcd's count. Without the renewals, which are writes of the sessions' own Leases, and
+   * without the ends of sessions: those that earlier tests have abandoned expire at any moment.
+   */
   @Override
-  public long writes() {
-    return cluster.writes(STORE);
+  public synchronized long writes() {
+    Map<String, Object> after = cluster.inEtcd(STORE, 0);
+    long all = Long.parseLong(Json.text(after, "version"));
+    for (long i = Math.min(all - counted, MOST_WRITES_OF_A_TEST); i > 0 && !after.isEmpty(); i--) {
+      Map<String, Object> before =
+          cluster.inEtcd(STORE, Long.parseLong(Json.text(after, "mod_revision")) - 1);
+      sessionEnds += onlyEndsSessions(annotations(before), annotations(after)) ? 1 : 0;
+      after = before;
+    }
+    counted = all;
+    return all - sessionEnds;
+  }
+
+  private static boolean onlyEndsSessions(Map<String, Object> before, Map<String, Object> after) {
+    return after.entrySet().stream()
+            .allMatch(it -> it.getKey().equals(Keys.FLOOR) || before.entrySet().contains(it))
+        && before.keySet().stream()
+            .anyMatch(key -> key.startsWith(Keys.SESSION_PREFIX) && !after.containsKey(key));
+  }
+
+  private static Map<String, Object> annotations(Map<String, Object> inEtcd) {
+    String lease = new String(Base64.getDecoder().decode(Json.text(inEtcd, "value")), UTF_8);
+    return lease.isEmpty()
+        ? Map.of()
+        : Json.object(Json.object(Json.parse(lease), "metadata"), "annotations");
   }
 
   @Override
@@ -119,7 +152,8 @@ final class KubernetesFixture implements BackendFixture {
     change(
         transaction -> {
           long number = transaction.nextNumber();
-          StoredEntry foreign = new StoredEntry(name, number, Annotations.EVERYONE, Encoding.encode(bytes));
+          StoredEntry foreign =
+              new StoredEntry(name, number, Annotations.EVERYONE, Encoding.encode(bytes));
           transaction.put(transaction.queue(queue.path()).plus(foreign), number);
           return true;
         });
@@ -128,7 +162,9 @@ final class KubernetesFixture implements BackendFixture {
   @Override
   public void deleteEntry(QueueName queue, String entryId) {
     boolean was =
-        change(transaction -> transaction.change(queue.path(), it -> it.hasId(entryId), Optional.empty()));
+        change(
+            transaction ->
+                transaction.change(queue.path(), it -> it.hasId(entryId), Optional.empty()));
     assertThat(was).as("entry %s", entryId).isTrue();
   }
 
@@ -136,7 +172,8 @@ final class KubernetesFixture implements BackendFixture {
   public void deleteQueue(QueueName queue) {
     change(
         transaction -> {
-          transaction.put(transaction.queue(queue.path()).only(stored -> false), transaction.nextNumber());
+          transaction.put(
+              transaction.queue(queue.path()).only(stored -> false), transaction.nextNumber());
           transaction.deleteEmpty(0);
           return true;
         });

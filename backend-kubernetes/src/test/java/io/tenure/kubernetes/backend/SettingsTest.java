@@ -53,14 +53,17 @@ class SettingsTest {
     assertThatIllegalArgumentException().isThrownBy(() -> connect(address));
   }
 
-  /** The variables of a pod are not set where this test runs. */
   @Test
-  void outsideAPodTheMessageSaysWhatToDo() {
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> connect("kubernetes:"))
-        .withMessageContaining("does not run in a Kubernetes pod")
-        .withMessageContaining("kubectl proxy");
-    assertThatIllegalStateException().isThrownBy(KubernetesBackend::inCluster);
+  void withoutAPodOrItsAccountTheMessageSaysWhatToDo(@TempDir Path empty) {
+    assertThatIllegalStateException()
+        .isThrownBy(() -> KubernetesBackend.Builder.inPod(Map.of(), empty))
+        .withMessageContainingAll(
+            "does not run in a Kubernetes pod", "kubectl proxy", "kubernetes://127.0.0.1:8001");
+    Map<String, String> pod =
+        Map.of("KUBERNETES_SERVICE_HOST", "127.0.0.1", "KUBERNETES_SERVICE_PORT", "1");
+    assertThatIllegalStateException()
+        .isThrownBy(() -> KubernetesBackend.Builder.inPod(pod, empty))
+        .withMessageContaining("automountServiceAccountToken");
   }
 
   @Test

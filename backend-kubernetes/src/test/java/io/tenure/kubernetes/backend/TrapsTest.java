@@ -1,183 +1,171 @@
 package io.tenure.kubernetes.backend;
 
 import static io.tenure.testkit.Eventually.answer;
-import static io.tenure.testkit.Eventually.throughout;
+import static io.tenure.testkit.Eventually.eventually;
+import static io.tenure.testkit.Eventually.failure;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.tenure.BackendRefusedException;
+import io.tenure.Cells;
 import io.tenure.CoordinationClient;
+import io.tenure.CoordinationEvent;
+import io.tenure.Expected;
 import io.tenure.Lease;
 import io.tenure.LossReason;
-import io.tenure.spi.Backend;
-import io.tenure.testkit.TcpProxy;
+import io.tenure.spi.Enqueued;
+import io.tenure.spi.EntryListener;
+import io.tenure.spi.QueueName;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Recorder;
 import io.tenure.testkit.server.NeedsStore;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** What happens in a cluster while a lock is held and another client waits for it. */
+/** What people and other programs do to the Leases, and what they see of them. */
 @NeedsStore("kubernetes")
-class TrapsTest {
-  private static final String STORE = Cluster.LEASES + "/tenure";
-  private static final Duration TTL = Duration.ofSeconds(5);
-
-  private static Cluster cluster;
-
-  private final List<AutoCloseable> opened = new ArrayList<>();
-
-  @BeforeAll
-  static void start() {
-    cluster = Cluster.start();
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
-
-  @AfterEach
-  void close() throws Exception {
-    for (AutoCloseable each : opened) {
-      each.close();
-    }
-  }
-
-  private CoordinationClient client(String candidate, Backend backend) {
-    CoordinationClient client =
-        CoordinationClient.builder(backend).candidate(candidate).leaseTtl(TTL).build();
-    opened.add(client);
-    return client;
-  }
-
-  private CoordinationClient client(String candidate) {
-    return client(candidate, cluster.builder().build());
-  }
-
-  @Test
-  void theStoresLeaseIsDeletedByHand() throws InterruptedException {
-    Lease held = client("a").lock("x").acquire();
-    CompletableFuture<Lease> waiting = client("b").lock("x").acquireAsync();
-    throughout(Duration.ofMillis(300), () -> assertThat(waiting).isNotDone());
-
-    cluster.send("DELETE", STORE, "");
+class TrapsTest extends StoreTest {
+  @ParameterizedTest(name = "with the sessions: {0}")
+  @ValueSource(booleans = {false, true})
+  void theStoresLeaseIsDeletedByHand(boolean all) throws InterruptedException {
+    // A holder watches its entry from its first renewal on.
+    Lease held =
+        closing(settings("a", cluster.builder()).renewEvery(Duration.ofSeconds(1)).build())
+            .lock("x")
+            .acquire();
+    CompletableFuture<Lease> waiting = waiting(client("b"));
+    cluster.send("DELETE", Cluster.LEASES + (all ? "" : "/" + name), "");
 
     assertThat(answer(held.lost())).isNotEqualTo(LossReason.EXPIRED);
     assertThat(answer(waiting).token().isNewerThan(held.token())).isTrue();
   }
 
+  /** Otherwise it would hold the lock without an entry, until its other watch has reported that. */
   @Test
-  void everyLeaseIsDeletedByHandAsWithTheNamespace() throws InterruptedException {
-    Lease held = client("a").lock("x").acquire();
-    CompletableFuture<Lease> waiting = client("b").lock("x").acquireAsync();
-    throughout(Duration.ofMillis(300), () -> assertThat(waiting).isNotDone());
+  void aWaiterLearnsOfItsOwnEndBeforeThatOfItsPredecessor() {
+    holder();
+    StoreSession session = answer(passive(cluster.builder()).openSession());
+    Enqueued waiter = enqueue(session, X);
+    CompletableFuture<Boolean> knew = new CompletableFuture<>();
+    closing(
+        session.watch(
+            waiter.ahead().get(0),
+            waiter.version(),
+            new EntryListener() {
+              @Override
+              public void deleted() {
+                knew.complete(session.ended().toCompletableFuture().isDone());
+              }
 
-    cluster.send("DELETE", Cluster.LEASES, "");
+              @Override
+              public void failed(Throwable cause) {
+                knew.completeExceptionally(cause);
+              }
+            }));
+    cluster.send("DELETE", Cluster.LEASES + "/" + name, "");
 
-    answer(held.lost());
-    assertThat(answer(waiting).token().isNewerThan(held.token())).isTrue();
+    assertThat(answer(knew)).isTrue();
   }
 
   @Test
-  void labelsAndTimesAreChangedByHand() throws InterruptedException {
-    CoordinationClient a = client("a");
-    Lease held = a.lock("x").acquire();
-    CompletableFuture<Lease> waiting = client("b").lock("x").acquireAsync();
-    cluster.send("PATCH", STORE, "{\"metadata\":{\"labels\":{\"team\":\"blue\"}}}");
-    String session = Cluster.LEASES + "/" + a.health().session().orElseThrow();
-    for (String year : List.of("1970", "2199")) {
-      cluster.send(
-          "PATCH", session, "{\"spec\":{\"renewTime\":\"" + year + "-01-01T00:00:00.000000Z\"}}");
-      throughout(TTL, () -> assertThat(held.isHeld() && !waiting.isDone()).isTrue());
+  void aSessionsLeaseThatIsDeletedByHandIsNotCreatedAgain() throws InterruptedException {
+    StoreSession session = holder();
+    cluster.send("DELETE", Cluster.LEASES + "/" + session.id(), "");
+
+    assertThat(((StoreException) failure(session.heartbeat())).outcome())
+        .isEqualTo(Outcome.SESSION_GONE);
+    assertThat(client("b").lock("x").tryAcquire()).isPresent();
+  }
+
+  @Test
+  void labelsAndAnnotationsOfOthersStayAndChangeNothing() throws InterruptedException {
+    Lease held = client("a").lock("x").acquire();
+    CompletableFuture<Lease> waiting = waiting(client("b"));
+    Map<String, Object> team = Map.of("team", "blue");
+    edit(name, "metadata", Map.of("labels", team, "annotations", team));
+
+    assertThat(client("c").lock("x").holder().orElseThrow().token()).isEqualTo(held.token());
+    assertThat(waiting).isNotDone();
+    held.close();
+    answer(waiting);
+    Map<String, Object> metadata = Json.object(lease(name), "metadata");
+    assertThat(Json.object(metadata, "labels")).isEqualTo(team);
+    assertThat(Json.object(metadata, "annotations")).containsAllEntriesOf(team);
+    assertThat(metadata)
+        .as("it would name every annotation again")
+        .doesNotContainKey("managedFields");
+  }
+
+  /** The server compares the escaped texts in a patch's tests. */
+  @Test
+  void aValueThatJsonEscapesCanBeReplaced() {
+    Cells cells = client("a").cells();
+    byte[] value = ("readable".repeat(20) + "<>&\"\\\n").getBytes(UTF_8);
+    answer(cells.compareAndSwapAsync("k", Expected.absent(), value));
+
+    assertThat(answer(cells.compareAndSwapAsync("k", Expected.value(value), value)).swapped())
+        .isTrue();
+  }
+
+  /** It has the same status as a failed test, after which a patch is repeated. */
+  @Test
+  void aFullLeaseIsRefusedWithItsName() {
+    Cells cells = client("a").cells();
+    byte[] large = "x".repeat(60_000).getBytes(UTF_8);
+    for (int i = 0; i < 4; i++) {
+      answer(cells.compareAndSwapAsync("k" + i, Expected.absent(), large));
     }
 
-    held.close();
-    assertThat(answer(waiting).isHeld()).isTrue();
-    assertThat(
-            Json.text(Json.object(Json.object(cluster.get(STORE), "metadata"), "labels"), "team"))
-        .isEqualTo("blue");
-  }
-
-  /** With HTTP/2 there is one connection for everything, and it would stay dead. */
-  @Test
-  void connectionsDieWithoutAWord() throws Exception {
-    TcpProxy proxy = TcpProxy.to("127.0.0.1", cluster.server().port());
-    opened.add(proxy);
-    CoordinationClient a = client("a", cluster.builder(proxy.port()).build());
-    Lease held = a.lock("x").acquire();
-
-    proxy.forgetConnections();
-
-    throughout(TTL.multipliedBy(2), () -> assertThat(held.isHeld()).isTrue());
-    assertThat(a.lock("y").acquire().isHeld()).isTrue();
+    assertThat(failure(cells.compareAndSwapAsync("more", Expected.absent(), large)))
+        .isInstanceOf(BackendRefusedException.class)
+        .hasMessageContainingAll("Lease shop/" + name, "262144 bytes");
   }
 
   @Test
-  void tokenAndAuthoritiesAreReplacedWhileClientsRun() throws Exception {
-    Path account = cluster.account();
-    Lease held = client("a").lock("x").acquire();
-    Path next = account.resolveSibling(account.getFileName() + "-next");
-    cluster.allow(next);
+  void theHolderNamesTheLeadersThoughTheirClientsDoNotKnowEachOther() {
+    StoreSession one = answer(passive(cluster.builder()).openSession());
+    StoreSession other = answer(passive(cluster.builder()).openSession());
+    enqueue(one, new QueueName("billing/election/mail"));
+    enqueue(other, new QueueName("billing/election/reports"));
 
-    Files.copy(
-        next.resolve("token"), account.resolve("token"), StandardCopyOption.REPLACE_EXISTING);
-    Files.writeString(account.resolve("ca.crt"), "\n" + Files.readString(next.resolve("ca.crt")));
-    cluster.revoke(account);
-
-    throughout(TTL.multipliedBy(2), () -> assertThat(held.isHeld()).isTrue());
+    assertThat(Snapshot.of(lease(name)).holder())
+        .isEqualTo("billing/mail=raw, billing/reports=raw");
   }
 
   @Test
   void theLeaseOfThatNameIsAnotherPrograms() {
     cluster.send(
-        "POST",
-        Cluster.LEASES,
-        """
-        {"apiVersion":"coordination.k8s.io/v1","kind":"Lease","metadata":{"name":"theirs"}}""");
-    CoordinationClient a = client("a", cluster.builder().named("theirs").build());
+        "POST", Cluster.LEASES, Json.write(SessionLease.create(name, "theirs", spec(LONG_TTL))));
 
-    assertThatExceptionOfType(BackendRefusedException.class)
-        .isThrownBy(() -> a.lock("x").acquire())
-        .withMessageContaining("Lease shop/theirs")
-        .withMessageContaining("give this store another name");
+    assertThat(failure(client("a").lock("x").acquireAsync()))
+        .isInstanceOf(BackendRefusedException.class)
+        .hasMessageContainingAll("Lease shop/" + name, "give this store another name");
   }
 
-  @Test
-  void aMissingRightIsNamed() {
-    CoordinationClient a = client("a", cluster.builder().namespace("other").build());
+  /** So the guide's Role has nothing to spare, either. */
+  @ParameterizedTest
+  @ValueSource(strings = {"get", "list", "watch", "create", "patch", "delete"})
+  void aMissingRightIsNamedAtOnce(String verb, @TempDir Path account) {
+    cluster.server().allow(account, Cluster.NAMESPACE, cluster.role().replace(verb, "other"));
+    Recorder<CoordinationEvent> events = new Recorder<>();
+    try (CoordinationClient a =
+        settings("a", cluster.builder().token(account.resolve("token"))).onEvent(events).build()) {
+      String[] words = {"Lease shop/" + name, "cannot " + verb + " resource \"leases\""};
 
-    assertThatExceptionOfType(BackendRefusedException.class)
-        .isThrownBy(() -> a.lock("x").acquire())
-        .withMessageContaining("cannot get resource \"leases\"")
-        .withMessageContaining("in the namespace \"other\"");
-  }
-
-  @Test
-  void theClustersEtcdIsReplaced() throws InterruptedException {
-    try (Cluster own = Cluster.start();
-        CoordinationClient a = client("a", own.builder().build());
-        CoordinationClient b = client("b", own.builder().build())) {
-      Lease held = a.lock("x").acquire();
-      for (int i = 0; i < 100; i++) {
-        b.lock("y").acquire().close();
-      }
-
-      own.server().stop();
-      own.server().etcd().restartEmpty();
-      own.server().start();
-      own.server().awaitReady();
-
-      answer(held.lost());
-      Lease next = b.lock("x").acquire();
-      assertThat(next.token().isNewerThan(held.token())).isTrue();
+      assertThat(failure(a.lock("x").acquireAsync()))
+          .isInstanceOf(BackendRefusedException.class)
+          .hasMessageContainingAll(words);
+      a.leaderLatch("reports").start();
+      eventually(() -> assertThat(a.health().problems().toString()).contains(words));
+      eventually(() -> assertThat(events.all().toString()).contains(words));
     }
   }
 }

@@ -1,32 +1,21 @@
 package io.tenure.kubernetes;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import java.io.ByteArrayInputStream;
+import io.tenure.internal.kubernetes.ApiClient;
+import io.tenure.internal.kubernetes.Pod;
+import io.tenure.internal.kubernetes.TlsFiles;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Requests to the Kubernetes API server for the EndpointSlices of a pod's namespace.
@@ -35,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * while the pod runs.
  */
 final class ApiServer {
-  private static final String HOST = "KUBERNETES_SERVICE_HOST";
-  private static final String PORT = "KUBERNETES_SERVICE_PORT";
 
   private static final int TOO_MANY_REQUESTS = 429;
   private static final int SERVER_ERROR = 500;
@@ -44,28 +31,22 @@ final class ApiServer {
   /** Between two requests, unless the server asks for another time. */
   private static final Duration PAUSE = Duration.ofMillis(200);
 
-  private final URI address;
-  private final Path account;
+  private final Pod pod;
+  private final ApiClient client;
   private final Duration timeout;
-  private byte[] authorities = {};
-  private @Nullable HttpClient client;
 
-  private ApiServer(URI address, Path account, Duration timeout) {
-    this.address = address;
-    this.account = account;
+  private ApiServer(Pod pod, Duration timeout) {
+    TlsFiles files =
+        new TlsFiles(Optional.of(pod.authorities()), Optional.empty(), Optional.empty());
+    this.pod = pod;
+    this.client =
+        new ApiClient(pod.server(), ApiClient.Token.in(pod.token()), files, "tenure-kubernetes");
     this.timeout = timeout;
   }
 
   /** The API server that a pod's environment names, with the files of its service account. */
   static ApiServer inCluster(Map<String, String> environment, Path account, Duration timeout) {
-    String host = environment.get(HOST);
-    String port = environment.get(PORT);
-    if (host == null || port == null) {
-      throw new IllegalStateException(
-          "this process does not run in a Kubernetes pod: " + HOST + " or " + PORT + " is not set");
-    }
-    String literal = host.contains(":") ? "[" + host + "]" : host;
-    return new ApiServer(URI.create("https://" + literal + ":" + port), account, timeout);
+    return new ApiServer(Pod.of(environment, account), timeout);
   }
 
   /**
@@ -96,7 +77,7 @@ final class ApiServer {
         if (answer.statusCode() != TOO_MANY_REQUESTS && answer.statusCode() < SERVER_ERROR) {
           return answer;
         }
-        pause = retryAfter(answer);
+        pause = ApiClient.retryAfter(answer).orElse(PAUSE);
         if (end - System.nanoTime() < pause.toNanos()) {
           return answer;
         }
@@ -109,36 +90,21 @@ final class ApiServer {
     }
   }
 
-  /** The API server gives seconds; a proxy before it may give a date, which is ignored. */
-  private static Duration retryAfter(HttpResponse<String> answer) {
-    return answer
-        .headers()
-        .firstValue("Retry-After")
-        .filter(value -> value.matches("[0-9]{1,4}"))
-        .map(value -> Duration.ofSeconds(Long.parseLong(value)))
-        .orElse(PAUSE);
-  }
-
   private HttpResponse<String> send(String method, String slice, String body, Duration atMost)
       throws IOException, InterruptedException {
     String path =
-        "/apis/discovery.k8s.io/v1/namespaces/" + namespace() + "/endpointslices/" + slice;
-    HttpRequest request =
-        HttpRequest.newBuilder(address.resolve(path.replaceAll("/$", "")))
-            .header("Accept", "application/json")
-            .header("Authorization", "Bearer " + read("token"))
-            .header("Content-Type", "application/json")
-            .method(method, BodyPublishers.ofString(body))
-            .build();
-    // The client's own timeout ends before the answer's body.
+        "/apis/discovery.k8s.io/v1/namespaces/"
+            + namespace()
+            + "/endpointslices"
+            + (slice.isEmpty() ? "" : "/" + slice);
     CompletableFuture<HttpResponse<String>> answer =
-        client().sendAsync(request, BodyHandlers.ofString());
+        client.send(method, path, "json", body, BodyHandlers.ofString());
     try {
       return answer.get(atMost.toMillis(), MILLISECONDS);
     } catch (ExecutionException e) {
-      throw new IOException(method + " " + request.uri() + " failed", e.getCause());
+      throw new IOException(method + " " + client + path + " failed", e.getCause());
     } catch (TimeoutException e) {
-      throw new HttpTimeoutException(method + " " + request.uri() + ": no answer within " + atMost);
+      throw new HttpTimeoutException(method + " " + client + path + ": no answer within " + atMost);
     } finally {
       answer.cancel(true);
     }
@@ -146,7 +112,7 @@ final class ApiServer {
 
   /** The pod's namespace. */
   String namespace() throws IOException {
-    return read("namespace");
+    return pod.namespace();
   }
 
   /** Returns the answer's body, or fails with its status and reason. */
@@ -162,47 +128,5 @@ final class ApiServer {
               + answer.body());
     }
     return answer.body();
-  }
-
-  private String read(String file) throws IOException {
-    return Files.readString(account.resolve(file)).strip();
-  }
-
-  /** Returns the client, a new one if the certificates of the cluster's authority have changed. */
-  private synchronized HttpClient client() throws IOException {
-    byte[] found = Files.readAllBytes(account.resolve("ca.crt"));
-    HttpClient present = client;
-    if (present != null && Arrays.equals(found, authorities)) {
-      return present;
-    }
-    HttpClient created =
-        HttpClient.newBuilder()
-            .sslContext(trusting(found))
-            .version(HttpClient.Version.HTTP_1_1)
-            .build();
-    authorities = found;
-    client = created;
-    return created;
-  }
-
-  private static SSLContext trusting(byte[] certificates) throws IOException {
-    try {
-      KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-      trusted.load(null, null);
-      for (Certificate certificate :
-          CertificateFactory.getInstance("X.509")
-              .generateCertificates(new ByteArrayInputStream(certificates))) {
-        trusted.setCertificateEntry("authority " + trusted.size(), certificate);
-      }
-      TrustManagerFactory trust =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trust.init(trusted);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return context;
-    } catch (GeneralSecurityException e) {
-      throw new IOException(
-          "ca.crt of the service account cannot be used: " + new String(certificates, UTF_8), e);
-    }
   }
 }

@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.tenure.Lease;
 import io.tenure.SingletonTask;
+import io.tenure.internal.kubernetes.Pod;
 import io.tenure.spi.ClientLog;
 import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.time.Duration;
 
 /**
@@ -28,8 +28,6 @@ import java.time.Duration;
  */
 public final class LeaderEndpoint implements SingletonTask.Work {
   private static final ClientLog log = ClientLog.of(LeaderEndpoint.class);
-  private static final Path SERVICE_ACCOUNT =
-      Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -74,7 +72,7 @@ public final class LeaderEndpoint implements SingletonTask.Work {
   public static LeaderEndpoint inCluster(String service, String address, int port) {
     return new LeaderEndpoint(
         new SliceTemplate(service, address, port, System.getenv()),
-        ApiServer.inCluster(System.getenv(), SERVICE_ACCOUNT, TIMEOUT),
+        ApiServer.inCluster(System.getenv(), Pod.accountOf(System.getenv()), TIMEOUT),
         CHECK_EVERY);
   }
 

@@ -62,7 +62,13 @@ final class KubernetesGuideTest {
     Map<String, Map<String, Object>> manifests = manifests();
     assertThat(manifests.keySet())
         .containsExactlyInAnyOrder(
-            "Deployment", "Service", "ServiceAccount", "Role", "RoleBinding");
+            "Deployment",
+            "Service",
+            "ServiceAccount",
+            "Role",
+            "RoleBinding",
+            "Store Role",
+            "Store RoleBinding");
 
     Map<String, Object> pod = part(manifests.get("Deployment"), "spec", "template", "spec");
     Map<String, Object> container = map(((List<?>) pod.get("containers")).get(0));
@@ -79,9 +85,12 @@ final class KubernetesGuideTest {
 
     String account = (String) pod.get("serviceAccountName");
     assertThat(part(manifests.get("ServiceAccount"), "metadata")).containsEntry("name", account);
-    assertThat(manifests.get("RoleBinding").get("subjects").toString()).contains("name=" + account);
-    assertThat(part(manifests.get("RoleBinding"), "roleRef").get("name"))
-        .isEqualTo(part(manifests.get("Role"), "metadata").get("name"));
+    for (String role : List.of("Role", "Store Role")) {
+      Map<String, Object> binding = manifests.get(role + "Binding");
+      assertThat(binding.get("subjects").toString()).contains("name=" + account);
+      assertThat(part(binding, "roleRef").get("name"))
+          .isEqualTo(part(manifests.get(role), "metadata").get("name"));
+    }
 
     // With a selector, Kubernetes adds all replicas.
     assertThat(part(manifests.get("Service"), "spec")).doesNotContainKey("selector");
@@ -132,7 +141,8 @@ final class KubernetesGuideTest {
                     .forEach(
                         manifest -> {
                           Map<String, Object> fields = map(manifest);
-                          manifests.put((String) fields.get("kind"), fields);
+                          boolean ofStore = part(fields, "metadata").toString().contains("tenure");
+                          manifests.put((ofStore ? "Store " : "") + fields.get("kind"), fields);
                         }));
     return manifests;
   }

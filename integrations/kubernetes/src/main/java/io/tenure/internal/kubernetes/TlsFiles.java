@@ -1,4 +1,4 @@
-package io.tenure.kubernetes.backend;
+package io.tenure.internal.kubernetes;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -16,9 +16,10 @@ import java.util.stream.Stream;
  * @param certificate the client's own, for clusters whose users have one
  * @param key its key
  */
-record TlsFiles(Optional<Path> trust, Optional<Path> certificate, Optional<Path> key)
+public record TlsFiles(Optional<Path> trust, Optional<Path> certificate, Optional<Path> key)
     implements StoreAccess {
-  static final TlsFiles NONE = new TlsFiles(Optional.empty(), Optional.empty(), Optional.empty());
+  public static final TlsFiles NONE =
+      new TlsFiles(Optional.empty(), Optional.empty(), Optional.empty());
 
   /**
    * The present content of all files, to see whether one was replaced.

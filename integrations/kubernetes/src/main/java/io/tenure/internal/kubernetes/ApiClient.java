@@ -1,0 +1,158 @@
+package io.tenure.internal.kubernetes;
+
+import io.tenure.spi.DaemonThread;
+import io.tenure.spi.PemFiles;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/** The HTTP client for an API server, whose token and certificates may change. Thread-safe. */
+public final class ApiClient {
+  private final URI server;
+  private final Token token;
+  private final TlsFiles files;
+  private final Executor executor;
+  private @Nullable Pool pool;
+
+  /** Asked before each request. */
+  public interface Token {
+    /** Returns the token; an empty one is not sent. */
+    String get() throws IOException;
+
+    /** The token that a file has at that moment. */
+    static Token in(Path file) {
+      return () -> Files.readString(file).strip();
+    }
+  }
+
+  /** Connections, and the content of the files that they were made with. */
+  private record Pool(HttpClient http, String content, AtomicLong answers) {}
+
+  /** Does no I/O. Its threads have the given name, and end when they are idle. */
+  public ApiClient(URI server, Token token, TlsFiles files, String threads) {
+    this.server = server;
+    this.token = token;
+    this.files = files;
+    this.executor =
+        new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            1,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            task -> DaemonThread.of(threads, task));
+  }
+
+  /** The threads on which answers arrive; a task may wait for a file there. */
+  public Executor executor() {
+    return executor;
+  }
+
+  /**
+   * Reads the files on the caller's thread, and sends a request.
+   *
+   * @param type the body's content type, after {@code application/}
+   * @return the answer, whatever its status. It has no timeout: cancel it when it is overdue, which
+   *     closes its connection
+   * @throws IOException if a file cannot be read or used; nothing was sent
+   */
+  public <T> CompletableFuture<HttpResponse<T>> send(
+      String method, String path, String type, String body, BodyHandler<T> handler)
+      throws IOException {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create(server + path))
+            .header("Accept", "application/json")
+            .header("Content-Type", "application/" + type)
+            .method(
+                method, body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
+    String secret = token.get();
+    if (!secret.matches("[ -~]*")) {
+      // The JDK's message would contain it.
+      throw new IOException("the token must be one line of ASCII");
+    }
+    if (!secret.isEmpty()) {
+      request.header("Authorization", "Bearer " + secret);
+    }
+    Pool used = pool();
+    long answers = used.answers().get();
+    CompletableFuture<HttpResponse<T>> sent =
+        used.http()
+            .sendAsync(
+                request.build(),
+                headers -> {
+                  used.answers().incrementAndGet();
+                  return handler.apply(headers);
+                });
+    sent.whenComplete(
+        (response, error) -> {
+          if (error != null && answers > 0 && used.answers().get() == answers) {
+            executor.execute(() -> discard(used));
+          }
+        });
+    return sent;
+  }
+
+  /**
+   * A firewall forgets all connections at once, and each idle one would swallow a renewal. The
+   * former pool ends with its last request.
+   */
+  private synchronized void discard(Pool silent) {
+    if (pool == silent) {
+      pool = open(silent.http().sslContext(), silent.content());
+    }
+  }
+
+  private synchronized Pool pool() throws IOException {
+    String content = files.content();
+    if (pool == null || !pool.content().equals(content)) {
+      try {
+        pool = open(PemFiles.context(files), content);
+      } catch (IllegalArgumentException e) {
+        throw new IOException(e.getMessage(), e);
+      }
+    }
+    return pool;
+  }
+
+  private Pool open(SSLContext tls, String content) {
+    HttpClient http =
+        HttpClient.newBuilder()
+            // With HTTP/2 all requests would share one connection, also a dead one.
+            .version(HttpClient.Version.HTTP_1_1)
+            .executor(executor)
+            .sslContext(tls)
+            .build();
+    return new Pool(http, content, new AtomicLong());
+  }
+
+  /** The pause that a busy server asks for. A proxy may give a date instead, which is ignored. */
+  public static Optional<Duration> retryAfter(HttpResponse<?> response) {
+    return response
+        .headers()
+        .firstValue("Retry-After")
+        .filter(seconds -> seconds.matches("[0-9]{1,4}"))
+        .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)));
+  }
+
+  /** The server's address. */
+  @Override
+  public String toString() {
+    return server.toString();
+  }
+}
