@@ -38,6 +38,11 @@
     </dependency>
     <dependency>
       <groupId>io.tenure</groupId>
+      <artifactId>tenure-backend-kubernetes</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tenure</groupId>
       <artifactId>tenure-backend-postgresql</artifactId>
       <scope>runtime</scope>
     </dependency>

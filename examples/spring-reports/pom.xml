@@ -76,6 +76,11 @@
     </dependency>
     <dependency>
       <groupId>io.tenure</groupId>
+      <artifactId>tenure-backend-kubernetes</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tenure</groupId>
       <artifactId>tenure-servlet</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

@@ -19,6 +19,8 @@ final class Usage {
 
         --store URI         etcd://host:2379,host:2379
                             consul://host:8500,host:8500
+                            kubernetes://127.0.0.1:8001/namespace, beside "kubectl proxy";
+                            kubernetes: in a pod
                             postgresql://host:5432/database
                             zookeeper://host:2181,host:2181/chroot, with ?tick=2s at the end if
                             the servers' tickTime is not 3 s
@@ -27,6 +29,7 @@ final class Usage {
                             generation raise needs one
         --root PATH         the clients' root, if they set one; on etcd with the backend's
                             namespace in front of it: team-a/tenure. On PostgreSQL, the schema
+                            On Kubernetes, the name of the store's Lease
         --json              print JSON; not for exec
 
       revoke:
@@ -56,6 +59,7 @@ final class Usage {
                                 TENURE_PASSWORD in the environment
         --password-file FILE    the password
         --token-file FILE       Consul's token; or in TENURE_TOKEN in the environment
+                                A Kubernetes API server takes one, too
         --tls                   speak TLS
         --trust FILE            the authorities to trust, PEM; those of the JVM otherwise
         --certificate FILE      what to show of ourselves, PEM

@@ -38,7 +38,10 @@ class DatabaseTest {
     "c, jdbc:postgresql://SERVER/postgres?ApplicationName=ops"
   })
   void everyCommandRuns(String namespace, String form) throws InterruptedException {
-    String store = form.replace("SERVER", server.address());
+    assertEveryCommandRuns(form.replace("SERVER", server.address()), namespace);
+  }
+
+  static void assertEveryCommandRuns(String store, String namespace) throws InterruptedException {
     Map<String, String> environment = Map.of("TENURE_STORE", store, "TENURE_NAMESPACE", namespace);
     try (CoordinationClient billing =
         CoordinationClient.builder(

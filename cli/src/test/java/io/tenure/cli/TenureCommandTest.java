@@ -170,7 +170,7 @@ class TenureCommandTest {
     ExecutorService threads = Executors.newCachedThreadPool();
     try {
       List<Callable<CommandResult>> raising =
-          Stream.of("etcd", "consul", "zookeeper", "postgresql")
+          Stream.of("etcd", "consul", "zookeeper", "postgresql", "kubernetes")
               .<Callable<CommandResult>>map(
                   kind ->
                       () ->

@@ -83,7 +83,7 @@ public final class Drill {
     return Optional.of(
         cleanup.add(
             arguments.start().isPresent()
-                ? arguments.start().get().start(1)
+                ? arguments.start().get().startOne()
                 : EmbeddedZooKeeper.start()));
   }
 

@@ -40,6 +40,7 @@ record DrillArguments(
         --store URI     use a running one without authentication:
                           etcd://127.0.0.1:2379,127.0.0.1:22379
                           consul://127.0.0.1:8500
+                          kubernetes://127.0.0.1:8001/namespace (kubectl proxy)
                           postgresql://127.0.0.1:5432/database
                           zookeeper://127.0.0.1:2181 (with ?tick=2s at the end if its tickTime
                           is not ZooKeeper's usual 3 s)
@@ -47,6 +48,7 @@ record DrillArguments(
                         It is found as for the tests: from TENURE_ETCD and the like in the
                         environment, in a container, from the PATH, or from Debian's package,
                         which is unpacked and not installed
+                        Go builds Kubernetes' API server, in ten minutes the first time
         --ttl DURATION  the TTL of the replicas' sessions, such as 8s or 1500ms (the default
                         is 4s, or the shortest that the store allows if that is longer: 10s on
                         Consul, where sessions may expire after twice that)

@@ -19,7 +19,10 @@ enum Stores {
   ETCD(Servers::etcd),
   CONSUL(Servers::consul),
   ZOOKEEPER(Servers::zookeeper),
-  POSTGRESQL(Servers::postgresql);
+  POSTGRESQL(Servers::postgresql),
+
+  /** An API server in front of an etcd. */
+  KUBERNETES(Servers::etcd);
 
   private final Supplier<ServerSetup> servers;
 
@@ -66,7 +69,7 @@ enum Stores {
   /** Those that can be started as a cluster. */
   static List<Stores> clusters() {
     return Arrays.stream(values())
-        .filter(kind -> Store.valueOf(kind.name()).electsLeader())
+        .filter(kind -> kind != KUBERNETES && Store.valueOf(kind.name()).electsLeader())
         .toList();
   }
 
@@ -105,6 +108,11 @@ enum Stores {
    */
   StartedStore start(int size) {
     return StartedStore.start(this, servers, size);
+  }
+
+  /** Starts a single server, like {@link #start(int)}. */
+  RunningStore startOne() {
+    return this == KUBERNETES ? StartedApiServer.start() : start(1);
   }
 
   /** Returns the URI of a store of this kind at an address. */

@@ -2,6 +2,7 @@ package io.tenure.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.testkit.server.KubernetesServer;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreCluster;
@@ -52,6 +53,16 @@ final class StoresSideBySideTest {
   void theDrillPassesOnAPostgresThatItStarts() throws IOException, InterruptedException {
     assertThatTheDrillPasses(
         "Store: postgresql://127.0.0.1:", "--start", "postgresql", "--ttl", "10s");
+  }
+
+  @Test
+  @NeedsStore("kubernetes")
+  @Execution(ExecutionMode.CONCURRENT)
+  void theDrillPassesOnAKubernetesThatItStarts() throws IOException, InterruptedException {
+    // The drill's time would not be enough to build the server.
+    KubernetesServer.launch().close();
+    assertThatTheDrillPasses(
+        "Store: kubernetes://127.0.0.1:", "--start", "kubernetes", "--ttl", "15s");
   }
 
   @Test
