@@ -1,0 +1,56 @@
+package io.tenure.benchmarks.electors;
+
+import io.tenure.CoordinationClient;
+import io.tenure.DistributedLock;
+import io.tenure.kubernetes.backend.KubernetesBackend;
+import io.tenure.spi.Backend;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+
+/** How a store slows down with its clients, which have a lock each, and with its size. */
+final class LockRate {
+  private static final int ACQUISITIONS = 320;
+
+  private LockRate() {}
+
+  /** Acquisitions with their releases, of all clients together. */
+  static double perSecond(int port, int clients, int held) throws Exception {
+    Backend backend =
+        KubernetesBackend.builder("http://127.0.0.1:" + port)
+            .named("rate-" + clients + "-" + held)
+            .build();
+    List<CoordinationClient> all =
+        Stream.generate(() -> CoordinationClient.create(backend)).limit(clients).toList();
+    ExecutorService threads = Executors.newFixedThreadPool(clients);
+    try {
+      for (int i = 0; i < held; i++) {
+        all.get(0).lock("held-" + i).acquire();
+      }
+      List<Callable<Boolean>> loops = new ArrayList<>();
+      for (CoordinationClient client : all) {
+        DistributedLock lock = client.lock("own-" + loops.size());
+        lock.acquire().close();
+        loops.add(
+            () -> {
+              for (int i = 0; i < ACQUISITIONS / clients; i++) {
+                lock.acquire().close();
+              }
+              return true;
+            });
+      }
+      long begunNanos = System.nanoTime();
+      for (Future<Boolean> loop : threads.invokeAll(loops)) {
+        loop.get();
+      }
+      return ACQUISITIONS * 1e9 / (System.nanoTime() - begunNanos);
+    } finally {
+      threads.shutdownNow();
+      all.forEach(CoordinationClient::close);
+    }
+  }
+}
