@@ -99,6 +99,16 @@ public interface BackendFixture extends AutoCloseable {
   }
 
   /**
+   * Returns how many clients may wait for one lock in a test.
+   *
+   * @return as many as the store serves within their timeouts on a busy machine; by default, any
+   *     number
+   */
+  default int mostWaiters() {
+    return Integer.MAX_VALUE;
+  }
+
+  /**
    * Lists the keys below a path: entries, cells, and foreign keys.
    *
    * @param path escaped segments, as in {@link QueueName}

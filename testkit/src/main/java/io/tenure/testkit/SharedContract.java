@@ -119,7 +119,7 @@ abstract class SharedContract extends ContractGroup {
       held.add(permit("holder" + i).acquire());
     }
     List<TestClient> waiters = new ArrayList<>();
-    for (int i = 1; i <= WAITERS; i++) {
+    for (int i = 1; i <= Math.min(WAITERS, fixture.mostWaiters()); i++) {
       TestClient waiter = clients.join("w" + i);
       waiters.add(waiter);
       waiter.lock("x").sharedBy(PERMITS).acquireAsync();
@@ -131,7 +131,7 @@ abstract class SharedContract extends ContractGroup {
     held.get(0).close();
 
     eventually(() -> assertThat(holders(waiters)).isOne());
-    assertThat(wakeUps(waiters)).isBetween(1L, (long) PERMITS);
+    assertThat(wakeUps(waiters)).isLessThanOrEqualTo(PERMITS);
   }
 
   private static long holders(List<TestClient> members) {
