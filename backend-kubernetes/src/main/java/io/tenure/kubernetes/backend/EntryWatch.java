@@ -4,26 +4,22 @@ import io.tenure.Subscription;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntryListener;
 import io.tenure.spi.EntrySpec;
+import io.tenure.spi.EntrySubscription;
 import io.tenure.spi.StoreException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Follows one entry until it is gone. */
-final class EntryWatch implements Subscription {
+final class EntryWatch extends EntrySubscription {
   private final Entry entry;
   private final long fromVersion;
-  private final EntryListener listener;
-  private final CompletableFuture<Subscription> following = new CompletableFuture<>();
-  private final AtomicBoolean over = new AtomicBoolean();
 
-  /** Used by one delivery at a time. */
-  private boolean revoked;
+  private final CompletableFuture<Subscription> following = new CompletableFuture<>();
 
   private EntryWatch(Entry entry, long fromVersion, EntryListener listener) {
+    super(listener);
     this.entry = entry;
     this.fromVersion = fromVersion;
-    this.listener = listener;
   }
 
   static EntryWatch start(
@@ -35,36 +31,23 @@ final class EntryWatch implements Subscription {
   }
 
   private void accept(Snapshot snapshot) {
-    if (snapshot.version() < fromVersion || over.get()) {
+    if (snapshot.version() < fromVersion || isOver()) {
       return;
     }
     try {
       Optional<StoredEntry> stored = snapshot.annotations().queue(entry.queue().path()).find(entry);
       if (stored.isEmpty()) {
-        if (end()) {
-          listener.deleted();
-        }
-      } else if (!revoked && EntrySpec.isRevoked(Encoding.decode(stored.get().payload()))) {
-        revoked = true;
-        listener.revoked();
+        deleted();
+      } else if (EntrySpec.isRevoked(Encoding.decode(stored.get().payload()))) {
+        revoked();
       }
     } catch (StoreException e) {
-      if (end()) {
-        listener.failed(e);
-      }
+      failed(e);
     }
-  }
-
-  private boolean end() {
-    boolean first = !over.getAndSet(true);
-    if (first) {
-      following.thenAccept(Subscription::close);
-    }
-    return first;
   }
 
   @Override
-  public void close() {
-    end();
+  protected void unregister() {
+    following.thenAccept(Subscription::close);
   }
 }

@@ -18,7 +18,11 @@ record Reply(int status, Map<String, Object> body, String request) {
         + " was answered with "
         + status
         + ": "
-        + body.getOrDefault("message", "it is not the Kubernetes API");
+        + body.getOrDefault(
+            "message",
+            status == ErrorMapper.TOO_MANY_REQUESTS
+                ? "it is busy"
+                : "it is not the Kubernetes API");
   }
 
   boolean isOk() {

@@ -132,6 +132,12 @@ final class KubernetesFixture implements BackendFixture {
     return 128 * 1024;
   }
 
+  /** Each of them gets the whole Lease at each change, and all change it when they close. */
+  @Override
+  public int mostWaiters() {
+    return 16;
+  }
+
   /** Also ends the sessions of dead clients, as the clients of other processes do. */
   @Override
   public List<String> keys(String path) {
