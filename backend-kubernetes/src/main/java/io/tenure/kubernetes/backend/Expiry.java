@@ -271,8 +271,13 @@ final class Expiry {
   }
 
   private CompletableFuture<Boolean> end(String session) {
-    observed.remove(session);
-    return writer.change(transaction -> transaction.endSession(session)).thenApply(was -> true);
+    return writer
+        .change(transaction -> transaction.endSession(session))
+        .thenApply(
+            was -> {
+              observed.remove(session);
+              return true;
+            });
   }
 
   /** An outage is reported by the renewals, but a right that was taken away only here. */

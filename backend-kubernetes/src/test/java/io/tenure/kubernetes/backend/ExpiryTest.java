@@ -5,7 +5,6 @@ import static io.tenure.testkit.Eventually.eventually;
 import static io.tenure.testkit.Eventually.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.Subscription;
 import io.tenure.spi.ClientSpec;
@@ -44,13 +43,12 @@ class ExpiryTest extends StoreTest {
   @ParameterizedTest
   @ValueSource(strings = {"1970-01-01T00:00:00Z", "2199-01-01T00:00:00Z"})
   void aDeadSessionEndsAfterItsTtlAndNoSooner(Instant renewed) throws InterruptedException {
-    CoordinationClient next = client("next");
-    next.lock("other").acquire();
+
     StoreSession dead = holder();
     long begun = System.nanoTime();
     shorten(dead, TTL, renewed);
 
-    assertThat(next.lock("x").tryAcquire()).as("a single attempt").isPresent();
+    assertThat(client("next").lock("x").tryAcquire()).as("a single attempt").isPresent();
     assertThat(System.nanoTime() - begun).isGreaterThanOrEqualTo(TTL.toNanos());
   }
 

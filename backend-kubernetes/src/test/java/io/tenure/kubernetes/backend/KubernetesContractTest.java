@@ -3,12 +3,22 @@ package io.tenure.kubernetes.backend;
 import io.tenure.testkit.BackendContract;
 import io.tenure.testkit.BackendFixture;
 import io.tenure.testkit.server.NeedsStore;
+import org.junit.jupiter.api.AfterEach;
 
 /** Kubernetes passes the contract of every backend. */
 @NeedsStore("kubernetes")
 class KubernetesContractTest extends BackendContract {
+  private KubernetesFixture store;
+
   @Override
   protected BackendFixture newFixture() {
-    return new KubernetesFixture();
+    store = new KubernetesFixture();
+    return store;
+  }
+
+  /** All tests share one Lease, and what one leaves there would slow down every later request. */
+  @AfterEach
+  void deleteCells() {
+    store.deleteCells();
   }
 }

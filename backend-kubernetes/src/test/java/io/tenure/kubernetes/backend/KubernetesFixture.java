@@ -126,6 +126,21 @@ final class KubernetesFixture implements BackendFixture {
     return Eventually.answer(operator.writer().change(step));
   }
 
+  void deleteCells() {
+    List<StoredCell> cells =
+        Eventually.answer(operator.cache().read()).annotations().cells().toList();
+    change(
+        transaction -> {
+          for (StoredCell cell : cells) {
+            transaction.put(
+                new StoredCell(
+                    cell.path(), transaction.nextNumber(), Annotations.EVERYONE, Optional.empty()));
+          }
+          transaction.deleteEmpty(0);
+          return true;
+        });
+  }
+
   /** Half of a Lease, with room for Base64 and for other tests' clients. */
   @Override
   public int capacity() {

@@ -18,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
@@ -124,5 +125,21 @@ abstract class StoreTest {
                 .send("PATCH", Cluster.LEASES + "/" + lease, Json.write(Map.of(part, change)))
                 .statusCode())
         .isEqualTo(200);
+    awaitServersMemory();
+  }
+
+  void delete(String lease) {
+    cluster.send("DELETE", Cluster.LEASES + "/" + lease, "");
+    awaitServersMemory();
+  }
+
+  /** A client that lists a session as it was would not look again for a quarter of its long TTL. */
+  private void awaitServersMemory() {
+    eventually(
+        () ->
+            assertThat(
+                    Set.copyOf(
+                        Json.list(cluster.get(Cluster.LEASES + "?resourceVersion=0"), "items")))
+                .isEqualTo(Set.copyOf(Json.list(cluster.get(Cluster.LEASES), "items"))));
   }
 }

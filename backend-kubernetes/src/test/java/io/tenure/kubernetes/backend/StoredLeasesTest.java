@@ -58,7 +58,7 @@ class StoredLeasesTest extends StoreTest {
         .returns(LONG_TTL, SessionLease::ttl)
         .returns(Duration.ofSeconds(1), SessionLease::silence);
 
-    cluster.send("DELETE", Cluster.LEASES + "/" + session, "");
+    delete(session);
     Lease lease = answer(client("newer").leaderLatch("reports").start().awaitAsync());
     assertThat(lease.token().isNewerThan(old.token())).isTrue();
     assertThat(next.cells().get("bound")).isEmpty();

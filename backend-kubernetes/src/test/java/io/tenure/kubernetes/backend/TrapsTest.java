@@ -78,7 +78,7 @@ class TrapsTest extends StoreTest {
   @Test
   void aSessionsLeaseThatIsDeletedByHandIsNotCreatedAgain() throws InterruptedException {
     StoreSession session = holder();
-    cluster.send("DELETE", Cluster.LEASES + "/" + session.id(), "");
+    delete(session.id());
 
     assertThat(((StoreException) failure(session.heartbeat())).outcome())
         .isEqualTo(Outcome.SESSION_GONE);
