@@ -2,6 +2,7 @@ package io.tenure.benchmarks.electors;
 
 import io.tenure.CoordinationClient;
 import io.tenure.DistributedLock;
+import io.tenure.Lease;
 import io.tenure.kubernetes.backend.KubernetesBackend;
 import io.tenure.spi.Backend;
 import java.util.ArrayList;
@@ -27,9 +28,10 @@ final class LockRate {
     List<CoordinationClient> all =
         Stream.generate(() -> CoordinationClient.create(backend)).limit(clients).toList();
     ExecutorService threads = Executors.newFixedThreadPool(clients);
+    List<Lease> kept = new ArrayList<>();
     try {
       for (int i = 0; i < held; i++) {
-        all.get(0).lock("held-" + i).acquire();
+        kept.add(all.get(0).lock("held-" + i).acquire());
       }
       List<Callable<Boolean>> loops = new ArrayList<>();
       for (CoordinationClient client : all) {
@@ -50,6 +52,7 @@ final class LockRate {
       return ACQUISITIONS * 1e9 / (System.nanoTime() - begunNanos);
     } finally {
       threads.shutdownNow();
+      kept.forEach(Lease::close);
       all.forEach(CoordinationClient::close);
     }
   }
