@@ -51,7 +51,7 @@ class KubernetesClusterTest extends ClusterContract {
 
     @Override
     public Duration patientTtl() {
-      return Duration.ofSeconds(40);
+      return Duration.ofSeconds(60);
     }
 
     @Override
