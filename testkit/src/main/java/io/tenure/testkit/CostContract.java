@@ -86,8 +86,9 @@ abstract class CostContract extends ContractGroup {
     eventually(() -> assertThat(a.faults().calls(StoreCall.HEARTBEAT)).isGreaterThan(beats + 5));
 
     assertThat(fixture.writes()).isEqualTo(writes);
+    // Of all calls, since an earlier one may have been written only now.
     assertThat(fixture.heartbeatWrites() - beatWrites)
-        .isLessThanOrEqualTo(a.faults().calls(StoreCall.HEARTBEAT) - beats);
+        .isLessThanOrEqualTo(a.faults().calls(StoreCall.HEARTBEAT));
     assertThat(lease.isHeld()).isTrue();
   }
 
