@@ -11,6 +11,7 @@ import io.tenure.FencingToken;
 import io.tenure.Lease;
 import io.tenure.LossReason;
 import io.tenure.testkit.Recorder.Moment;
+import io.tenure.testkit.server.Standby;
 import io.tenure.testkit.server.StoreCluster;
 import io.tenure.testkit.server.StoreServer;
 import java.time.Duration;
@@ -32,7 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The contract of a backend when members of its store's cluster fail: extend this class, start
- * three real members, and run it beside {@link BackendContract}.
+ * three real members, or a primary and its {@linkplain ClusterFixture#standby() standby}, and run
+ * it beside {@link BackendContract}.
  *
  * <p>All times are from this JVM's monotonic clock, so that "A lost its lease before B acquired" is
  * checked exactly. One lock is used throughout, and its tokens grow across all tests.
@@ -69,7 +71,11 @@ public abstract class ClusterContract {
   final void startCluster() {
     fixture = newFixture();
     cluster = fixture.cluster();
-    assertThat(cluster.nodes()).hasSize(3);
+    assertThat(cluster.nodes()).hasSize(hasQuorum() ? 3 : 2);
+  }
+
+  private boolean hasQuorum() {
+    return fixture.standby().isEmpty();
   }
 
   @AfterAll
@@ -81,6 +87,7 @@ public abstract class ClusterContract {
   @AfterEach
   @Timeout(TIMEOUT_SECONDS)
   final void repairCluster() {
+    fixture.standby().ifPresent(Standby::rejoin);
     for (StoreServer member : cluster.nodes()) {
       member.heal();
       if (member.isRunning()) {
@@ -152,7 +159,14 @@ public abstract class ClusterContract {
   }
 
   @Test
-  void theHolderKeepsItsLeaseWhenTheLeaderIsKilled() {
+  void theHolderKeepsItsLeaseWhenTheLeaderIsKilledUnlessAStandbyIsPromoted() {
+    if (!hasQuorum()) {
+      // Here it is the standby that can be spared.
+      assertKeptThroughout(cluster.followers().get(0)::kill);
+      repairCluster();
+      assertFailOver(StoreServer::kill);
+      return;
+    }
     assertKeptThroughout(
         () -> {
           StoreServer killed = cluster.leader();
@@ -184,10 +198,9 @@ public abstract class ClusterContract {
 
   @Test
   void withoutAMajorityTheLossIsReportedInTimeAndTheWaiterIsGrantedOnceThereIsOneAgain() {
-    StoreServer survivor = cluster.leader();
-    List<StoreServer> victims = cluster.followers();
-    List<StoreServer> members = new ArrayList<>(List.of(survivor));
-    members.addAll(victims);
+    List<StoreServer> members = new ArrayList<>(List.of(cluster.leader()));
+    members.addAll(cluster.followers());
+    List<StoreServer> victims = hasQuorum() ? members.subList(1, 3) : members.subList(0, 1);
     Lease first = granted(get(acquire(joinShortLived("a", members))));
     CompletableFuture<Lease> waiting = acquire(joinShortLived("b", members));
     try (LeaseProbe probe = LeaseProbe.in(first)) {
@@ -242,6 +255,10 @@ public abstract class ClusterContract {
 
   @Test
   void theClientOfAPausedLeaderLosesItsLeaseBeforeAnotherClientAcquires() {
+    if (!hasQuorum()) {
+      assertFailOver(StoreServer::pause);
+      return;
+    }
     StoreServer victim = cluster.leader();
     assertLosesLeaseBeforeTheNextHolder(victim, StoreServer::pause, StoreServer::resume);
   }
@@ -249,6 +266,15 @@ public abstract class ClusterContract {
   @Test
   void theClientOfAPausedFollowerLosesItsLeaseBeforeAnotherClientAcquires() {
     StoreServer victim = cluster.followers().get(0);
+    if (!hasQuorum()) {
+      // A standby grants nothing that could be lost, and the others do without it.
+      Recorder<CoordinationEvent> events = new Recorder<>();
+      CompletableFuture<Lease> never = acquire(join("c", List.of(victim), events));
+      events.await("a retry", CoordinationEvent.Retrying.class::isInstance);
+      assertKeptThroughout(victim::pause);
+      assertThat(never).isNotDone();
+      return;
+    }
     assertLosesLeaseBeforeTheNextHolder(victim, StoreServer::pause, StoreServer::resume);
   }
 
@@ -281,6 +307,25 @@ public abstract class ClusterContract {
       next.close();
       granted(get(again));
       assertThat(probe.wasRevived()).isFalse();
+    }
+  }
+
+  /** Checks that the primary's client loses its lease before one of the promoted standby holds. */
+  private void assertFailOver(Consumer<StoreServer> failure) {
+    Standby standby = fixture.standby().orElseThrow();
+    StoreServer primary = cluster.leader();
+    Lease first = granted(get(acquire(joinShortLived("a", List.of(primary)))));
+    CompletableFuture<Lease> waiting = acquire(joinShortLived("b", followersFirst()));
+    try (LeaseProbe probe = LeaseProbe.in(first)) {
+      Recorder<Lease> second = new Recorder<>();
+      waiting.thenAccept(second);
+      probe.awaitRenewal(BOUND);
+      standby.awaitReplication();
+      failure.accept(primary);
+      standby.promote();
+
+      granted(get(waiting)).close();
+      assertStoppedBefore(probe, second);
     }
   }
 

@@ -1,18 +1,20 @@
 package io.tenure.testkit;
 
 import io.tenure.spi.Backend;
+import io.tenure.testkit.server.Standby;
 import io.tenure.testkit.server.StoreCluster;
 import io.tenure.testkit.server.StoreServer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * A running cluster of three members under test. The contract creates one for all its tests, and
- * repairs the members after each.
+ * A running cluster under test. The contract creates one for all its tests, and repairs the members
+ * after each.
  */
 public interface ClusterFixture extends AutoCloseable {
   /**
-   * Returns the cluster, with three members.
+   * Returns the cluster, with three members, or with two if there is a {@link #standby()}.
    *
    * @return always the same one
    */
@@ -61,6 +63,16 @@ public interface ClusterFixture extends AutoCloseable {
    */
   default Duration safetyMargin() {
     return Duration.ofSeconds(2);
+  }
+
+  /**
+   * Declares that the store has no quorum, but a primary and a standby that an operator promotes.
+   * The contract then asserts that the primary alone serves, and that a promotion ends all leases.
+   *
+   * @return the operator's means; by default empty, for members that elect their leader
+   */
+  default Optional<Standby> standby() {
+    return Optional.empty();
   }
 
   /** Stops the cluster. */

@@ -15,34 +15,51 @@ import java.util.stream.Stream;
  * <p>The cache is never updated.
  */
 final class DebianPackage {
-  private final Store store;
   private final String name;
   private final String suite;
+  private final List<String> packages;
 
-  DebianPackage(Store store) {
-    this.store = store;
-    this.name = store == Store.ETCD ? "etcd-server" : store.id();
-    this.suite = store == Store.ETCD ? "trixie" : "bullseye";
+  /** Finds the version of what was unpacked. */
+  interface Version {
+    String of(Path home) throws IOException;
   }
 
   /**
-   * Returns the program, fetching it if it is missing.
+   * Fetches nothing yet.
+   *
+   * @param packages that of the program, and those of libraries that a machine may lack
+   */
+  DebianPackage(String name, String suite, List<String> packages) {
+    this.name = name;
+    this.suite = suite;
+    this.packages = packages;
+  }
+
+  /**
+   * Returns the program of etcd or Consul, fetching it if it is missing.
    *
    * @throws IOException if it cannot be fetched, with the reason
    */
-  Program program() throws IOException {
-    Cache.Item item = Cache.ofThisUser().get(store.id(), this::fetch);
-    return new Program(executable(item.home()), List.of(), item.version(), "Debian package");
+  static Program program(Store store) throws IOException {
+    DebianPackage source =
+        store == Store.ETCD
+            ? new DebianPackage(store.id(), "trixie", List.of("etcd-server"))
+            : new DebianPackage(store.id(), "bullseye", List.of(store.id()));
+    String executable = "usr/bin/" + store.id();
+    Cache.Item item = source.unpacked(home -> Programs.version(store, home.resolve(executable)));
+    return new Program(
+        item.home().resolve(executable), List.of(), item.version(), "Debian package");
   }
 
-  private Path executable(Path home) {
-    return home.resolve("usr/bin").resolve(store.id());
+  /** Returns the files of the packages, fetching them if they are missing. */
+  Cache.Item unpacked(Version version) throws IOException {
+    return Cache.ofThisUser().get(name, work -> fetch(work, version));
   }
 
-  private Cache.Fetched fetch(Path work) throws IOException {
+  private Cache.Fetched fetch(Path work, Version version) throws IOException {
     for (String tool : List.of("apt-get", "dpkg-deb")) {
       if (Programs.onPath(tool).isEmpty()) {
-        throw new IOException(store.id() + " is not on the PATH, nor is " + tool);
+        throw new IOException(name + " is not on the PATH, nor is " + tool);
       }
     }
     List<AptSources.Mirror> mirrors = AptSources.ofThisMachine().mirrors();
@@ -53,31 +70,35 @@ final class DebianPackage {
     for (AptSources.Mirror mirror : mirrors) {
       try {
         Path own = work.resolve("mirror-" + failures.size());
-        return fetch(mirror, Files.createDirectories(own));
+        Path unpacked = unpack(mirror, Files.createDirectories(own));
+        return new Cache.Fetched(unpacked, version.of(unpacked));
       } catch (IOException e) {
         failures.add(e.getMessage());
       }
     }
     throw new IOException(
         "no mirror in this machine's apt sources gave %s of %s (%s)"
-            .formatted(name, suite, String.join("; ", failures)));
+            .formatted(packages.get(0), suite, String.join("; ", failures)));
   }
 
-  private Cache.Fetched fetch(AptSources.Mirror mirror, Path work) throws IOException {
+  private Path unpack(AptSources.Mirror mirror, Path work) throws IOException {
     Path configuration = configure(mirror, work);
     Command.run(work, "apt-get", "-q", "-c", configuration.toString(), "update");
-    Command.run(work, "apt-get", "-q", "-c", configuration.toString(), "download", name);
-    Path archive;
+    for (String one : packages) {
+      Command.run(work, "apt-get", "-q", "-c", configuration.toString(), "download", one);
+    }
+    List<Path> archives;
     try (Stream<Path> files = Files.list(work)) {
-      archive =
-          files
-              .filter(file -> file.toString().endsWith(".deb"))
-              .findFirst()
-              .orElseThrow(() -> new IOException("apt-get downloaded nothing"));
+      archives = files.filter(file -> file.toString().endsWith(".deb")).toList();
+    }
+    if (archives.isEmpty()) {
+      throw new IOException("apt-get downloaded nothing");
     }
     Path unpacked = work.resolve("unpacked");
-    Command.run(work, "dpkg-deb", "-x", archive.toString(), unpacked.toString());
-    return new Cache.Fetched(unpacked, Programs.version(store, executable(unpacked)));
+    for (Path archive : archives) {
+      Command.run(work, "dpkg-deb", "-x", archive.toString(), unpacked.toString());
+    }
+    return unpacked;
   }
 
   /**

@@ -19,15 +19,21 @@ final class PostgresType implements StoreType {
   static final String PROGRAM = "postgres";
 
   /**
-   * Creates the data at the first start. The server refuses to run as root: then it runs in a user
-   * namespace without one. There it needs its own request to end with this JVM.
+   * The server refuses to run as root: then {@code $run} starts it in a user namespace without one.
+   * There it needs its own request to end with this JVM.
    */
-  private static final String START =
+  static final String WITHOUT_ROOT =
       """
-      data=$1
-      shift
       run=
       if [ "$(id -u)" = 0 ]; then run='unshare -U setpriv --pdeathsig KILL'; fi
+      """;
+
+  /** Creates the data at the first start. */
+  private static final String START =
+      WITHOUT_ROOT
+          + """
+      data=$1
+      shift
       if [ ! -s "$data/PG_VERSION" ]; then
         $run "$0/initdb" -D "$data" -U "$1" -A trust -E UTF8 --locale=C -N
       fi
@@ -35,7 +41,7 @@ final class PostgresType implements StoreType {
       exec $run "$0/postgres" -D "$data" "$@"
       """;
 
-  private static final String USER = System.getProperty("user.name");
+  static final String USER = System.getProperty("user.name");
   private static final int TIMEOUT_SECONDS = 5;
 
   /** The program that starts the server, and creates its data before. */
@@ -76,7 +82,8 @@ final class PostgresType implements StoreType {
   public LaunchSpec launch(
       NodeAddress self, List<NodeAddress> all, Options options, String version) {
     if (all.size() > 1) {
-      throw new IllegalArgumentException("PostgreSQL's servers elect no leader: start one");
+      throw new IllegalArgumentException(
+          "PostgreSQL's servers elect no leader: start one, or a PostgresCluster");
     }
     List<String> arguments =
         new ArrayList<>(
@@ -115,8 +122,12 @@ final class PostgresType implements StoreType {
     return "jdbc:postgresql://" + address + "/postgres?user=" + USER;
   }
 
-  private String ask(String address, String question) throws IOException {
-    String bounds = "&connectTimeout=%1$d&socketTimeout=%1$d".formatted(TIMEOUT_SECONDS);
+  String ask(String address, String question) throws IOException {
+    return ask(address, question, TIMEOUT_SECONDS);
+  }
+
+  String ask(String address, String question, long seconds) throws IOException {
+    String bounds = "&sslmode=disable&connectTimeout=%1$d&socketTimeout=%1$d".formatted(seconds);
     try (Connection connection =
             DriverManager.getConnection(url(address, Options.DEFAULTS) + bounds);
         Statement statement = connection.createStatement();

@@ -109,9 +109,34 @@ final class ProcessRuntime implements NodeRuntime {
     Process current = process;
     paused = false;
     if (current != null) {
-      current.destroyForcibly();
+      try {
+        killChildren(current);
+      } finally {
+        current.destroyForcibly();
+      }
       if (!Signals.hasEnded(current)) {
         throw new IllegalStateException(root.getFileName() + " outlived its killing");
+      }
+    }
+  }
+
+  /** Those of PostgreSQL would serve for a moment longer, and prevent its next start. */
+  private void killChildren(Process parent) {
+    // An interrupted test still has to stop its servers.
+    boolean interrupted = Thread.interrupted();
+    try {
+      if (parent.isAlive() && !children().isEmpty()) {
+        Signals.pause(parent.pid());
+        parent.children().toList().forEach(Signals::killChildOfPaused);
+      }
+    } catch (IllegalStateException e) {
+      // Unless it was ending by itself.
+      if (!Signals.hasEnded(parent)) {
+        throw e;
+      }
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
       }
     }
   }

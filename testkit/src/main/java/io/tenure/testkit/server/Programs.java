@@ -94,7 +94,7 @@ final class Programs {
     }
     return store == Store.POSTGRESQL
         ? exactly(store, Versions.resolve(store, "newest"))
-        : new DebianPackage(store).program();
+        : DebianPackage.program(store);
   }
 
   private static Optional<Program> installedOnPath(Store store) throws IOException {
@@ -127,7 +127,7 @@ final class Programs {
       String origin = store == Store.POSTGRESQL ? "from Maven's repository" : "built with Go";
       return program(store, program, version, origin);
     }
-    Program debian = new DebianPackage(store).program();
+    Program debian = DebianPackage.program(store);
     if (!debian.version().equals(version)) {
       throw new IOException(
           "Tenure has no Go module of that version, and Debian's is " + debian.version());

@@ -31,6 +31,15 @@ final class Signals {
         () -> states(pid).allMatch(state -> state == 'T' || state == 'Z'));
   }
 
+  /** Kills a process and waits for that, though its parent does not take notice. */
+  static void killChildOfPaused(ProcessHandle child) {
+    child.destroyForcibly();
+    Poll.holds(
+        Poll.BOUND,
+        () -> "process " + child.pid() + " outlived its killing",
+        () -> states(child.pid()).allMatch(state -> state == 'Z'));
+  }
+
   /** Resumes a paused process. */
   static void resume(long pid) {
     send("CONT", pid);

@@ -1,0 +1,97 @@
+package io.tenure.testkit.server;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** PgBouncer in its transaction mode, from Debian's package, on the loopback interface. */
+public final class PgBouncer implements AutoCloseable {
+  /** Like the server, it refuses to run as root. */
+  private static final String START =
+      PostgresType.WITHOUT_ROOT
+          + """
+          exec $run env "LD_LIBRARY_PATH=$(echo "$0"/usr/lib/*-linux-*)" "$0/usr/sbin/pgbouncer" pgbouncer.ini
+          """;
+
+  private final ProcessRuntime process;
+  private final String address;
+
+  private PgBouncer(ProcessRuntime process, String address) {
+    this.process = process;
+    this.address = address;
+  }
+
+  /**
+   * Starts it, and waits until it serves. Its clients take turns on three connections for each
+   * database.
+   *
+   * @param server a running PostgreSQL
+   * @return the pooler, to be closed
+   * @throws IOException if the package cannot be fetched
+   */
+  public static PgBouncer before(StoreServer server) throws IOException {
+    Cache.Item item =
+        new DebianPackage(
+                "pgbouncer",
+                "bookworm",
+                List.of("pgbouncer", "libc-ares2", "libevent-2.1-7", "libssl3"))
+            .unpacked(home -> "bookworm");
+    Program program =
+        new Program(
+            Path.of("sh"),
+            List.of("-ec", START, item.home().toString()),
+            item.version(),
+            "Debian package");
+    int port = requireNonNull(Ports.free(Set.of(Port.CLIENT)).get(Port.CLIENT));
+
+    ProcessRuntime process =
+        new ProcessRuntime(
+            Versions.ANY,
+            any -> program,
+            any -> new LaunchSpec(List.of(), Map.of("pgbouncer.ini", settings(server, port))),
+            Directories.next("pgbouncer").resolve("n1"));
+    String address = "127.0.0.1:" + port;
+    process.start();
+    Poll.holds(
+        Poll.BOUND,
+        () -> "PgBouncer did not begin to serve: " + process.output(),
+        () -> new PostgresType().isReady(address, Options.DEFAULTS));
+    return new PgBouncer(process, address);
+  }
+
+  private static String settings(StoreServer server, int port) {
+    return """
+      [databases]
+      * = host=%s port=%d user=%s
+      [pgbouncer]
+      listen_addr = 127.0.0.1
+      listen_port = %d
+      unix_socket_dir =
+      auth_type = any
+      pool_mode = transaction
+      default_pool_size = 3
+      server_round_robin = 1
+      ignore_startup_parameters = extra_float_digits
+      """
+        .formatted(server.host(), server.port(), PostgresType.USER, port);
+  }
+
+  /**
+   * Returns where clients connect.
+   *
+   * @return host and port, separated by a colon
+   */
+  public String address() {
+    return address;
+  }
+
+  /** Stops it. Idempotent. */
+  @Override
+  public void close() {
+    process.discard();
+  }
+}

@@ -1,0 +1,117 @@
+package io.tenure.testkit.server;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * A primary of PostgreSQL and an asynchronous standby. They elect no leader: the test does what an
+ * operator would. Not safe for use by several threads at a time.
+ */
+public final class PostgresCluster implements Standby, AutoCloseable {
+  private final StoreCluster cluster;
+  private StoreServer primary;
+  private StoreServer standby;
+
+  /** Whether the standby is a copy of the primary, and not a former primary. */
+  private boolean follows;
+
+  private PostgresCluster(StoreServer primary, StoreServer standby) {
+    this.cluster = new StoreCluster(List.of(primary, standby), () -> {});
+    this.primary = primary;
+    this.standby = standby;
+  }
+
+  /**
+   * Starts both as processes of this machine, and waits until they serve.
+   *
+   * @return the servers, to be closed
+   * @throws IllegalStateException if PostgreSQL is not available or did not start
+   */
+  public static PostgresCluster start() {
+    ServerSetup setup =
+        Servers.postgresql()
+            .processes()
+            .unsafeNoFsync()
+            .arguments("--wal_keep_size=128MB", "--wal_retrieve_retry_interval=100ms");
+    PostgresCluster started = new PostgresCluster(setup.start(), setup.start());
+    started.rejoin();
+    return started;
+  }
+
+  /**
+   * Returns the servers.
+   *
+   * @return both; the leader is the primary
+   */
+  public StoreCluster cluster() {
+    return cluster;
+  }
+
+  @Override
+  public void awaitReplication() {
+    String position = ask(primary, "SELECT pg_current_wal_flush_lsn()");
+    await(standby, "SELECT pg_last_wal_replay_lsn() >= '" + position + "'");
+  }
+
+  @Override
+  public void promote() {
+    ask(standby, "SELECT pg_promote(false)");
+    await(standby, "SELECT NOT pg_is_in_recovery()");
+    StoreServer former = primary;
+    primary = standby;
+    standby = former;
+    follows = false;
+  }
+
+  /** Copies the data of the stopped primary: Maven's artifact has no {@code pg_basebackup}. */
+  @Override
+  public void rejoin() {
+    if (follows) {
+      return;
+    }
+    standby.kill();
+    primary.stop();
+    Path data = data(standby);
+    Directories.delete(data);
+    try {
+      Command.run("cp", "-Rp", data(primary).toString(), data.toString());
+      Files.writeString(data.resolve("standby.signal"), "");
+      Files.writeString(
+          data.resolve("postgresql.auto.conf"),
+          "primary_conninfo = 'host=%s port=%d user=%s'%n"
+              .formatted(primary.host(), primary.port(), PostgresType.USER));
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot copy the data of " + primary, e);
+    }
+    cluster.startAll();
+    follows = true;
+  }
+
+  private static Path data(StoreServer server) {
+    return server.log().orElseThrow().resolveSibling(server.name()).resolve("data");
+  }
+
+  private static void await(StoreServer server, String condition) {
+    Poll.holds(
+        Poll.BOUND,
+        () -> server + " denies " + condition,
+        () -> "t".equals(new PostgresType().ask(server.address(), condition)));
+  }
+
+  private static String ask(StoreServer server, String question) {
+    try {
+      return new PostgresType().ask(server.address(), question, Poll.BOUND.toSeconds());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Stops both, and deletes their data. Idempotent. */
+  @Override
+  public void close() {
+    cluster.close();
+  }
+}
