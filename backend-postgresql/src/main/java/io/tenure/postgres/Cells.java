@@ -20,10 +20,11 @@ final class Cells {
   static final int MAX_WRITES = 128;
 
   private static final Sql READ =
-      Sql.single("SELECT value, version FROM tenure_cell WHERE key = :key");
+      Sql.transaction("SELECT value, version FROM tenure_cell WHERE key = :key");
 
   /**
-   * A cell that does not exist has no row to lock. The guard and the session stay until the commit.
+   * A cell that does not exist has no row to lock. The guard and the session stay until the commit,
+   * so the server must end the transaction if this client is frozen before that.
    */
   private static final Sql FIND =
       Sql.begin(
@@ -32,12 +33,14 @@ final class Cells {
           SELECT pg_advisory_xact_lock(key) FROM (
             SELECT DISTINCT hashtextextended(name, 74657) AS key
             FROM unnest(:keys) name ORDER BY key) keys""",
-          """
-          SELECT id FROM tenure_session WHERE id = :session AND NOT ended FOR KEY SHARE""",
+          Sessions.STATE + " FOR KEY SHARE",
           """
           SELECT revision FROM tenure_entry
-          WHERE queue = :queue AND revision = :revision AND session = :session FOR KEY SHARE""",
-          "SELECT key, value, version FROM tenure_cell WHERE key = ANY (:keys)");
+          WHERE queue = :queue AND revision = :revision AND session + 0 = :session FOR KEY SHARE""",
+          "SELECT key, value, version FROM tenure_cell WHERE key = ANY (:keys)",
+          """
+          SELECT set_config('idle_in_transaction_session_timeout', coalesce(
+            (SELECT ttl_millis FROM tenure_session WHERE id = :session), 10000)::text, true)""");
 
   private static final Sql CHANGE =
       Sql.end(
@@ -99,8 +102,8 @@ final class Cells {
     if (guard.isPresent() && found.get(3).isEmpty()) {
       return Optional.of(new WriteOutcome.HolderGone());
     }
-    if (session != 0 && found.get(2).isEmpty()) {
-      throw new StoreException(Outcome.SESSION_GONE, "session " + session + " has ended");
+    if (session != 0) {
+      Sessions.check(session, found.get(2));
     }
     Map<String, Versioned> present = new HashMap<>();
     found

@@ -3,6 +3,9 @@ package io.tenure.postgres;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.URLDecoder;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -23,6 +26,10 @@ record DatabaseAddress(String hosts, String database, Properties properties) {
               + "(?<hosts>(?:[A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+])(?::[0-9]{1,5})?"
               + "(?:,(?:[A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+])(?::[0-9]{1,5})?)*)"
               + "(?:/(?<database>[^/?]*))?(?:\\?(?<parameters>.*))?");
+
+  private static final Pattern PORT = Pattern.compile(":([0-9]+)(?:,|$)");
+  private static final List<String> SSL_MODES =
+      List.of("disable", "allow", "prefer", "require", "verify-ca", "verify-full");
 
   /** The names that PostgreSQL's own programs use, where the driver has others. */
   private static final Map<String, String> DRIVER_NAMES =
@@ -51,7 +58,8 @@ record DatabaseAddress(String hosts, String database, Properties properties) {
     Optional.ofNullable(parts.group("password"))
         .ifPresent(password -> properties.setProperty("password", decoded(password)));
     String parameters = Optional.ofNullable(parts.group("parameters")).orElse("");
-    for (String parameter : parameters.split("&", 0)) {
+    for (String parameter :
+        (text.startsWith("jdbc:") ? parameters.replace("+", "%20") : parameters).split("&", 0)) {
       if (!parameter.isEmpty()) {
         String[] pair = parameter.split("=", 2);
         String name = decoded(pair[0]);
@@ -62,6 +70,7 @@ record DatabaseAddress(String hosts, String database, Properties properties) {
       }
     }
     String hosts = parts.group("hosts");
+    check(hosts, properties);
     if (hosts.contains(",")) {
       properties.putIfAbsent("targetServerType", "primary");
     }
@@ -69,8 +78,34 @@ record DatabaseAddress(String hosts, String database, Properties properties) {
     return new DatabaseAddress(hosts, database.isEmpty() ? "postgres" : database, properties);
   }
 
+  /** The driver would fail at each attempt to connect, as if the server were down. */
+  private static void check(String hosts, Properties properties) {
+    if (!SSL_MODES.contains(properties.getProperty("sslmode", "prefer").toLowerCase(Locale.ROOT))) {
+      throw new IllegalArgumentException("sslmode must be one of " + SSL_MODES);
+    }
+    if (PORT.matcher(hosts)
+        .results()
+        .map(port -> Integer.parseInt(port.group(1)))
+        .anyMatch(port -> port < 1 || port > 65_535)) {
+      throw new IllegalArgumentException("a port must be 1 to 65535: " + hosts);
+    }
+  }
+
+  /** The one parameter that is Tenure's own, for those who have only an address to set. */
+  Optional<Duration> pollEvery() {
+    Optional<String> millis = Optional.ofNullable(properties.getProperty("pollMillis"));
+    if (millis.isPresent() && !millis.get().matches("[1-9][0-9]{1,3}|10000")) {
+      throw new IllegalArgumentException("pollMillis must be a number from 10 to 10000");
+    }
+    return millis.map(Long::valueOf).map(Duration::ofMillis);
+  }
+
   private static String decoded(String text) {
-    // A plus sign is one here, unlike in forms.
+    // The decoder's own message would repeat a part of a password.
+    if (text.matches(".*%(?!\\p{XDigit}{2}).*")) {
+      throw new IllegalArgumentException("a percent sign in an address must be written as %25");
+    }
+    // A plus sign is one here, unlike in forms and in the parameters of JDBC.
     return URLDecoder.decode(text.replace("+", "%2B"), UTF_8);
   }
 

@@ -4,8 +4,6 @@ import io.tenure.Subscription;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntryListener;
 import io.tenure.spi.EntrySpec;
-import io.tenure.spi.StoreException;
-import io.tenure.spi.StoreException.Outcome;
 import java.util.Set;
 
 /** A watch on one entry. Its state changes on the thread of {@link Watches} only. */
@@ -30,13 +28,10 @@ final class EntryWatch implements Subscription {
     return entry.revision() + " " + entry.queue().path();
   }
 
-  /** Takes whether the session is live, whether the entry exists, and the payload of an own one. */
+  /** Takes the session's state, whether the entry exists, and the payload of an own one. */
   void seen(Row row) {
-    if (!row.flag(0)) {
-      end(
-          () ->
-              listener.failed(
-                  new StoreException(Outcome.SESSION_GONE, "session " + session + " has ended")));
+    if (!row.has(0) || !row.flag(0)) {
+      end(() -> listener.failed(Sessions.ended(session, row.has(0))));
     } else if (!row.flag(1)) {
       end(listener::deleted);
     } else if (own && !revoked && EntrySpec.isRevoked(row.bytes(2))) {

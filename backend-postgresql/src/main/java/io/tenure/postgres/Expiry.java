@@ -3,7 +3,6 @@ package io.tenure.postgres;
 import io.tenure.spi.ClientLog;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -37,11 +36,11 @@ final class Expiry {
    * session is in this list until its next heartbeat, and a dead one stays.
    */
   private static final Sql SUSPECTS =
-      Sql.single(
+      Sql.transaction(
           """
-          SELECT id, beats, ttl_millis, ended, silent_millis, %s FROM tenure_session
+          SELECT id, beats, ttl_millis, ended, silent_millis, %s, %s FROM tenure_session
           WHERE ended OR id = ANY (:watched) OR %s"""
-              .formatted(isLate(1), isLate(0.3)));
+              .formatted(isLate(1), Tables.HISTORY, isLate(0.3)));
 
   private static final Sql KEEP =
       Sql.transaction(
@@ -49,8 +48,9 @@ final class Expiry {
           UPDATE tenure_session SET silent_millis = silent_millis + :seen
           WHERE id = :session AND beats = :beats AND silent_millis = :before""");
 
-  private static final Sql IS_THERE =
-      Sql.single("SELECT 1 FROM tenure_session WHERE id = :session AND NOT ended");
+  private static final Sql STILL_LATE =
+      Sql.transaction(
+          "SELECT 1 FROM tenure_session WHERE id = ANY (:late) AND NOT ended AND " + isLate(1));
 
   /**
    * The session first, so that it cannot be renewed any more. An entry that a user's transaction
@@ -67,7 +67,8 @@ final class Expiry {
               SELECT e.queue, e.revision FROM tenure_entry e JOIN tenure_session s ON s.id = e.session
               WHERE s.id = :session AND s.ended FOR UPDATE OF e SKIP LOCKED)
             RETURNING queue, revision)
-          SELECT pg_notify('tenure', revision || ' ' || queue) FROM gone""",
+          SELECT %s FROM gone"""
+              .formatted(Entries.NOTIFY_WAITER),
           """
           DELETE FROM tenure_cell WHERE session IN (
             SELECT id FROM tenure_session WHERE id = :session AND ended)""",
@@ -77,6 +78,7 @@ final class Expiry {
 
   private final Requests keeper;
   private final Requests requests;
+  private final Tables tables;
   private final Watches watches;
   private final AtomicBoolean begun = new AtomicBoolean();
 
@@ -85,9 +87,10 @@ final class Expiry {
 
   /**
    * A counter, for how long others have seen it, and when it was first seen here: after the answer,
-   * so at least as late as its change.
+   * so at least as late as its change. In another history, later heartbeats may be missing.
    */
-  private record Observation(long beats, long silentMillis, long atNanos, boolean isLate) {
+  private record Observation(
+      String history, long beats, long silentMillis, long atNanos, boolean isLate) {
     long seenMillis() {
       return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - atNanos);
     }
@@ -101,9 +104,10 @@ final class Expiry {
         + " milliseconds'";
   }
 
-  Expiry(Requests keeper, Requests requests, Watches watches) {
+  Expiry(Requests keeper, Requests requests, Tables tables, Watches watches) {
     this.keeper = keeper;
     this.requests = requests;
+    this.tables = tables;
     this.watches = watches;
   }
 
@@ -129,14 +133,17 @@ final class Expiry {
   }
 
   private int read(Connection connection) throws SQLException {
+    if (!tables.exist(connection)) {
+      return 0;
+    }
     Set<Long> present = new HashSet<>();
     for (Row row : SUSPECTS.last(connection, Map.of("watched", watches.sessions()))) {
       long session = row.number(0);
       long beats = row.number(1);
       present.add(session);
       Observation first = observed.get(session);
-      if (first == null || first.beats != beats) {
-        first = new Observation(beats, row.number(4), System.nanoTime(), row.flag(5));
+      if (first == null || first.beats != beats || !first.history.equals(row.text(6))) {
+        first = new Observation(row.text(6), beats, row.number(4), System.nanoTime(), row.flag(5));
         observed.put(session, first);
       }
       if (row.flag(3) || first.silentMillis + first.seenMillis() >= row.number(2)) {
@@ -154,29 +161,25 @@ final class Expiry {
   }
 
   /**
-   * Waits for the end of a session that seems to be dead. A single attempt to acquire its lock
-   * would otherwise end at once, and if there are only such attempts, nothing would end the
-   * session.
+   * Waits until sessions that seem to be dead have ended or are renewed. A single attempt to
+   * acquire their lock would otherwise end at once, and if there are only such attempts, nothing
+   * would end them.
    *
-   * @return whether it has ended
+   * @return whether that has happened in time
    */
-  CompletableFuture<Boolean> awaitEnd(long session, Duration patience) {
-    return awaitEnd(session, System.nanoTime(), patience.toNanos()).exceptionally(error -> false);
-  }
-
-  private CompletableFuture<Boolean> awaitEnd(long session, long sinceNanos, long patienceNanos) {
+  CompletableFuture<Boolean> awaitEnd(Long[] late, long untilNanos) {
     return keeper
         .ask(
             connection -> {
               read(connection);
-              return IS_THERE.last(connection, Map.of("session", session)).isEmpty();
+              return STILL_LATE.last(connection, Map.of("late", late)).isEmpty();
             })
         .thenCompose(
-            ended ->
-                ended || System.nanoTime() - sinceNanos >= patienceNanos
-                    ? CompletableFuture.completedFuture(ended)
-                    : CompletableFuture.supplyAsync(() -> session, SOON)
-                        .thenCompose(same -> awaitEnd(same, sinceNanos, patienceNanos)));
+            settled ->
+                settled || System.nanoTime() - untilNanos >= 0
+                    ? CompletableFuture.completedFuture(settled)
+                    : CompletableFuture.runAsync(() -> {}, SOON)
+                        .thenCompose(none -> awaitEnd(late, untilNanos)));
   }
 
   /** Leaves what this client has seen of late sessions to the next one. */

@@ -15,7 +15,8 @@ final class LeaseCheck {
   /**
    * A row of the lease for each of its names. Who takes a name over must delete its row first, and
    * waits for this lock. The server ends the transaction if its process does not continue within
-   * the session's TTL, unless the user has set a shorter time.
+   * the session's TTL, unless the user has set a shorter time. In another history the row may be
+   * that of a waiter.
    */
   private static final String KEEP =
       """
@@ -25,21 +26,23 @@ final class LeaseCheck {
           0)::bigint)::text, true)
       FROM (
         SELECT e.together, s.ttl_millis FROM tenure_entry e JOIN tenure_session s ON s.id = e.session
-        WHERE e.revision = ? AND NOT s.ended FOR KEY SHARE OF e) kept""";
+        WHERE e.revision + 0 = ? AND NOT s.ended AND s.history = %s FOR KEY SHARE OF e) kept"""
+          .formatted(Tables.HISTORY);
 
   private static final String UNDEFINED_TABLE = "42P01";
 
   private LeaseCheck() {}
 
   static void require(Connection transaction, Lease lease) throws SQLException {
-    if (transaction.getAutoCommit()) {
-      throw new IllegalStateException(
-          "the connection commits each statement by itself, so the lease on '"
-              + lease.name()
-              + "' would be kept for no later one: call setAutoCommit(false) before");
-    }
-    lease.ensureHeld(Duration.ZERO);
     try (PreparedStatement statement = transaction.prepareStatement(KEEP)) {
+      // Only now: a pool for JTA may join the transaction with the first statement.
+      if (transaction.getAutoCommit()) {
+        throw new IllegalStateException(
+            "the connection commits each statement by itself, so the lease on '"
+                + lease.name()
+                + "' would be kept for no later one: call setAutoCommit(false) before");
+      }
+      lease.ensureHeld(Duration.ZERO);
       statement.setLong(1, lease.token().revision());
       try (ResultSet kept = statement.executeQuery()) {
         kept.next();

@@ -1,8 +1,9 @@
 package io.tenure.postgres;
 
 import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
 
-/** A request was not sent, because there was no connection for it in time. */
+/** A request was not sent, because the application's pool gave no connection in time. */
 final class NoConnectionException extends StoreException {
   private static final long serialVersionUID = 1L;
 

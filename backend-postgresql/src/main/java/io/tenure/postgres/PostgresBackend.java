@@ -26,8 +26,8 @@ import javax.sql.DataSource;
  * a whole time to live that the holder's session is not renewed. No deadline depends on a wall
  * clock, neither the database's nor a client's.
  *
- * <p><b>The tables</b> are created by the first client, if its role may do that, in the schema that
- * comes first in its search path. {@link #tablesSql()} returns the SQL for others.
+ * <p><b>The tables</b> are created by the first client that writes, if its role may do that, in the
+ * schema that comes first in its search path. {@link #tablesSql()} returns the SQL for others.
  *
  * <p>Each client uses up to four connections for requests, and one of its own for renewals and
  * notifications.
@@ -113,8 +113,13 @@ public final class PostgresBackend implements Backend {
   /**
    * Ties a transaction to a lease: it fails if the lease is over, and otherwise no other client can
    * hold the name before the transaction has ended. So the lock and the data cannot disagree, even
-   * if this process is frozen at any moment. Call it first in the transaction, with a connection to
-   * the database that keeps the locks:
+   * if this process is frozen at any moment. <b>It costs</b> one round trip, and failover takes
+   * longer by the rest of the transaction. <b>It does not cover</b> other databases and services,
+   * for which the {@linkplain Lease#token() token} counts, and transactions without this call.
+   *
+   * <p>The server ends the transaction if it gets no statement for the lease's time to live, but
+   * not one that is prepared for a two-phase commit. Call this first in the transaction, with a
+   * connection to the database that keeps the locks:
    *
    * <pre>{@code
    * try (Connection transaction = dataSource.getConnection()) {
@@ -124,11 +129,6 @@ public final class PostgresBackend implements Backend {
    *   transaction.commit();
    * }
    * }</pre>
-   *
-   * <p><b>What it costs</b>: one round trip, and failover takes longer by the rest of the
-   * transaction. The server ends the transaction if it gets no statement for the lease's time to
-   * live. <b>What it does not cover</b>: other databases and services, for which the {@linkplain
-   * Lease#token() token} counts, and what is written before this call or without it.
    *
    * <p>The lease may be that of a lock, several locks, a shared lock, a latch, a schedule or a
    * shard. Release it after the commit: its row cannot be removed before.
@@ -185,6 +185,7 @@ public final class PostgresBackend implements Backend {
     private Builder(Optional<Connector> lent, Optional<DatabaseAddress> address) {
       this.lent = lent;
       this.address = address;
+      address.flatMap(DatabaseAddress::pollEvery).ifPresent(this::pollEvery);
     }
 
     /**
@@ -221,7 +222,7 @@ public final class PostgresBackend implements Backend {
     /**
      * Makes waiting clients read the tables regularly, instead of waiting for notifications. Behind
      * a pooler that shares connections between transactions, such as PgBouncer in its transaction
-     * mode, notifications do not arrive.
+     * mode, notifications do not arrive. In an address, {@code ?pollMillis=100} means the same.
      *
      * @param pause the time between two reads, which a hand-over may take longer
      * @return this builder

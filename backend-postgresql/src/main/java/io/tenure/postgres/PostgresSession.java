@@ -9,6 +9,8 @@ import io.tenure.spi.EntryListener;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.Mutation;
 import io.tenure.spi.QueueName;
+import io.tenure.spi.QueueView;
+import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
@@ -22,32 +24,27 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A session: a row that the heartbeats change. */
 final class PostgresSession implements StoreSession {
-  private static final Sql HEARTBEAT =
-      Sql.transaction(
-          """
-          UPDATE tenure_session SET beats = beats + 1, silent_millis = 0, renewed = clock_timestamp()
-          WHERE id = :session AND NOT ended RETURNING
-          """
-              + Tables.HISTORY);
-
   private final Store store;
   private final long key;
   private final Duration ttl;
-  private final String history;
+
   private final Watches watches;
   private final Enqueuing enqueuing;
+  private final Changes changes;
 
-  PostgresSession(Store store, long key, Duration ttl, String history, Watches watches) {
+  PostgresSession(Store store, long key, Duration ttl, Watches watches) {
     this.store = store;
     this.key = key;
     this.ttl = ttl;
-    this.history = history;
+
     this.watches = watches;
-    this.enqueuing = new Enqueuing(key, history);
+    this.enqueuing = new Enqueuing(key);
+    this.changes = new Changes(store, enqueuing);
   }
 
   long key() {
@@ -76,47 +73,72 @@ final class PostgresSession implements StoreSession {
   }
 
   private Duration renew(Connection connection) throws SQLException {
-    List<Row> found = HEARTBEAT.last(connection, Map.of("session", key));
-    if (found.isEmpty()) {
-      throw new StoreException(Outcome.SESSION_GONE, "session " + key + " has ended");
-    }
-    String now = found.get(0).text(0);
-    if (!now.equals(history)) {
-      throw new StoreException(
-          Outcome.STORE_REGRESSED,
-          "session " + key + " belongs to the history " + history + ", but this is " + now);
-    }
+    Sessions.renew(connection, key);
     return ttl;
   }
 
   @Override
   public CompletionStage<Enqueued> enqueue(QueueName queue, EntrySpec spec) {
-    return store
-        .askFirst(connection -> enqueuing.one(connection, queue, spec))
-        .thenCompose(
-            answer ->
-                answer.isHeadLate()
-                    ? store
-                        .awaitEnd(answer.enqueued().ahead().get(0))
-                        .thenCompose(ended -> ended ? again(queue, spec) : completedFuture(answer))
-                    : completedFuture(answer))
-        .thenApply(Enqueuing.Answer::enqueued);
-  }
-
-  /** Finds the entry, and those that are still ahead. */
-  private CompletableFuture<Enqueuing.Answer> again(QueueName queue, EntrySpec spec) {
-    return store.ask(connection -> enqueuing.one(connection, queue, spec));
+    return add(Map.of(queue, spec), () -> changes.add(queue, spec)).thenApply(all -> all.get(0));
   }
 
   @Override
   public CompletionStage<List<Enqueued>> enqueueAll(Map<QueueName, EntrySpec> specs) {
     Map<QueueName, EntrySpec> copy = new LinkedHashMap<>(specs);
-    return store.askFirst(connection -> enqueuing.all(connection, copy));
+    return add(copy, () -> store.ask(connection -> enqueuing.all(connection, copy)));
+  }
+
+  private CompletableFuture<List<Enqueued>> add(
+      Map<QueueName, EntrySpec> specs, Supplier<CompletableFuture<List<Row>>> request) {
+    return store
+        .ofAcquire(request.get())
+        .thenCompose(rows -> withoutDead(rows, request))
+        .thenCompose(
+            rows ->
+                enqueuing
+                    .answers(rows, specs)
+                    .map(CompletableFuture::completedFuture)
+                    .orElseGet(() -> explain(specs)));
+  }
+
+  /** Gives the entries of sessions that seem to be dead the time to end. */
+  private CompletableFuture<List<Row>> withoutDead(
+      List<Row> rows, Supplier<CompletableFuture<List<Row>>> request) {
+    Long[] late = Enqueuing.late(rows);
+    // The entries exist, so a failure from here on must not be reported as not done.
+    return late.length == 0
+        ? completedFuture(rows)
+        : store
+            .awaitEnd(late)
+            .thenCompose(settled -> settled ? request.get() : completedFuture(rows))
+            .exceptionally(
+                error -> {
+                  throw new StoreException(
+                      Outcome.UNKNOWN, String.valueOf(error.getMessage()), error);
+                });
+  }
+
+  private <T> CompletableFuture<T> explain(Map<QueueName, EntrySpec> missing) {
+    return store.ask(
+        connection -> {
+          Sessions.check(connection, key);
+          throw new StoreException(
+              Outcome.REFUSED,
+              "an entry of " + missing + " was withdrawn, or belongs to another session");
+        });
+  }
+
+  @Override
+  public CompletionStage<QueueView> readAgain(
+      Entry own, Entry predecessor, StoreConnection unused) {
+    return store.ask(
+        connection ->
+            Entries.readAgain(connection, key, own.queue(), enqueuing.floor(own.queue())));
   }
 
   @Override
   public CompletionStage<Boolean> remove(Entry own) {
-    return store.ask(connection -> Entries.remove(connection, own));
+    return store.remove(() -> changes.remove(own), System.nanoTime());
   }
 
   @Override

@@ -17,6 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.postgresql.PGConnection;
@@ -39,7 +41,11 @@ final class Requests {
   private final ThreadFactory threads;
   private final Duration timeout;
   private final RequestTimeouts timeouts;
-  private final Tables tables;
+
+  /** Threads that wait for a connection, and how many connections they have got so far. */
+  private final AtomicInteger opening = new AtomicInteger();
+
+  private final AtomicLong obtained = new AtomicLong();
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
@@ -81,8 +87,7 @@ final class Requests {
       boolean listens,
       int maxThreads,
       ThreadFactory threads,
-      Duration timeout,
-      Tables tables) {
+      Duration timeout) {
     this.connector = connector;
     this.listens = listens;
     this.returned = !listens && connector.isLent();
@@ -91,20 +96,24 @@ final class Requests {
     this.timeout = timeout;
     // Before the core's, which has a less useful message.
     this.timeouts = new RequestTimeouts(timeout.multipliedBy(9).dividedBy(10));
-    this.tables = tables;
   }
 
   <T> CompletableFuture<T> ask(Work<T> work) {
     Request<T> request =
         new Request<>(work, timeouts.limit(new CompletableFuture<>()), new AtomicBoolean());
+    long obtainedBefore = obtained.get();
     CompletableFuture<T> answer =
         request.answer.handle(
             (value, error) -> {
-              failing = error != null;
               if (error == null) {
+                failing = false;
                 return value;
               }
-              throw failure(error, request);
+              StoreException failure = failure(error, request, obtainedBefore);
+              if (!(failure instanceof NoConnectionException)) {
+                failing = true;
+              }
+              throw failure;
             });
     add(request);
     return answer;
@@ -131,21 +140,26 @@ final class Requests {
     }
   }
 
-  private StoreException failure(Throwable cause, Request<?> request) {
+  private StoreException failure(Throwable cause, Request<?> request, long obtainedBefore) {
     if (cause instanceof StoreException known) {
       return known;
     }
     if (!request.taken.compareAndSet(false, true)) {
       return new StoreException(Outcome.UNKNOWN, "PostgreSQL: " + cause.getMessage(), cause);
     }
-    return new NoConnectionException(
-        connector.isLent()
-            ? "the DataSource gave no connection within "
-                + timeout.toMillis()
-                + " ms: if its pool is exhausted, by transactions that wait for this lock for"
-                + " example, acquire the lock before the transaction begins, or enlarge the pool"
-            : "no connection to PostgreSQL was free within " + timeout.toMillis() + " ms",
-        cause);
+    // Otherwise it has only waited behind other requests.
+    boolean starved =
+        cause instanceof SQLException || (opening.get() > 0 && obtained.get() == obtainedBefore);
+    return connector.isLent() && starved
+        ? new NoConnectionException(
+            "the DataSource gave no connection in time: if its pool is exhausted, by transactions"
+                + " that wait for this lock for example, acquire the lock before the transaction"
+                + " begins, or enlarge the pool",
+            cause)
+        : new StoreException(
+            Outcome.NOT_DONE,
+            "no connection to PostgreSQL was free within " + timeout.toMillis() + " ms",
+            cause);
   }
 
   /** A connection, and what it had before: not every pool restores that for its next user. */
@@ -219,8 +233,12 @@ final class Requests {
 
   /** Returns the connection for the next request, if it can be used again. */
   private <T> Optional<Opened> run(Request<T> request, Optional<Opened> present) {
+    if (request.answer.isDone()) {
+      return present;
+    }
     Optional<Opened> used = present;
     boolean sent = false;
+    boolean keeps = !returned;
     try {
       used = present.filter(this::isOpen);
       Opened opened = used.isPresent() ? used.get() : open();
@@ -230,15 +248,18 @@ final class Requests {
         request.answer.complete(request.work.run(opened.connection));
       }
     } catch (SQLException e) {
-      // A pool's own timeout is handled like ours.
-      boolean exhausted = used.isEmpty() && e instanceof SQLTransientConnectionException;
+      // A pool's own timeout is handled like ours, unless it names a failure to connect.
+      boolean exhausted =
+          used.isEmpty() && e instanceof SQLTransientConnectionException && e.getCause() == null;
       request.answer.completeExceptionally(exhausted ? e : Failures.of(e, sent));
       used = used.filter(Requests::rollBack);
+      // The server's name may lead to the primary next time.
+      keeps &= !Failures.isStandby(e);
     } catch (RuntimeException | Error e) {
       request.answer.completeExceptionally(e);
       used = used.filter(Requests::rollBack);
     }
-    if (returned) {
+    if (!keeps) {
       used.ifPresent(Opened::close);
       return Optional.empty();
     }
@@ -263,12 +284,19 @@ final class Requests {
   }
 
   private Opened open() throws SQLException {
-    Opened opened = Opened.of(connector.open(timeout));
+    Opened opened;
+    opening.incrementAndGet();
+    try {
+      opened = Opened.of(connector.open(timeout));
+      obtained.incrementAndGet();
+    } finally {
+      opening.decrementAndGet();
+    }
     Connection connection = opened.connection;
     try {
       connection.setAutoCommit(true);
       connection.setNetworkTimeout(Runnable::run, (int) timeout.toMillis() + EXTRA_MILLIS);
-      tables.prepare(connection);
+
       return opened;
     } catch (SQLException | RuntimeException e) {
       opened.close();
@@ -288,7 +316,7 @@ final class Requests {
     }
   }
 
-  /** Whether the last request failed. */
+  /** Whether the last request failed, apart from those for which the pool had no connection. */
   boolean isFailing() {
     return failing;
   }

@@ -17,12 +17,17 @@ final class Sql {
   /**
    * What others have set for the connection or its user does not matter: at a stricter isolation, a
    * statement after a lock would not see what was committed before the lock was free; and without
-   * the synchronous commit, a crash would undo what was answered.
+   * the synchronous commit, a crash would undo what was answered. The tables are tiny by their
+   * statistics, but may be full of deleted rows: so each statement is planned once, for an index,
+   * and the cost that this puts on other plans must not start the compiler. A standby refuses the
+   * first line, also for reads, which could be stale there.
    */
   private static final String BEGIN =
       """
       BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE;
-      SELECT set_config('statement_timeout', '10000', true),
+      SELECT set_config('statement_timeout', '10000', true), set_config('lock_timeout', '0', true),
+        set_config('plan_cache_mode', 'force_generic_plan', true),
+        set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true),
         set_config('synchronous_commit', CASE current_setting('synchronous_commit')
           WHEN 'off' THEN 'on' ELSE current_setting('synchronous_commit') END, true);
       """;
@@ -44,7 +49,7 @@ final class Sql {
     this.skipped = skipped;
   }
 
-  /** A statement that needs no transaction with others. */
+  /** A statement in the transaction that the connection has, if any. */
   static Sql single(String statement) {
     return new Sql(statement, 0);
   }

@@ -16,8 +16,8 @@ import io.tenure.spi.StoreSession;
 import io.tenure.spi.WriteOutcome;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -25,9 +25,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The database, as one client sees it. */
@@ -35,15 +37,10 @@ final class Store implements StoreConnection {
   private static final ClientLog log = ClientLog.of(Store.class);
   private static final int MOST_REQUESTS_AT_ONCE = 4;
 
-  private static final Sql OPEN =
-      Sql.transaction(
-          Tables.ADOPT,
-          """
-          INSERT INTO tenure_session (id, client, ttl_millis)
-          SELECT nextval('tenure_revision'), :client, :ttl RETURNING id,
-          """
-              + Tables.HISTORY);
+  private static final Executor SOON =
+      CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS, Runnable::run);
 
+  private final Tables tables = new Tables();
   private final Settings settings;
   private final ClientSpec spec;
   private final Requests requests;
@@ -58,25 +55,22 @@ final class Store implements StoreConnection {
   Store(Settings settings, ClientSpec spec) {
     this.settings = settings;
     this.spec = spec;
-    Tables tables = new Tables();
     this.requests =
         new Requests(
             settings.connector(),
             false,
             MOST_REQUESTS_AT_ONCE,
             settings.threads().apply("request"),
-            spec.requestTimeout(),
-            tables);
+            spec.requestTimeout());
     this.keeper =
         new Requests(
             settings.connector(),
             true,
             1,
             settings.threads().apply("keeper"),
-            spec.requestTimeout(),
-            tables);
-    this.watches = new Watches(keeper, settings.listens(), settings.pollEvery());
-    this.expiry = new Expiry(keeper, requests, watches);
+            spec.requestTimeout());
+    this.watches = new Watches(keeper, tables, settings.listens(), settings.pollEvery());
+    this.expiry = new Expiry(keeper, requests, tables, watches);
   }
 
   <T> CompletableFuture<T> ask(Requests.Work<T> work) {
@@ -85,47 +79,73 @@ final class Store implements StoreConnection {
   }
 
   /**
-   * Sends a request of an acquire. If the application's pool gives no connection, though the server
-   * answers, that ends the acquire: it may be called in a transaction that has the last one, and
-   * would wait for itself.
+   * Marks a request as one of an acquire. If the application's pool gives no connection, though the
+   * server answers, that ends the acquire: it may be called in a transaction that has the last one,
+   * and would wait for itself.
    */
-  <T> CompletableFuture<T> askFirst(Requests.Work<T> work) {
-    return ask(work)
-        .handle(
-            (value, error) -> {
-              if (error == null) {
-                return value;
-              }
-              if (error.getCause() instanceof NoConnectionException cause
-                  && settings.connector().isLent()
-                  && !keeper.isFailing()) {
-                throw new StoreException(
-                    Outcome.REFUSED, String.valueOf(cause.getMessage()), cause);
-              }
-              throw new CompletionException(error.getCause());
-            });
+  <T> CompletableFuture<T> ofAcquire(CompletableFuture<T> request) {
+    return request.handle(
+        (value, error) -> {
+          if (error == null) {
+            return value;
+          }
+          Throwable failure = error instanceof CompletionException ? error.getCause() : error;
+          if (failure instanceof NoConnectionException cause && !keeper.isFailing()) {
+
+            throw new StoreException(Outcome.REFUSED, String.valueOf(cause.getMessage()), cause);
+          }
+          throw new CompletionException(failure);
+        });
   }
 
   <T> CompletableFuture<T> askKeeper(Requests.Work<T> work) {
     return keeper.ask(work);
   }
 
-  /** Waits for the end of an entry's session; see {@link Expiry#awaitEnd}. */
-  CompletableFuture<Boolean> awaitEnd(Entry entry) {
-    return expiry.awaitEnd(Long.parseLong(entry.locator()), spec.requestTimeout().dividedBy(2));
+  /** See {@link Expiry#awaitEnd}. */
+  CompletableFuture<Boolean> awaitEnd(Long[] late) {
+    return expiry.awaitEnd(late, System.nanoTime() + patience().toNanos());
   }
 
+  /** How long a request waits for others, so that it is still answered in time. */
+  private Duration patience() {
+    return spec.requestTimeout().dividedBy(2);
+  }
+
+  /**
+   * Repeats a removal while a transaction keeps the row. If it failed at once, the core would take
+   * the store for unreachable, and hold back the client's other requests.
+   */
+  CompletableFuture<Boolean> remove(
+      Supplier<CompletableFuture<List<Row>>> request, long sinceNanos) {
+    return request
+        .get()
+        .thenCompose(
+            rows -> {
+              if (rows.isEmpty() || rows.get(0).flag(1)) {
+                return CompletableFuture.completedFuture(!rows.isEmpty());
+              }
+              if (System.nanoTime() - sinceNanos > patience().toNanos()) {
+                throw new StoreException(
+                    Outcome.NOT_DONE,
+                    "a transaction still requires the lease: release it after the commit");
+              }
+              return CompletableFuture.runAsync(() -> {}, SOON)
+                  .thenCompose(none -> remove(request, sinceNanos));
+            });
+  }
+
+  /** The keeper takes its connection before anything is granted: the pool may be empty later. */
   @Override
   public CompletionStage<StoreSession> openSession() {
-    return askFirst(this::open);
+    expiry.begin();
+    return ofAcquire((settings.connector().isLent() ? keeper : requests).ask(this::open));
   }
 
   private StoreSession open(Connection connection) throws SQLException {
-    Row row =
-        OPEN.last(connection, Map.of("client", spec.candidate(), "ttl", spec.ttl().toMillis()))
-            .get(0);
+    tables.prepare(connection);
     PostgresSession session =
-        new PostgresSession(this, row.number(0), spec.ttl(), row.text(1), watches);
+        new PostgresSession(this, Sessions.open(connection, spec), spec.ttl(), watches);
     sessions.add(session);
     return session;
   }
@@ -143,37 +163,44 @@ final class Store implements StoreConnection {
 
   @Override
   public CompletionStage<QueueView> read(QueueName queue, Detail detail) {
-    return ask(connection -> Entries.read(connection, queue, detail));
+    return ask(
+        connection ->
+            tables.exist(connection) ? Entries.read(connection, queue, detail) : Entries.NONE);
   }
 
   @Override
   public Subscription watch(
       QueueName queue, Detail detail, Consumer<QueueView> onView, Consumer<Throwable> onEnd) {
+    expiry.begin();
     return watches.queue(queue, detail, onView);
   }
 
   @Override
   public CompletionStage<Optional<Versioned>> get(String key) {
-    return ask(connection -> Cells.read(connection, key));
+    return ask(
+        connection -> tables.exist(connection) ? Cells.read(connection, key) : Optional.empty());
   }
 
   @Override
   public CompletionStage<WriteOutcome> write(List<Mutation> writes) {
-    return ask(connection -> Cells.write(connection, 0, Optional.empty(), writes));
+    return ask(
+        connection -> {
+          tables.prepare(connection);
+          return Cells.write(connection, 0, Optional.empty(), writes);
+        });
   }
 
   @Override
   public CompletionStage<List<String>> queues(String directory) {
-    return ask(connection -> Entries.queues(connection, directory));
+    return ask(
+        connection -> tables.exist(connection) ? Entries.queues(connection, directory) : List.of());
   }
 
   @Override
   public CompletionStage<Boolean> change(Entry entry, Optional<byte[]> payload) {
-    return ask(
-        connection ->
-            payload.isPresent()
-                ? Entries.update(connection, entry, payload.get())
-                : Entries.remove(connection, entry));
+    return payload.isPresent()
+        ? ask(connection -> Entries.update(connection, entry, payload.get()))
+        : remove(() -> ask(connection -> Entries.remove(connection, entry)), System.nanoTime());
   }
 
   @Override

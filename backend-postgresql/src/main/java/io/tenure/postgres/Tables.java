@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** The tables of a client: checked before its first request, and created if they are missing. */
+/** The tables of a client: checked before its first request, and created before its first write. */
 final class Tables {
   static final int FORMAT = 1;
 
@@ -25,7 +25,7 @@ final class Tables {
   static final String HISTORY =
       """
       (SELECT system_identifier || '/' || left(pg_walfile_name(pg_current_wal_lsn()), 8) || '/'
-        || 'tenure_entry'::regclass::oid FROM pg_control_system())""";
+        || current_database() || '/' || 'tenure_entry'::regclass::oid FROM pg_control_system())""";
 
   /**
    * Transactions may be missing in a new history, and the sequence may be behind what was given
@@ -45,11 +45,16 @@ final class Tables {
       Map.of("CockroachDB", "CockroachDB", "-YB-", "YugabyteDB");
 
   private static final Sql FIND =
-      Sql.single("SELECT version(), to_regclass('tenure_server') IS NOT NULL");
+      Sql.transaction("SELECT to_regclass('tenure_server') IS NOT NULL");
+  private static final Sql VERSION = Sql.single("SELECT version()");
   private static final Sql READ_FORMAT = Sql.single("SELECT format FROM tenure_server");
 
   /** Several replicas may start at once on an empty database. */
-  private static final String LOCK = "BEGIN; SELECT pg_advisory_xact_lock(74656); ";
+  private static final Sql LOCK =
+      Sql.begin(
+          "SET LOCAL idle_in_transaction_session_timeout = '10s'",
+          "SELECT pg_advisory_xact_lock(74656)",
+          "SELECT 1 FROM pg_tables WHERE schemaname = current_schema AND tablename = 'tenure_server'");
 
   private volatile boolean prepared;
 
@@ -64,21 +69,33 @@ final class Tables {
 
   /** Creates missing tables. */
   static void create(Connection connection) throws SQLException {
+    // Creating an index again would wait for the clients that are at work already.
+    boolean missing = LOCK.last(connection, Map.of()).isEmpty();
     try (Statement statement = connection.createStatement()) {
-      statement.execute(LOCK + sql() + "COMMIT");
+      statement.execute((missing ? sql() : "") + "COMMIT");
     }
   }
 
-  /** Checks the tables, once for each client. */
+  /** Creates the tables unless they exist. */
   void prepare(Connection connection) throws SQLException {
-    if (prepared) {
-      return;
-    }
-    Row found = FIND.last(connection, Map.of()).get(0);
-    checkServer(found.text(0));
-    if (!found.flag(1)) {
+    if (!exist(connection)) {
       createOrExplain(connection);
+      checkFormat(connection);
     }
+  }
+
+  /** Whether there are tables, which it checks. Asks only until it has found them. */
+  boolean exist(Connection connection) throws SQLException {
+    if (!prepared) {
+      checkServer(VERSION.last(connection, Map.of()).get(0).text(0));
+      if (FIND.last(connection, Map.of()).get(0).flag(0)) {
+        checkFormat(connection);
+      }
+    }
+    return prepared;
+  }
+
+  private void checkFormat(Connection connection) throws SQLException {
     List<Row> format = READ_FORMAT.last(connection, Map.of());
     if (format.size() != 1 || format.get(0).number(0) != FORMAT) {
       throw new StoreException(
@@ -107,6 +124,9 @@ final class Tables {
     try {
       create(connection);
     } catch (SQLException e) {
+      if (Failures.of(e, true).outcome() != Outcome.REFUSED) {
+        throw e;
+      }
       throw new StoreException(
           Outcome.REFUSED,
           "this database has no tables for Tenure, and they cannot be created: "

@@ -16,7 +16,6 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,25 +40,26 @@ final class Watches {
   private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** The name tells an administrator who listens. */
-  private static final String LISTEN = "LISTEN tenure; SET application_name = 'tenure (listens)'";
+  private static final String LISTENER = "tenure (listens)";
 
-  private static final String UNLISTEN = "UNLISTEN tenure; RESET application_name";
+  private static final String NAME = "ApplicationName";
 
   private static final Sql LOOK =
-      Sql.single(
+      Sql.transaction(
           """
-          SELECT coalesce(NOT s.ended, false), e.revision IS NOT NULL,
-            CASE WHEN w.own THEN e.payload END
+          SELECT (%s), e.revision IS NOT NULL, CASE WHEN w.own THEN e.payload END
           FROM unnest(:queues, :revisions, :sessions, :own)
             WITH ORDINALITY w (queue, revision, session, own, nth)
-          LEFT JOIN tenure_entry e ON e.queue = w.queue AND e.revision = w.revision
-          LEFT JOIN tenure_session s ON s.id = w.session
-          ORDER BY w.nth""");
+          LEFT JOIN LATERAL (SELECT revision, payload FROM tenure_entry
+            WHERE queue = w.queue AND revision = w.revision OFFSET 0) e ON true
+          ORDER BY w.nth"""
+              .formatted(Sessions.state("w.session")));
 
   private static final Executor LATER =
       CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS, Runnable::run);
 
   private final Requests keeper;
+  private final Tables tables;
   private final boolean listens;
   private final long everyNanos;
   private final Set<EntryWatch> entries = ConcurrentHashMap.newKeySet();
@@ -69,11 +69,16 @@ final class Watches {
   private final Set<Subscription> fresh = ConcurrentHashMap.newKeySet();
 
   private final AtomicBoolean follows = new AtomicBoolean();
+  private volatile boolean closed;
 
   // The rest belongs to the keeper's thread.
   private @Nullable Connection listening;
   private long lookedAtNanos;
   private long usedAtNanos;
+  private @Nullable String formerName;
+
+  /** Short after news: a watch that begins now may have missed it, and looks at the next step. */
+  private int stepMillis = STEP_MILLIS;
 
   /**
    * Starts nothing yet.
@@ -82,8 +87,9 @@ final class Watches {
    * @param listens false to look only regularly, behind a pooler that shares its connections
    * @param every how often to look at everything
    */
-  Watches(Requests keeper, boolean listens, Duration every) {
+  Watches(Requests keeper, Tables tables, boolean listens, Duration every) {
     this.keeper = keeper;
+    this.tables = tables;
     this.listens = listens;
     this.everyNanos = every.toNanos();
   }
@@ -159,14 +165,16 @@ final class Watches {
     long nowNanos = System.nanoTime();
     if (!isIdle()) {
       usedAtNanos = nowNanos;
-    } else if (nowNanos - usedAtNanos > LINGER_NANOS) {
+    } else if (closed || nowNanos - usedAtNanos > LINGER_NANOS) {
       stopListening(connection);
       return false;
     }
     boolean begins = listens && listening != connection;
     if (begins) {
-      execute(connection, LISTEN);
+      formerName = connection.getClientInfo(NAME);
+      execute(connection, "LISTEN tenure");
       listening = connection;
+      connection.setClientInfo(NAME, LISTENER);
     }
     if (begins || nowNanos - lookedAtNanos >= everyNanos) {
       fresh.clear();
@@ -188,7 +196,7 @@ final class Watches {
   }
 
   private void lookAtFresh(Connection connection) throws SQLException {
-    List<Subscription> some = List.copyOf(fresh);
+    Set<Subscription> some = Set.copyOf(fresh);
     some.forEach(fresh::remove);
     read(
         connection,
@@ -200,9 +208,10 @@ final class Watches {
     Set<String> news = new HashSet<>();
     if (listens) {
       for (PGNotification one :
-          connection.unwrap(PGConnection.class).getNotifications(STEP_MILLIS)) {
+          connection.unwrap(PGConnection.class).getNotifications(stepMillis)) {
         news.add(one.getParameter());
       }
+      stepMillis = news.isEmpty() ? Math.min(2 * stepMillis, STEP_MILLIS) : 1;
     } else {
       try {
         TimeUnit.NANOSECONDS.sleep(
@@ -216,7 +225,8 @@ final class Watches {
 
   private void stopListening(Connection connection) throws SQLException {
     if (listening == connection) {
-      execute(connection, UNLISTEN);
+      execute(connection, "UNLISTEN tenure");
+      connection.setClientInfo(NAME, formerName);
     }
     listening = null;
   }
@@ -227,7 +237,7 @@ final class Watches {
     }
   }
 
-  private static void read(
+  private void read(
       Connection connection, Collection<EntryWatch> entries, Collection<QueueWatch> queues)
       throws SQLException {
     List<EntryWatch> some = new ArrayList<>(entries);
@@ -249,7 +259,10 @@ final class Watches {
       }
     }
     for (QueueWatch watch : queues) {
-      watch.seen(Entries.read(connection, watch.queue, watch.detail));
+      watch.seen(
+          tables.exist(connection)
+              ? Entries.read(connection, watch.queue, watch.detail)
+              : Entries.NONE);
     }
   }
 
@@ -257,13 +270,9 @@ final class Watches {
   void close() {
     entries.clear();
     queues.clear();
-    Optional.ofNullable(listening)
-        .ifPresent(
-            open ->
-                keeper.ask(
-                    connection -> {
-                      stopListening(connection);
-                      return open;
-                    }));
+    closed = true;
+    if (listens && follows.get()) {
+      keeper.ask(this::look);
+    }
   }
 }

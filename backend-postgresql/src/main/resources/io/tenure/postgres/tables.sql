@@ -13,6 +13,7 @@ CREATE TABLE IF NOT EXISTS tenure_session (
   id            bigint PRIMARY KEY,
   client        text NOT NULL,
   ttl_millis    bigint NOT NULL,
+  history       text NOT NULL DEFAULT '',
   beats         bigint NOT NULL DEFAULT 0,
   silent_millis bigint NOT NULL DEFAULT 0,
   renewed       timestamptz NOT NULL DEFAULT clock_timestamp(),
@@ -31,7 +32,8 @@ CREATE TABLE IF NOT EXISTS tenure_entry (
   PRIMARY KEY (queue, revision)
 ) WITH (autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 1000);
 CREATE INDEX IF NOT EXISTS tenure_entry_session ON tenure_entry (session);
-CREATE INDEX IF NOT EXISTS tenure_entry_revision ON tenure_entry (revision);
+-- Of an expression, so that only the check of a lease uses it, and no read of a queue.
+CREATE INDEX IF NOT EXISTS tenure_entry_revision ON tenure_entry ((revision + 0));
 
 -- Entries that were given up before the answer to their request: a late request is refused.
 CREATE TABLE IF NOT EXISTS tenure_withdrawn (

@@ -1,5 +1,8 @@
 package io.tenure.postgres;
 
+import static io.tenure.testkit.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -46,6 +49,21 @@ final class Database implements AutoCloseable {
   /** The first column of the first row. */
   long number(String sql) {
     return query(sql, Map.of()).get(0).number(0);
+  }
+
+  String text(String sql) {
+    return query(sql, Map.of()).get(0).text(0);
+  }
+
+  /** Waits until a query answers true. */
+  void await(String sql) {
+    eventually(() -> assertThat(query(sql, Map.of()).get(0).flag(0)).as(sql).isTrue());
+  }
+
+  /** Waits until a session is renewed. */
+  void awaitHeartbeat() {
+    String beats = "SELECT sum(beats) FROM tenure_session";
+    await("SELECT (" + beats + ") > " + number(beats));
   }
 
   synchronized void reconnect() {

@@ -74,4 +74,27 @@ class DatabaseAddressTest {
     assertThat(StoreAddress.parse("tenure.store", scheme + "://db/app", "").connect(access))
         .hasToString("PostgresBackend[db/app]");
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "db?sslmode=verify, sslmode must be",
+    "db?pollMillis=1s, pollMillis must be",
+    "db?pollMillis=5, pollMillis must be",
+    "db:99999, port",
+    "me:%secret@db, %25"
+  })
+  void aWrongPartIsRefusedByName(String address, String name) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> PostgresBackend.connect("postgresql://" + address))
+        .withMessageContaining(name)
+        .withNoCause();
+  }
+
+  @Test
+  void aPlusSignIsABlankOnlyForJdbc() {
+    assertThat(DatabaseAddress.parse("jdbc:postgresql://db/app?password=a+b").properties())
+        .containsValue("a b");
+    assertThat(DatabaseAddress.parse("postgresql://db/app?password=a+b").properties())
+        .containsValue("a+b");
+  }
 }

@@ -28,19 +28,17 @@ class OrderTest {
     String options =
         "&options=-c%20default_transaction_isolation=" + isolation.replace(" ", "%5C%20");
     try (CoordinationClient client =
-            CoordinationClient.builder(PostgresBackend.connect(url + options))
-                .candidate("client")
-                .build();
+            Patient.builder(PostgresBackend.connect(url + options)).candidate("client").build();
         Database database = new Database(url);
         Connection older = Database.connect(url)) {
       client.lock("first").acquire().close();
       older.setAutoCommit(false);
-      Sql.single(Entries.LOCK).run(older, Map.of("queue", QUEUE));
+      Sql.single(Entries.LOCK).run(older, Map.of("locked", new String[] {QUEUE}));
       try (Statement statement = older.createStatement()) {
         statement.execute(
             """
             INSERT INTO tenure_session (id, client, ttl_millis)
-              VALUES (nextval('tenure_revision'), 'older', 60000);
+              VALUES (nextval('tenure_revision'), 'older', 600000);
             INSERT INTO tenure_entry (queue, revision, id, kind, session, together, payload)
               SELECT 'default/lock/x', nextval('tenure_revision'), repeat('0', 32), 'w', id, 1, ''
               FROM tenure_session WHERE client = 'older'""");

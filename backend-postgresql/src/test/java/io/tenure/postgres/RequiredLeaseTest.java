@@ -1,41 +1,39 @@
 package io.tenure.postgres;
 
 import static io.tenure.testkit.Eventually.answer;
-import static io.tenure.testkit.Eventually.throughout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.LeaseLostException;
+import io.tenure.Schedule;
+import io.tenure.SingletonTask;
 import io.tenure.inmemory.InMemoryBackend;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.server.NeedsStore;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A user's transaction that depends on a lease. */
 @NeedsStore("postgresql")
-class RequiredLeaseTest {
-  private static final Duration A_WHILE = Duration.ofMillis(300);
-  private static final Duration TTL = Duration.ofSeconds(2);
-
-  private final String url = SharedServer.newDatabase();
+class RequiredLeaseTest extends WithDatabase {
   private final PostgresBackend backend = PostgresBackend.connect(url);
-  private final CoordinationClient client = client("a");
-  private final CoordinationClient other = client("b");
-  private final Database database = new Database(url);
+  private final CoordinationClient client = patient.client(backend);
+  private final CoordinationClient other = patient.client(backend);
   private Connection transaction;
-
-  private CoordinationClient client(String name) {
-    return CoordinationClient.builder(backend).candidate(name).leaseTtl(TTL).build();
-  }
 
   @BeforeEach
   void begin() throws SQLException {
@@ -47,9 +45,6 @@ class RequiredLeaseTest {
   @AfterEach
   void end() throws SQLException {
     transaction.close();
-    client.close();
-    other.close();
-    database.close();
   }
 
   private void debit() throws SQLException {
@@ -78,18 +73,18 @@ class RequiredLeaseTest {
   }
 
   @Test
-  void aHeldLeaseStaysUntilTheCommit() throws Exception {
+  void aHeldLeaseStaysUntilTheCommitAndTheOthersOfItsSessionDoNot() throws Exception {
     Lease lease = client.lock("x").acquire();
+    client.lock("y").acquire();
     backend.require(transaction, lease);
     endSessionOf(lease);
     CompletableFuture<Lease> next = other.lock("x").acquireAsync();
-    // A transaction that gets no statement for so long would end.
-    throughout(
-        TTL,
-        () -> {
-          select();
-          assertThat(next).isNotDone();
-        });
+    assertThat(answer(other.lock("y").acquireAsync()).isHeld()).isTrue();
+    assertThat(
+            database.number(
+                "SELECT count(*) FROM tenure_entry WHERE revision = " + lease.token().revision()))
+        .isOne();
+    assertThat(next).isNotDone();
     debit();
     transaction.commit();
 
@@ -99,7 +94,7 @@ class RequiredLeaseTest {
 
   @Test
   void aLeaseThatWasPassedOnIsRefused() throws Exception {
-    Lease lease = client.lock("x").acquire();
+    Lease lease = new FrozenLease(client.lock("x").acquire());
     endSessionOf(lease);
     Lease next = other.lock("x").acquire();
 
@@ -112,8 +107,12 @@ class RequiredLeaseTest {
   @Test
   void aFrozenTransactionEndsBeforeAnotherClientHolds() throws Exception {
     Lease lease = client.lock("x").acquire();
-    backend.require(transaction, lease);
     debit();
+    // Only this transaction sees the short TTL, so the session does not expire before the check.
+    Sql.single(
+            "CREATE TEMPORARY TABLE tenure_session AS TABLE tenure_session; UPDATE tenure_session SET ttl_millis = 500")
+        .run(transaction, Map.of());
+    backend.require(transaction, lease);
     endSessionOf(lease);
     // No statement follows, as if the process were stopped here.
     Lease next = answer(other.lock("x").acquireAsync());
@@ -124,20 +123,87 @@ class RequiredLeaseTest {
   }
 
   @Test
-  void aTransactionDoesNotDelayTheOtherLocksOfItsClient() throws Exception {
-    Lease lease = client.lock("x").acquire();
-    client.lock("y").acquire();
-    backend.require(transaction, lease);
-    endSessionOf(lease);
+  void releasesThatWaitForATransactionDoNotDelayTheOtherLocksOfTheirClient() throws Exception {
+    List<CompletableFuture<Void>> releases = new ArrayList<>();
+    for (int i = 0; i < 6; i++) {
+      Lease lease = client.lock("x" + i).acquire();
+      backend.require(transaction, lease);
+      releases.add(lease.releaseAsync().toCompletableFuture());
+    }
+    client.lock("y").acquire().close();
+    assertThat(releases).noneMatch(CompletableFuture::isDone);
+    transaction.commit();
 
-    assertThat(other.lock("y").acquire().isHeld()).isTrue();
-    assertThat(other.lock("x").tryAcquire(A_WHILE)).isEmpty();
+    releases.forEach(Eventually::answer);
+    // Requests that fail make the client's new ones wait.
+    assertThat(patient.retries()).isEmpty();
+  }
+
+  @Test
+  void aSnapshotFromBeforeTheLossDoesNotHideIt() throws Exception {
+    Lease lease = new FrozenLease(client.lock("x").acquire());
+    transaction.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+    select();
+    lease.close();
+    assertThatThrownBy(() -> backend.require(transaction, lease))
+        .isInstanceOfSatisfying(
+            SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo("40001"));
+  }
+
+  @Test
+  void aShorterTimeoutOfTheUserStaysAndOursEndsWithTheTransaction() throws Exception {
+    Lease lease = client.lock("x").acquire();
+    Sql show = Sql.single("SHOW idle_in_transaction_session_timeout");
+    backend.require(transaction, lease);
+    assertThat(show.last(transaction, Map.of()).get(0).text(0)).isEqualTo("10min");
+    transaction.commit();
+    assertThat(show.last(transaction, Map.of()).get(0).text(0)).isEqualTo("0");
+    Sql.single("SET idle_in_transaction_session_timeout = '5min'").run(transaction, Map.of());
+    backend.require(transaction, lease);
+    assertThat(show.last(transaction, Map.of()).get(0).text(0)).isEqualTo("5min");
+  }
+
+  @Test
+  void theLeasesOfLatchesSchedulesAndShardsAreKeptToo() throws Exception {
+    BlockingQueue<Lease> leases = new LinkedBlockingQueue<>();
+    SingletonTask.Work work =
+        lease -> {
+          leases.add(lease);
+          new CountDownLatch(1).await();
+        };
+    leases.add(client.leaderLatch("latch").start().await());
+    SingletonTask.schedule(
+        client.leaderLatch("job").drainWithin(Duration.ofMillis(200)),
+        Schedule.every(Duration.ofSeconds(1)),
+        (lease, due) -> work.run(lease));
+    SingletonTask.startShards(client.leaderLatch("shards"), 2, (lease, shard) -> work.run(lease));
+    for (int i = 0; i < 4; i++) {
+      Lease lease = leases.take();
+      backend.require(transaction, lease);
+      assertThatThrownBy(
+              () ->
+                  database.execute(
+                      "SELECT FROM tenure_entry WHERE revision = "
+                          + lease.token().revision()
+                          + " FOR UPDATE NOWAIT"))
+          .hasStackTraceContaining("could not obtain lock");
+    }
+  }
+
+  @Test
+  void aCopyOfTheTablesIsAnotherDatabase() throws Exception {
+    Lease lease = client.lock("x").acquire();
+    database.execute(
+        "CREATE SCHEMA copy; CREATE TABLE copy.tenure_session AS TABLE tenure_session; CREATE TABLE copy.tenure_entry AS TABLE tenure_entry");
+    transaction.setSchema("copy");
+    assertThatThrownBy(() -> backend.require(transaction, lease))
+        .hasMessageContaining("is not in the transaction's database");
   }
 
   @Test
   void sharedLeasesAndSetsOfLocksAreKeptToo() throws Exception {
     Lease shared = client.lock("read").shared().acquire();
-    Lease both = client.lockAll(List.of("left", "right")).acquire();
+    Lease both = new FrozenLease(client.lockAll(List.of("left", "right")).acquire());
     backend.require(transaction, shared);
     backend.require(transaction, both);
     transaction.commit();
@@ -171,7 +237,7 @@ class RequiredLeaseTest {
     try (CoordinationClient memory =
             CoordinationClient.builder(InMemoryBackend.create()).candidate("m").build();
         Connection elsewhere = Database.connect(SharedServer.newDatabase())) {
-      Lease foreign = memory.lock("x").acquire();
+      Lease foreign = new FrozenLease(memory.lock("x").acquire());
       assertThatThrownBy(() -> backend.require(transaction, foreign))
           .isInstanceOf(LeaseLostException.class)
           .hasMessageContaining("or it is of another store");

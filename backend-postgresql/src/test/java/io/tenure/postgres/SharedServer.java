@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * One server for all tests without special needs, with a database for each; it ends with this JVM.
  */
 final class SharedServer {
-  private static final StoreServer SERVER =
+  static final StoreServer SERVER =
       Servers.postgresql().arguments("--max_connections=200").unsafeNoFsync().start();
   private static final AtomicInteger databases = new AtomicInteger();
 

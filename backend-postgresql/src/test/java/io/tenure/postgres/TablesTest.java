@@ -8,33 +8,53 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tenure.BackendRefusedException;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.spi.Detail;
+import io.tenure.spi.QueueView;
+import io.tenure.spi.StoreConnection;
 import io.tenure.testkit.server.NeedsStore;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 @NeedsStore("postgresql")
-class TablesTest {
-  private final String url = SharedServer.newDatabase();
-
-  private static CoordinationClient client(String url) {
-    return CoordinationClient.builder(PostgresBackend.connect(url)).candidate("c").build();
+class TablesTest extends WithDatabase {
+  @Test
+  void replicasThatStartAtOnceOnAnEmptyDatabaseCreateThemOnce() {
+    setDefault("default_transaction_isolation = 'repeatable read'");
+    database.execute("SELECT pg_advisory_lock(74656)");
+    List<CompletableFuture<Lease>> locks =
+        IntStream.range(0, 3)
+            .mapToObj(i -> patient.client(url).lock("x" + i).acquireAsync())
+            .toList();
+    awaitBlocked(3);
+    database.execute("SELECT pg_advisory_unlock_all()");
+    assertThat(locks).allMatch(lock -> answer(lock).isHeld());
+    assertThat(database.number("SELECT count(*) FROM tenure_server")).isOne();
   }
 
   @Test
-  void replicasThatStartAtOnceOnAnEmptyDatabaseCreateThemTogether() {
-    List<CoordinationClient> clients = IntStream.range(0, 5).mapToObj(i -> client(url)).toList();
-    List<CompletableFuture<Lease>> locks =
-        IntStream.range(0, 5).mapToObj(i -> clients.get(i).lock("x" + i).acquireAsync()).toList();
-    assertThat(locks).allMatch(lock -> answer(lock).isHeld());
-    clients.forEach(CoordinationClient::close);
+  void readingCreatesNoneAndFindsThemLater() throws InterruptedException {
+    StoreConnection reader = patient.store(url);
+    BlockingQueue<QueueView> views = new LinkedBlockingQueue<>();
+    reader.watch(X, Detail.NAMES, views::add, error -> {});
+    assertThat(views.take().entries()).isEmpty();
+    assertThat(answer(reader.queues("default/lock"))).isEmpty();
+    assertThat(answer(reader.read(X, Detail.PAYLOADS)).entries()).isEmpty();
+    assertThat(answer(reader.get("k"))).isEmpty();
+    assertThat(database.number("SELECT count(*) FROM pg_class WHERE relname LIKE 'tenure%'"))
+        .isZero();
+
+    patient.client(url).lock("x").acquire();
+    assertThat(answer(reader.queues("default/lock"))).containsExactly("x");
+    assertThat(views.take().entries()).hasSize(1);
   }
 
   @Test
   void theyAreInTheSchemaOfTheAddress() throws InterruptedException {
-    try (Database database = new Database(url);
-        CoordinationClient client = client(url + "&currentSchema=locks")) {
+    try (CoordinationClient client = patient.client(url + "&currentSchema=locks")) {
       database.execute("CREATE SCHEMA locks");
       client.lock("x").acquire();
       assertThat(database.number("SELECT count(*) FROM locks.tenure_entry")).isOne();
@@ -43,8 +63,7 @@ class TablesTest {
 
   @Test
   void aRoleThatMayNotCreateThemGetsTheSql() throws InterruptedException {
-    try (Database database = new Database(url);
-        CoordinationClient client = client(url.replaceFirst("user=.*", "user=guest"))) {
+    try (CoordinationClient client = patient.client(url.replaceFirst("user=.*", "user=guest"))) {
       database.execute("CREATE ROLE guest LOGIN");
       assertThat(failure(client.lock("x").acquireAsync()))
           .isInstanceOf(BackendRefusedException.class)
@@ -64,8 +83,7 @@ class TablesTest {
 
   @Test
   void anotherFormatIsRefused() {
-    try (Database database = new Database(url);
-        CoordinationClient client = client(url)) {
+    try (CoordinationClient client = patient.client(url)) {
       database.execute(PostgresBackend.tablesSql() + "UPDATE tenure_server SET format = 2");
       assertThat(failure(client.lock("x").acquireAsync()))
           .hasMessageContaining("have another format than 1");
@@ -83,9 +101,12 @@ class TablesTest {
   /** As by a dump that is restored into the same server. */
   @Test
   void tokensGrowThoughTheTablesAndTheSequenceAreThoseOfADump() throws InterruptedException {
-    try (Database database = new Database(url);
-        CoordinationClient client = client(url)) {
-      Lease before = client.lock("x").acquire();
+    try (CoordinationClient client = patient.client(url)) {
+      Lease before;
+      // Nothing runs beside the restore, with whose locks it could deadlock.
+      try (CoordinationClient former = patient.client(url)) {
+        before = former.lock("x").acquire();
+      }
       database.execute(
           """
           CREATE TEMPORARY TABLE dump AS SELECT * FROM tenure_server;
@@ -97,7 +118,6 @@ class TablesTest {
               DELETE FROM tenure_server;
               INSERT INTO tenure_server SELECT * FROM dump;
               """);
-      answer(before.lost());
 
       assertThat(client.lock("x").acquire().token().isNewerThan(before.token())).isTrue();
     }

@@ -1,0 +1,127 @@
+package io.tenure.postgres;
+
+import static io.tenure.testkit.Eventually.answer;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.spi.Enqueued;
+import io.tenure.spi.Entry;
+import io.tenure.spi.QueueName;
+import io.tenure.spi.StoreConnection;
+import io.tenure.spi.StoreSession;
+import io.tenure.testkit.server.NeedsStore;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.postgresql.PGConnection;
+
+/** What Tenure costs the database, in counts. */
+@NeedsStore("postgresql")
+class LoadTest extends WithDatabase {
+  /** They arrive in the order of commits, so nothing is missing before one's own. */
+  private List<String> notifications(Connection listener) throws SQLException {
+    database.execute("NOTIFY tenure, 'end'");
+    List<String> all = new ArrayList<>();
+    while (!all.remove("end")) {
+      Stream.of(listener.unwrap(PGConnection.class).getNotifications(0))
+          .forEach(one -> all.add(one.getParameter()));
+    }
+    return all;
+  }
+
+  @Test
+  void aDepartureNotifiesOnlyIfAClientWaits() throws Exception {
+    StoreConnection store = patient.store(url);
+    try (Connection listener = Database.connect(url)) {
+      Sql.single("LISTEN tenure").run(listener, Map.of());
+      for (BiFunction<StoreSession, Entry, CompletionStage<?>> departure :
+          List.<BiFunction<StoreSession, Entry, CompletionStage<?>>>of(
+              StoreSession::remove,
+              (session, own) -> session.withdraw(X, own.id()),
+              (session, own) -> session.close())) {
+        StoreSession holder = answer(store.openSession());
+        StoreSession waiter = answer(store.openSession());
+        Entry first = answer(holder.enqueue(X, Patient.entry())).self();
+        Entry second = answer(waiter.enqueue(X, Patient.entry())).self();
+        answer(departure.apply(holder, first));
+        answer(departure.apply(waiter, second));
+        assertThat(notifications(listener)).containsExactly(first.revision() + " " + X.path());
+      }
+    }
+  }
+
+  @Test
+  void requestsThatWaitTogetherShareATransaction() throws Exception {
+    StoreSession session = answer(patient.store(url).openSession());
+    database.execute("BEGIN; LOCK tenure_entry");
+    List<CompletionStage<Enqueued>> sent =
+        IntStream.range(0, 200)
+            .mapToObj(i -> session.enqueue(new QueueName("default/lock/" + i), Patient.entry()))
+            .toList();
+    database.execute("COMMIT");
+
+    // The revision alone tells require() which rows are those of a lease.
+    assertThat(sent.stream().map(one -> answer(one).self().revision())).doesNotHaveDuplicates();
+    assertThat(database.number("SELECT count(DISTINCT xmin::text) FROM tenure_entry"))
+        .isLessThan(100);
+  }
+
+  /** The statistics say that the table is tiny, as they do when the snapshot begins. */
+  @Test
+  @Tag("full")
+  void theRemainsOfAHundredThousandUsesAreNotReadAgainBesideAnOldSnapshot() throws Exception {
+    database.execute(
+        Tables.sql() + "ALTER TABLE tenure_entry SET (autovacuum_enabled = off); ANALYZE");
+    int rounds = 100;
+    StoreConnection store = patient.store(url);
+    StoreSession session = answer(store.openSession());
+    try (Database backup = new Database(url + "&ApplicationName=backup")) {
+      backup.execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
+      use(store, session, 30);
+      database.execute(
+          """
+          INSERT INTO tenure_entry SELECT 'default/lock/x', nextval('tenure_revision'), md5(n::text), 'w', id, 1, ''
+            FROM tenure_session, generate_series(1, 100000) n;
+          DELETE FROM tenure_entry""");
+      database.reconnect();
+      database.await(
+          "SELECT n_tup_del >= 100000 FROM pg_stat_user_tables WHERE relname = 'tenure_entry'");
+      long before = pagesRead();
+      use(store, session, rounds);
+      // A connection reports its counts at its end at the latest.
+      store.close();
+      database.await(
+          "SELECT count(*) = 0 FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'tenure'");
+
+      long pages = database.number("SELECT pg_relation_size('tenure_entry') / 8192");
+      assertThat((pagesRead() - before) / rounds).isBetween(1L, pages / 4);
+    }
+  }
+
+  private long pagesRead() {
+    return database.number(
+        "SELECT heap_blks_hit + heap_blks_read FROM pg_statio_user_tables WHERE relname = 'tenure_entry'");
+  }
+
+  private static void use(StoreConnection store, StoreSession session, int rounds) {
+    for (int i = 0; i < rounds; i++) {
+      Entry holder = answer(session.enqueue(X, Patient.entry())).self();
+      List<Enqueued> waiter =
+          answer(
+              session.enqueueAll(
+                  Map.of(X, Patient.entry(), new QueueName("default/lock/y"), Patient.entry())));
+      answer(session.remove(holder));
+      for (Enqueued one : waiter) {
+        answer(session.readAgain(one.self(), holder, store));
+        answer(session.withdraw(one.self().queue(), one.self().id()));
+      }
+    }
+  }
+}

@@ -1,0 +1,154 @@
+package io.tenure.postgres;
+
+import static io.tenure.testkit.Eventually.answer;
+import static io.tenure.testkit.Eventually.eventually;
+import static io.tenure.testkit.Eventually.failure;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.BackendRefusedException;
+import io.tenure.CoordinationClient;
+import io.tenure.Lease;
+import io.tenure.spi.StoreAccess;
+import io.tenure.spi.StoreAddress;
+import io.tenure.testkit.server.NeedsStore;
+import io.tenure.testkit.server.SelfSigned;
+import io.tenure.testkit.server.Servers;
+import io.tenure.testkit.server.StoreServer;
+import io.tenure.testkit.server.TlsFiles;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A server that wants TLS and a password from the members of the role {@code secured}. */
+@NeedsStore("postgresql")
+@Tag("full")
+class SecuredTest {
+  private static TlsFiles tls;
+  private static StoreServer server;
+  private static Database database;
+
+  private final Patient patient = new Patient();
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws Exception {
+    tls = SelfSigned.in(directory);
+    Files.setPosixFilePermissions(tls.key(), PosixFilePermissions.fromString("rw-------"));
+    Path rules =
+        Files.writeString(
+            directory.resolve("hba.conf"),
+            """
+        hostssl all +secured 127.0.0.1/32 scram-sha-256
+        host all +secured 127.0.0.1/32 reject
+        host all all 127.0.0.1/32 trust
+        """);
+    server =
+        Servers.postgresql()
+            .processes()
+            .unsafeNoFsync()
+            .arguments(
+                "--ssl=on",
+                "--ssl_cert_file=" + tls.certificate(),
+                "--ssl_key_file=" + tls.key(),
+                "--hba_file=" + rules)
+            .start();
+    database = new Database(server.url());
+    database.execute(
+        """
+        CREATE ROLE secured;
+        CREATE USER app SUPERUSER PASSWORD 'p@ss' IN ROLE secured;
+        CREATE USER rotated SUPERUSER PASSWORD 'first' IN ROLE secured""");
+  }
+
+  @AfterEach
+  void closeClients() {
+    patient.close();
+  }
+
+  @AfterAll
+  static void stop() {
+    database.close();
+    server.close();
+  }
+
+  private CompletableFuture<Lease> acquire(String parameters) {
+    return patient
+        .client("postgres://app:p%40ss@" + server.address() + "?" + parameters)
+        .lock("x")
+        .acquireAsync();
+  }
+
+  private record Access(
+      Optional<String> user, Optional<String> password, boolean tls, Optional<Path> trust)
+      implements StoreAccess {}
+
+  private CompletableFuture<Lease> acquireAsTheCommand(Optional<Path> trust) {
+    Access access = new Access(Optional.of("app"), Optional.of("p@ss"), true, trust);
+    return patient
+        .client(StoreAddress.parse("store", "postgresql://" + server.address(), "").connect(access))
+        .lock("x")
+        .acquireAsync();
+  }
+
+  @Test
+  void theAddressSaysHowToEncrypt() {
+    answer(acquire("sslmode=require")).close();
+    answer(acquire("sslmode=verify-full&sslrootcert=" + tls.authority())).close();
+    answer(acquireAsTheCommand(Optional.of(tls.authority()))).close();
+    assertThat(failure(acquire("sslmode=disable")))
+        .isInstanceOf(BackendRefusedException.class)
+        .hasMessageContaining("no encryption");
+  }
+
+  @Test
+  void aServerOfAnotherAuthorityIsNotUsed(@TempDir Path other) throws Exception {
+    CompletableFuture<Lease> never =
+        acquire("sslmode=verify-full&sslrootcert=" + SelfSigned.in(other).authority());
+    patient.awaitRetry("SSL error");
+    assertThat(never).isNotDone();
+  }
+
+  @Test
+  void withoutAFileTheAuthoritiesAreThoseOfTheJdk() {
+    CompletableFuture<Lease> never = acquireAsTheCommand(Optional.empty());
+    patient.awaitRetry("SSL error");
+    assertThat(never).isNotDone();
+  }
+
+  @Test
+  void aLeaseOutlastsAChangeOfThePasswordThatTheClientLearnsLate() throws Exception {
+    AtomicReference<String> password = new AtomicReference<>("first");
+    CoordinationClient client =
+        patient.client(
+            PostgresBackend.builder("postgresql://" + server.address())
+                .user("rotated", () -> password.get().toCharArray())
+                .build());
+    Lease held = client.lock("kept").acquire();
+    database.awaitHeartbeat();
+    database.execute("ALTER USER rotated PASSWORD 'second'");
+    // One that was logging in meanwhile is ended in the next round.
+    eventually(
+        () -> {
+          database.execute(
+              "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'rotated'");
+          assertThat(failure(client.cells().getAsync("k")))
+              .hasMessageContaining("password authentication failed");
+        });
+    eventually(
+        () -> assertThat(client.health().sinceRenewal()).isGreaterThan(Duration.ofSeconds(1)));
+
+    password.set("second");
+    database.awaitHeartbeat();
+    assertThat(held.isHeld()).isTrue();
+    assertThat(client.lock("y").acquire().isHeld()).isTrue();
+  }
+}
