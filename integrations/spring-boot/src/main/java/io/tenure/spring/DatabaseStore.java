@@ -8,6 +8,8 @@ import javax.sql.DataSource;
 
 /** The application's database as the store, if no other is named. */
 record DatabaseStore(DataSource source) {
+  static final String BEAN = "tenureDatabaseStore";
+
   private static final String PRODUCT = "PostgreSQL";
 
   /**

@@ -65,4 +65,17 @@ public @interface LeaderScheduled {
    * @return such as {@code 30s} or {@code PT10M}; empty for the default of 10 seconds
    */
   String drainWithin() default "";
+
+  /**
+   * Whether each run is one transaction of the application's database, which cannot commit after a
+   * run of a newer leader has begun. Any exception rolls it back. The method must return {@code
+   * void}. Other transactions, threads and services are not covered.
+   *
+   * <p>If that database is the store because no other is named, the transaction begins with {@link
+   * SpringLeaseGuard#require}, and <b>the server ends it if it gets no statement for the lease's
+   * time to live</b>. Otherwise it begins with {@link SpringFencingGuard#admit}.
+   *
+   * @return false by default
+   */
+  boolean fenced() default false;
 }

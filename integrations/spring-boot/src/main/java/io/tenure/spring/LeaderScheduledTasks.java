@@ -123,6 +123,7 @@ final class LeaderScheduledTasks
             method,
             annotation,
             placeholders,
+            context.getBeanFactory(),
             requireNonNull(context.getClassLoader())));
     keepAlive();
   }

@@ -13,7 +13,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.convert.DurationStyle;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringValueResolver;
 
@@ -25,6 +27,7 @@ record ScheduledMethod(
     Object bean,
     String beanName,
     Method method,
+    Optional<ConfigurableListableBeanFactory> fencedBy,
     ClassLoader classLoader) {
   private static final Set<Class<?>> PARAMETERS = Set.of(Lease.class, Instant.class);
 
@@ -34,12 +37,19 @@ record ScheduledMethod(
       Method declared,
       LeaderScheduled annotation,
       StringValueResolver placeholders,
+      ConfigurableListableBeanFactory beans,
       ClassLoader classLoader) {
     try {
       Method method = AopUtils.selectInvocableMethod(declared, bean.getClass());
       if (!PARAMETERS.containsAll(
           Set.of(Stream.of(method.getParameterTypes()).distinct().toArray()))) {
         throw new IllegalArgumentException("its parameters are a Lease and an Instant, or none");
+      }
+      if (annotation.fenced()) {
+        if (!ClassUtils.isPresent("org.springframework.jdbc.core.JdbcTemplate", classLoader)) {
+          throw new IllegalArgumentException("a fenced job needs the dependency spring-jdbc");
+        }
+        FencedRun.check(beans, method);
       }
       ReflectionUtils.makeAccessible(method);
       String name = String.valueOf(placeholders.resolveStringValue(annotation.name()));
@@ -54,6 +64,7 @@ record ScheduledMethod(
           bean,
           beanName,
           method,
+          annotation.fenced() ? Optional.of(beans) : Optional.empty(),
           classLoader);
     } catch (RuntimeException e) {
       throw mistake(declared, e);
@@ -95,7 +106,11 @@ record ScheduledMethod(
             .map(type -> type == Lease.class ? lease : due)
             .toArray();
     try {
-      JobCall.run(bean, method, arguments);
+      if (fencedBy.isPresent()) {
+        FencedRun.run(fencedBy.get(), lease, bean, method, arguments);
+      } else {
+        JobCall.run(bean, method, arguments);
+      }
     } catch (Throwable e) {
       ReflectionUtils.rethrowException(e);
     }

@@ -146,7 +146,7 @@ public class TenureAutoConfiguration {
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(PostgresBackend.class)
   static class DatabaseConfiguration {
-    @Bean
+    @Bean(DatabaseStore.BEAN)
     @Lazy
     @DependsOnDatabaseInitialization
     DatabaseStore tenureDatabaseStore(DataSource dataSource) {
@@ -164,6 +164,18 @@ public class TenureAutoConfiguration {
     @ConditionalOnMissingBean
     SpringFencingGuard springFencingGuard(DataSource dataSource) {
       return new SpringFencingGuard(dataSource, "tenure_fence").withTable();
+    }
+  }
+
+  /** For transactions in the database that keeps the leases. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass({JdbcTemplate.class, PostgresBackend.class})
+  static class LeaseGuardConfiguration {
+    @Bean
+    @Lazy
+    @ConditionalOnMissingBean
+    SpringLeaseGuard springLeaseGuard(DataSource dataSource) {
+      return new SpringLeaseGuard(dataSource);
     }
   }
 }

@@ -1,0 +1,83 @@
+package io.tenure.spring;
+
+import java.util.Objects;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.jdbc.core.ConnectionCallback;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.jta.JtaTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** The connection that a data source has in the calling thread's transaction. */
+final class PresentTransaction {
+  /** Joins the present transaction or fails, and never begins one. */
+  private static final TransactionDefinition PRESENT =
+      new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_MANDATORY);
+
+  private final DataSourceTransactionManager manager;
+  private final DataSource dataSource;
+  private final JdbcTemplate jdbc;
+  private volatile Optional<ObjectProvider<JtaTransactionManager>> jta = Optional.empty();
+
+  PresentTransaction(DataSource dataSource) {
+    manager = new DataSourceTransactionManager(dataSource);
+    // Without a TransactionAwareDataSourceProxy, as transaction managers know it.
+    this.dataSource = Objects.requireNonNull(manager.getDataSource());
+    jdbc = new JdbcTemplate(this.dataSource);
+  }
+
+  DataSource dataSource() {
+    return dataSource;
+  }
+
+  void findJtaIn(BeanFactory beans) {
+    jta = Optional.of(beans.getBeanProvider(JtaTransactionManager.class));
+  }
+
+  void execute(ConnectionCallback<Boolean> work) {
+    if (!TransactionSynchronizationManager.isActualTransactionActive()) {
+      throw new IllegalStateException(
+          "there is no transaction: put @Transactional on the method, and call it from another bean");
+    }
+    if (!isOurs()) {
+      throw new IllegalStateException(
+          "the present transaction is not one of this guard's data source, so the guard would lock"
+              + " nothing: name the transaction manager, as in @Transactional(\"billing\"), and give"
+              + " both the same DataSource");
+    }
+    jdbc.execute(work);
+  }
+
+  /**
+   * Tells whether the data source's connection is part of the present transaction. In any other
+   * one, Spring opens a separate connection and keeps that until the end.
+   */
+  private boolean isOurs() {
+    ConnectionHolder bound =
+        (ConnectionHolder) TransactionSynchronizationManager.getResource(dataSource);
+    // Only JPA's and Hibernate's managers bind a connection without this mark.
+    boolean boundByJpa = bound != null && !bound.isSynchronizedWithTransaction();
+    return boundByJpa
+        || hasTransaction(manager)
+        || jta.stream()
+            .flatMap(ObjectProvider::stream)
+            .anyMatch(PresentTransaction::hasTransaction);
+  }
+
+  private static boolean hasTransaction(PlatformTransactionManager manager) {
+    try {
+      manager.getTransaction(PRESENT);
+      return true;
+    } catch (IllegalTransactionStateException e) {
+      return false;
+    }
+  }
+}
