@@ -1,8 +1,11 @@
 package io.tenure.postgres;
 
 import io.tenure.spi.ClientLog;
+import io.tenure.spi.QueueName;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -85,12 +88,15 @@ final class Expiry {
   /** By session. Only the keeper's thread changes it. */
   private final Map<Long, Observation> observed = new ConcurrentHashMap<>();
 
+  /** The queues in which each late session was found, until it is renewed or has ended. */
+  private final Map<Long, Set<QueueName>> blocking = new ConcurrentHashMap<>();
+
   /**
    * A counter, for how long others have seen it, and when it was first seen here: after the answer,
    * so at least as late as its change. In another history, later heartbeats may be missing.
    */
   private record Observation(
-      String history, long beats, long silentMillis, long atNanos, boolean isLate) {
+      String history, long beats, long ttlMillis, long silentMillis, long atNanos, boolean isLate) {
     long seenMillis() {
       return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - atNanos);
     }
@@ -143,8 +149,13 @@ final class Expiry {
       present.add(session);
       Observation first = observed.get(session);
       if (first == null || first.beats != beats || !first.history.equals(row.text(6))) {
-        first = new Observation(row.text(6), beats, row.number(4), System.nanoTime(), row.flag(5));
+        first =
+            new Observation(
+                row.text(6), beats, row.number(2), row.number(4), System.nanoTime(), row.flag(5));
         observed.put(session, first);
+      }
+      if (!row.flag(5)) {
+        blocking.remove(session);
       }
       if (row.flag(3) || first.silentMillis + first.seenMillis() >= row.number(2)) {
         end(session, beats, false)
@@ -157,6 +168,7 @@ final class Expiry {
       }
     }
     observed.keySet().retainAll(present);
+    blocking.keySet().retainAll(present);
     return present.size();
   }
 
@@ -180,6 +192,21 @@ final class Expiry {
                     ? CompletableFuture.completedFuture(settled)
                     : CompletableFuture.runAsync(() -> {}, SOON)
                         .thenCompose(none -> awaitEnd(late, untilNanos)));
+  }
+
+  void blocks(Long[] late, Set<QueueName> queues) {
+    for (Long session : late) {
+      blocking.computeIfAbsent(session, any -> ConcurrentHashMap.newKeySet()).addAll(queues);
+    }
+  }
+
+  /** How long it may take to end the late sessions of a queue, with time for the requests. */
+  Duration pending(QueueName queue, Duration reserve) {
+    return observed.entrySet().stream()
+        .filter(one -> blocking.getOrDefault(one.getKey(), Set.of()).contains(queue))
+        .map(one -> reserve.plusMillis(one.getValue().ttlMillis))
+        .max(Comparator.naturalOrder())
+        .orElse(Duration.ZERO);
   }
 
   /** Leaves what this client has seen of late sessions to the next one. */

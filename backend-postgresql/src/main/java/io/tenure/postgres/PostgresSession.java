@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -92,7 +93,7 @@ final class PostgresSession implements StoreSession {
       Map<QueueName, EntrySpec> specs, Supplier<CompletableFuture<List<Row>>> request) {
     return store
         .ofAcquire(request.get())
-        .thenCompose(rows -> withoutDead(rows, request))
+        .thenCompose(rows -> withoutDead(specs.keySet(), rows, request))
         .thenCompose(
             rows ->
                 enqueuing
@@ -103,13 +104,13 @@ final class PostgresSession implements StoreSession {
 
   /** Gives the entries of sessions that seem to be dead the time to end. */
   private CompletableFuture<List<Row>> withoutDead(
-      List<Row> rows, Supplier<CompletableFuture<List<Row>>> request) {
+      Set<QueueName> queues, List<Row> rows, Supplier<CompletableFuture<List<Row>>> request) {
     Long[] late = Enqueuing.late(rows);
     // The entries exist, so a failure from here on must not be reported as not done.
     return late.length == 0
         ? completedFuture(rows)
         : store
-            .awaitEnd(late)
+            .awaitEnd(queues, late)
             .thenCompose(settled -> settled ? request.get() : completedFuture(rows))
             .exceptionally(
                 error -> {

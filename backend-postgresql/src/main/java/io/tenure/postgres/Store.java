@@ -103,8 +103,14 @@ final class Store implements StoreConnection {
   }
 
   /** See {@link Expiry#awaitEnd}. */
-  CompletableFuture<Boolean> awaitEnd(Long[] late) {
+  CompletableFuture<Boolean> awaitEnd(Set<QueueName> queues, Long[] late) {
+    expiry.blocks(late, queues);
     return expiry.awaitEnd(late, System.nanoTime() + patience().toNanos());
+  }
+
+  @Override
+  public Duration pendingExpiry(QueueName queue) {
+    return expiry.pending(queue, spec.requestTimeout().plusSeconds(2));
   }
 
   /** How long a request waits for others, so that it is still answered in time. */

@@ -2,14 +2,18 @@ package io.tenure.postgres;
 
 import static io.tenure.testkit.Eventually.answer;
 import static io.tenure.testkit.Eventually.eventually;
+import static io.tenure.testkit.Eventually.throughout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
+import io.tenure.Lease;
 import io.tenure.spi.Detail;
 import io.tenure.spi.QueueView;
 import io.tenure.testkit.server.NeedsStore;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,6 +42,10 @@ class ExpiryTest extends WithDatabase {
   }
 
   private void plantDeadHolder(String renewedIn) {
+    plantDeadHolder(renewedIn, TTL);
+  }
+
+  private void plantDeadHolder(String renewedIn, Duration ttl) {
     database.execute(
         """
       INSERT INTO tenure_session (id, client, ttl_millis, renewed)
@@ -45,7 +53,7 @@ class ExpiryTest extends WithDatabase {
       INSERT INTO tenure_entry (queue, revision, id, kind, session, together, payload)
         SELECT 'default/lock/x', nextval('tenure_revision'), repeat('0', 32), 'w', id, 1, ''
         FROM tenure_session WHERE client = 'dead'"""
-            .formatted(TTL.toMillis(), renewedIn));
+            .formatted(ttl.toMillis(), renewedIn));
   }
 
   /** As a job of cron does that does not wait. */
@@ -85,5 +93,19 @@ class ExpiryTest extends WithDatabase {
     List<QueueView> views = new CopyOnWriteArrayList<>();
     patient.store(url).watch(X, Detail.NAMES, views::add, error -> {});
     eventually(() -> assertThat(views).anyMatch(view -> view.entries().isEmpty()));
+  }
+
+  @Test
+  @Tag("full")
+  void aSingleAttemptLastsForATtlThatIsLongerThanItsRequestTimeout() throws InterruptedException {
+    CoordinationClient client =
+        patient.client(
+            Patient.builder(PostgresBackend.connect(url)).requestTimeout(Duration.ofSeconds(20)));
+    client.lock("first").acquire();
+    plantDeadHolder("-1 day", Duration.ofHours(1));
+    CompletableFuture<Optional<Lease>> attempt = client.lock("x").tryAcquireAsync();
+    throughout(Duration.ofSeconds(21), () -> assertThat(attempt).isNotDone());
+    database.execute("UPDATE tenure_session SET ttl_millis = 1000 WHERE client = 'dead'");
+    assertThat(answer(attempt)).isPresent();
   }
 }

@@ -2,6 +2,7 @@ package io.tenure.spi;
 
 import io.tenure.Subscription;
 import io.tenure.Versioned;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -75,6 +76,18 @@ public interface StoreConnection extends AutoCloseable {
    */
   default int maxBytesAtOnce() {
     return 256 * 1024;
+  }
+
+  /**
+   * Tells whether the last enqueue into a queue has found a session that seems to be dead, on a
+   * store where only clients that wait end sessions. A single attempt to acquire then waits to make
+   * sure: there may be no other clients. Does no I/O.
+   *
+   * @param queue the queue
+   * @return how long it may take until that session is ended; zero if there is none, as by default
+   */
+  default Duration pendingExpiry(QueueName queue) {
+    return Duration.ZERO;
   }
 
   /**

@@ -10,6 +10,7 @@ import io.tenure.spi.QueueView;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreSession;
 import io.tenure.spi.WriteOutcome;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -23,6 +24,11 @@ final class FaultyConnection implements StoreConnection {
   FaultyConnection(CallInterceptor interceptor, StoreConnection real) {
     this.interceptor = interceptor;
     this.real = real;
+  }
+
+  @Override
+  public Duration pendingExpiry(QueueName queue) {
+    return real.pendingExpiry(queue);
   }
 
   @Override

@@ -267,6 +267,7 @@ public final class QueuedLock implements DistributedLock {
     private final Consumer<Runnable> deliverer;
     private final Contender contender;
     private boolean settled;
+    private boolean awaitsExpiry;
     private Scheduler.Cancellable timer = () -> {};
 
     /**
@@ -352,10 +353,21 @@ public final class QueuedLock implements DistributedLock {
 
     @Override
     public boolean blocked() {
-      if (!timeout.waits()) {
+      if (timeout.waits() || awaitsExpiry) {
+        return true;
+      }
+      long expiryNanos = 0;
+      for (QueueName queue : contender.terms.queues()) {
+        expiryNanos = Math.max(expiryNanos, context.store.pendingExpiry(queue).toNanos());
+      }
+      awaitsExpiry = expiryNanos > 0;
+      if (awaitsExpiry) {
+        timer.cancel();
+        timer = context.after(expiryNanos, this::timeOut);
+      } else {
         settle(Optional.empty());
       }
-      return timeout.waits();
+      return awaitsExpiry;
     }
 
     @Override
