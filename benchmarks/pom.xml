@@ -22,6 +22,10 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
     <module.name>io.tenure.benchmarks</module.name>
+    <db-scheduler.version>16.7.0</db-scheduler.version>
+    <shedlock.version>7.6.0</shedlock.version>
+    <spring.version>7.1.0</spring.version>
+    <spring-integration.version>7.2.0</spring-integration.version>
   </properties>
 
   <dependencyManagement>
@@ -31,6 +35,12 @@
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
         <version>2.48.0</version>
+      </dependency>
+      <!-- Spring needs a newer one than Consul's client. -->
+      <dependency>
+        <groupId>commons-logging</groupId>
+        <artifactId>commons-logging</artifactId>
+        <version>1.3.5</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -47,6 +57,10 @@
     <dependency>
       <groupId>io.tenure</groupId>
       <artifactId>tenure-backend-inmemory</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tenure</groupId>
+      <artifactId>tenure-backend-postgresql</artifactId>
     </dependency>
     <dependency>
       <groupId>io.tenure</groupId>
@@ -84,6 +98,48 @@
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.github.kagkarlsson</groupId>
+      <artifactId>db-scheduler</artifactId>
+      <version>${db-scheduler.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-core</artifactId>
+      <version>${shedlock.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-provider-jdbc-template</artifactId>
+      <version>${shedlock.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-sql-support</artifactId>
+      <version>${shedlock.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-jdbc</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-tx</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
+      <version>${spring-integration.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-jdbc</artifactId>
+      <version>${spring-integration.version}</version>
     </dependency>
     <!-- The servers are those of the tests. -->
     <dependency>
@@ -217,6 +273,7 @@
     <profile>
       <id>performance</id>
       <properties>
+        <performance.main>LockComparison</performance.main>
         <performance.args>--stores=etcd,zookeeper,consul --uses=100000 --locks=10000 --page=../docs/performance.md</performance.args>
       </properties>
       <build>
@@ -233,7 +290,7 @@
                 </goals>
                 <configuration>
                   <executable>${java.home}/bin/java</executable>
-                  <commandlineArgs>-cp %classpath io.tenure.benchmarks.locks.LockComparison ${performance.args}</commandlineArgs>
+                  <commandlineArgs>-cp %classpath io.tenure.benchmarks.locks.${performance.main} ${performance.args}</commandlineArgs>
                 </configuration>
               </execution>
             </executions>

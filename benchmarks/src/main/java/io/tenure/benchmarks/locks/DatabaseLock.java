@@ -1,0 +1,185 @@
+package io.tenure.benchmarks.locks;
+
+import com.github.kagkarlsson.scheduler.SchedulerName;
+import com.github.kagkarlsson.scheduler.SystemClock;
+import com.github.kagkarlsson.scheduler.TaskResolver;
+import com.github.kagkarlsson.scheduler.event.SchedulerListeners;
+import com.github.kagkarlsson.scheduler.jdbc.JdbcTaskRepository;
+import com.github.kagkarlsson.scheduler.task.Execution;
+import com.github.kagkarlsson.scheduler.task.helper.OneTimeTask;
+import com.github.kagkarlsson.scheduler.task.helper.Tasks;
+import io.tenure.CoordinationClient;
+import io.tenure.postgres.PostgresBackend;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import java.util.function.Function;
+import javax.sql.DataSource;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
+import org.springframework.integration.jdbc.lock.DefaultLockRepository;
+import org.springframework.integration.jdbc.lock.JdbcLockRegistry;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+
+/** The locks in PostgreSQL that are compared. */
+enum DatabaseLock {
+  ADVISORY("`pg_advisory_lock`", DatabaseLock::advisory),
+  RAW("INSERT + DELETE", DatabaseLock::raw),
+  SHEDLOCK("ShedLock", DatabaseLock::shedLock),
+  SPRING("Spring Integration", DatabaseLock::spring),
+  DB_SCHEDULER("db-scheduler", DatabaseLock::dbScheduler),
+  TENURE("Tenure", DatabaseLock::tenure);
+
+  /** Spring Integration's default. The others that poll get the same. */
+  static final long POLL_MILLIS = 100;
+
+  private static final Duration TTL = Duration.ofMinutes(2);
+
+  /** The columns that the peers use, without optional indexes. */
+  static final String TABLES =
+      """
+      CREATE TABLE raw (name text PRIMARY KEY);
+      CREATE TABLE shedlock (name text PRIMARY KEY, locked_by text, locked_at timestamp,
+        lock_until timestamp);
+      CREATE TABLE int_lock (lock_key text, region text, client_id text, created_date timestamp,
+        expired_after timestamp, PRIMARY KEY (lock_key, region));
+      CREATE TABLE scheduled_tasks (task_name text, task_instance text, task_data bytea,
+        version bigint, picked boolean, picked_by text, consecutive_failures int,
+        execution_time timestamptz, last_heartbeat timestamptz, last_success timestamptz,
+        last_failure timestamptz, PRIMARY KEY (task_name, task_instance))""";
+
+  final String title;
+  final Function<DataSource, Client> client;
+
+  /** One replica. Thread-safe. */
+  interface Client extends AutoCloseable {
+    /** Waits for the lock; the same thread closes the result. */
+    AutoCloseable acquire(String name) throws Exception;
+
+    @Override
+    default void close() {}
+  }
+
+  DatabaseLock(String title, Function<DataSource, Client> client) {
+    this.title = title;
+    this.client = client;
+  }
+
+  private static <T> T poll(Callable<Optional<T>> attempt) throws Exception {
+    Optional<T> found = attempt.call();
+    while (found.isEmpty()) {
+      Thread.sleep(POLL_MILLIS);
+      found = attempt.call();
+    }
+    return found.get();
+  }
+
+  private static int execute(Connection connection, String sql, String name) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      statement.setString(1, name);
+      statement.execute();
+      return statement.getUpdateCount();
+    }
+  }
+
+  private static Client advisory(DataSource pool) {
+    return name -> {
+      Connection connection = pool.getConnection();
+      execute(connection, "SELECT pg_advisory_lock(hashtext(?))", name);
+      return () -> {
+        try (connection) {
+          execute(connection, "SELECT pg_advisory_unlock(hashtext(?))", name);
+        }
+      };
+    };
+  }
+
+  private static Client raw(DataSource pool) {
+    JdbcTemplate jdbc = new JdbcTemplate(pool);
+    return name -> {
+      poll(
+          () ->
+              Optional.of(jdbc.update("INSERT INTO raw VALUES (?) ON CONFLICT DO NOTHING", name))
+                  .filter(rows -> rows == 1));
+      return () -> jdbc.update("DELETE FROM raw WHERE name = ?", name);
+    };
+  }
+
+  private static Client shedLock(DataSource pool) {
+    LockProvider provider =
+        new JdbcTemplateLockProvider(
+            JdbcTemplateLockProvider.Configuration.builder()
+                .withJdbcTemplate(new JdbcTemplate(pool))
+                .usingDbTime()
+                .build());
+    return name ->
+        poll(() -> provider.lock(new LockConfiguration(Instant.now(), name, TTL, Duration.ZERO)))
+            ::unlock;
+  }
+
+  private static Client spring(DataSource pool) {
+    DefaultLockRepository repository = new DefaultLockRepository(pool);
+    repository.setTransactionManager(new DataSourceTransactionManager(pool));
+    repository.afterPropertiesSet();
+    repository.afterSingletonsInstantiated();
+    JdbcLockRegistry registry = new JdbcLockRegistry(repository, TTL);
+    return name -> {
+      Lock lock = registry.obtain(name);
+      lock.lockInterruptibly();
+      return lock::unlock;
+    };
+  }
+
+  /** It has no locks: these are its requests for one run of a task, without its threads. */
+  private static Client dbScheduler(DataSource pool) {
+    OneTimeTask<Void> task = Tasks.oneTime("job").execute((instance, context) -> {});
+    SystemClock clock = new SystemClock();
+    JdbcTaskRepository tasks =
+        new JdbcTaskRepository(
+            pool,
+            false,
+            "scheduled_tasks",
+            new TaskResolver(SchedulerListeners.NOOP, clock, List.of(task)),
+            new SchedulerName.Fixed("replica"),
+            false,
+            clock);
+    Set<String> known = ConcurrentHashMap.newKeySet();
+    return name -> {
+      if (known.add(name)) {
+        tasks.createIfNotExists(task.schedulableInstance(name));
+      }
+      Execution picked =
+          poll(() -> tasks.getExecution("job", name).flatMap(due -> tasks.pick(due, clock.now())));
+      return () -> tasks.reschedule(picked, clock.now(), clock.now(), null, 0);
+    };
+  }
+
+  private static Client tenure(DataSource pool) {
+    CoordinationClient client =
+        CoordinationClient.builder(PostgresBackend.using(pool))
+            .leaseTtl(TTL)
+            .requestTimeout(TTL.dividedBy(3))
+            .build();
+    return new Client() {
+      @Override
+      public AutoCloseable acquire(String name) throws InterruptedException {
+        return client.lock(name).acquire();
+      }
+
+      @Override
+      public void close() {
+        client.close();
+      }
+    };
+  }
+}
