@@ -142,6 +142,9 @@
                 <!-- It comes with jetcd. Only tests name it, so that their servers listen on loopback. -->
                 <dependency>io.grpc:grpc-netty</dependency>
               </ignoredUsedUndeclaredDependencies>
+              <ignoredNonTestScopedDependencies>
+                <dependency>io.grpc:grpc-netty</dependency>
+              </ignoredNonTestScopedDependencies>
             </configuration>
           </execution>
         </executions>
