@@ -30,7 +30,7 @@ public final class Schedules {
   }
 
   /**
-   * Starts with seed 1, every store in turn, every kind of fault.
+   * Starts with seed 1, memory, etcd, ZooKeeper and Consul in turn, every kind of fault.
    *
    * @param count how many schedules
    * @return these schedules
@@ -40,7 +40,7 @@ public final class Schedules {
     if (count < 1) {
       throw new IllegalArgumentException("at least one schedule is run, but this is " + count);
     }
-    return new Schedules(count, 1, List.of(StoreProfile.values()), setup -> setup);
+    return new Schedules(count, 1, StoreProfile.DEFAULTS, setup -> setup);
   }
 
   /**

@@ -50,7 +50,7 @@ public @interface SimulatedTest {
   /**
    * The stores, which the seeds take in turn.
    *
-   * @return empty for all
+   * @return empty for memory, etcd, ZooKeeper and Consul
    */
   StoreProfile[] profiles() default {};
 

@@ -39,7 +39,7 @@ public final class Simulation {
    * @throws SimulationFailure if a check failed, with a minimal set of faults
    */
   public static SimulationResult run(long seed, Consumer<Simulation> scenario) {
-    StoreProfile[] all = StoreProfile.values();
+    StoreProfile[] all = StoreProfile.DEFAULTS.toArray(StoreProfile[]::new);
     return on(all[Math.floorMod(seed, all.length)]).run(seed, scenario);
   }
 

@@ -3,6 +3,7 @@ package io.tenure.testkit.sim;
 import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.spi.Traits;
 import java.time.Duration;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /**
@@ -34,6 +35,11 @@ public enum StoreProfile {
   KUBERNETES(
       false,
       traits("Kubernetes", 2_000, 3_600_000, 1.25, 2_000, 64, "number in the Lease's annotation"));
+
+  /**
+   * Those that seeds use in rotation. It never grows: a seed that a user has noted keeps its store.
+   */
+  static final List<StoreProfile> DEFAULTS = List.of(MEMORY, ETCD, ZOOKEEPER, CONSUL);
 
   private static final Duration ZOOKEEPER_TICK = Duration.ofSeconds(2);
 

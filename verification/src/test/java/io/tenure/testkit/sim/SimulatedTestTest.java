@@ -1,10 +1,5 @@
 package io.tenure.testkit.sim;
 
-import static io.tenure.testkit.Eventually.failure;
-import io.tenure.testkit.sim.StoreProfile;
-import io.tenure.testkit.sim.SimulatedTest;
-import io.tenure.testkit.sim.Simulation;
-import io.tenure.testkit.sim.SimulationFailure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
@@ -147,15 +142,15 @@ class SimulatedTestTest {
   }
 
   @Test
-  void aTestRunsItsSchedulesOnEveryStoreAndTheFirstOneAgain() {
+  void aTestRunsItsSchedulesOnTheDefaultStoresAndTheFirstOneAgain() {
     assertThat(failure("pass")).isEmpty();
 
     assertThat(SEEN).hasSize(9);
     assertThat(SEEN.subList(0, 8)).extracting(Seen::chance).doesNotHaveDuplicates();
     assertThat(SEEN.subList(0, 8))
         .extracting(Seen::profile)
-        .contains(StoreProfile.values())
-        .endsWith(StoreProfile.ZOOKEEPER);
+        .endsWith(
+            StoreProfile.ETCD, StoreProfile.ZOOKEEPER, StoreProfile.CONSUL, StoreProfile.MEMORY);
     assertThat(SEEN.get(8)).isEqualTo(SEEN.get(0));
     assertThat(SEEN).extracting(Seen::kinds).containsOnly(EnumSet.allOf(FaultKind.class));
   }
