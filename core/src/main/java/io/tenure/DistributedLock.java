@@ -40,8 +40,8 @@ public interface DistributedLock {
   Lease acquire() throws InterruptedException;
 
   /**
-   * Tries once, without waiting for other holders. Does I/O. On PostgreSQL, where nothing expires
-   * by itself, it waits for about a TTL if a holder seems to be dead.
+   * Tries once, without waiting for other holders. Does I/O. On PostgreSQL and Kubernetes, where
+   * nothing expires by itself, it waits for about a TTL if a holder seems to be dead.
    *
    * @return the lease, or empty if another entry is ahead
    * @throws InterruptedException if the thread is interrupted; nothing is held and no entry is left

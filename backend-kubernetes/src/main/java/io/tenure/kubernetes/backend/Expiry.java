@@ -317,6 +317,13 @@ final class Expiry {
         .completeOnTimeout(false, patienceNanos, TimeUnit.NANOSECONDS);
   }
 
+  /** How long it may take to end a session; empty unless it seems to be dead. */
+  Optional<Duration> pending(String session) {
+    return Optional.ofNullable(observed.get(session))
+        .filter(Observation::isLate)
+        .map(seen -> seen.lease().ttl());
+  }
+
   /** Stops looking, and leaves what this client has seen of late sessions to the next one. */
   CompletableFuture<?> close() {
     closed = true;

@@ -14,6 +14,8 @@ import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
 import io.tenure.spi.WriteOutcome;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -183,6 +185,15 @@ final class Store implements StoreConnection {
   @Override
   public int maxBytesAtOnce() {
     return MOST_BYTES;
+  }
+
+  @Override
+  public Duration pendingExpiry(QueueName queue) {
+    return cache.newest().annotations().queue(queue.path()).entries().stream()
+        .flatMap(entry -> expiry.pending(entry.session()).stream())
+        .max(Comparator.naturalOrder())
+        .map(spec.requestTimeout()::plus)
+        .orElse(Duration.ZERO);
   }
 
   @Override

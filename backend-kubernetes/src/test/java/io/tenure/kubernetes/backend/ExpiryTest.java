@@ -5,6 +5,7 @@ import static io.tenure.testkit.Eventually.eventually;
 import static io.tenure.testkit.Eventually.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.Subscription;
 import io.tenure.spi.ClientSpec;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,6 +52,18 @@ class ExpiryTest extends StoreTest {
 
     assertThat(client("next").lock("x").tryAcquire()).as("a single attempt").isPresent();
     assertThat(System.nanoTime() - begun).isGreaterThanOrEqualTo(TTL.toNanos());
+  }
+
+  /** The enqueue itself waits for half a request timeout only. */
+  @Test
+  @Tag("full")
+  void aSingleAttemptOutlastsADeadHolderWithALongerTtl() throws InterruptedException {
+    Duration ttl = Duration.ofSeconds(10);
+    shorten(holder(), ttl, Instant.EPOCH);
+    CoordinationClient pod =
+        closing(settings("pod", cluster.builder()).requestTimeout(ttl).build());
+
+    assertThat(pod.lock("x").tryAcquire()).isPresent();
   }
 
   /** Each is a CronJob's pod: it looks for a tenth of the TTL, and ends. */
