@@ -140,6 +140,6 @@ class EnqueueTest extends ContenderFixture {
     assertThat(store.asked()).as("which may still apply it").containsExactly("enqueue 1");
 
     store.enqueued(1, 7);
-    assertThat(store.asked()).containsExactly("remove 1");
+    assertThat(store.asked()).containsExactly("withdraw 1");
   }
 }
