@@ -17,6 +17,8 @@ import io.tenure.etcd.EtcdBackend;
 import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;
+import io.tenure.spi.StoreAccess;
+import io.tenure.spi.StoreAddress;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.Traits;
 import io.tenure.zookeeper.ZooKeeperBackend;
@@ -184,11 +186,17 @@ final class ReferenceTest {
             EtcdBackend.connect("http://localhost:1"),
             ZooKeeperBackend.connect("localhost:1"),
             ConsulBackend.connect("http://localhost:1"),
-            InMemoryBackend.create());
+            InMemoryBackend.create(),
+            StoreAddress.parse("store", "postgresql://localhost:1/a", "").connect(StoreAccess.NONE),
+            StoreAddress.parse("store", "kubernetes://localhost:1/a", "")
+                .connect(StoreAccess.NONE));
     for (int store = 0; store < stores.size(); store++) {
       Traits traits = stores.get(store).traits();
       String takeover =
-          (traits.expiryFactor() == 1 ? "TTL + " : "2 TTL + ") + text(traits.expirySlack());
+          (traits.expiryFactor() == 1
+                  ? "TTL + "
+                  : (traits.expiryFactor() + " TTL + ").replace(".0", ""))
+              + text(traits.expirySlack());
       assertThat(listed.get("shortest TTL").get(store + 1)).startsWith(text(traits.minTtl()));
       assertThat(listed.get("longest TTL").get(store + 1)).startsWith(text(traits.maxTtl()));
       assertThat(listed.get("takeover after a crash, at most").get(store + 1)).startsWith(takeover);
