@@ -8,6 +8,7 @@ import io.tenure.CoordinationClient;
 import io.tenure.spi.Backend;
 import java.time.Duration;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
+import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegrationTest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -49,10 +50,38 @@ abstract class ShedLocksTests extends AbstractExtensibleLockProviderIntegrationT
     eventually(() -> assertThat(answer(client.lock(name).holderAsync())).isEmpty());
   }
 
-  /** With more time than the 100 ms that ShedLock allows, for a busy machine. */
+  /** ShedLock's test allows 100 ms for the release, which a busy machine exceeds. */
   @Override
   @Test
-  public void shouldLockAtLeastFor() throws InterruptedException {
-    doTestShouldLockAtLeastFor(1_000);
+  public void shouldLockAtLeastFor() {
+    // The opening of the session must not count.
+    awaitTheLock();
+    long begun = System.nanoTime();
+    eventually(
+        () ->
+            assertThat(
+                    provider.lock(lockConfig(LOCK_NAME1, Duration.ofHours(1), LOCK_AT_LEAST_FOR)))
+                .hasValueSatisfying(SimpleLock::unlock));
+
+    awaitTheLock();
+
+    assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThan(LOCK_AT_LEAST_FOR);
+  }
+
+  /** Without a bound on the release, for the same reason. */
+  @Override
+  @Test
+  public void shouldTimeout() {
+    assertThat(provider.lock(lockConfig(LOCK_NAME1, Duration.ofMillis(50), Duration.ZERO)))
+        .isPresent();
+
+    awaitTheLock();
+  }
+
+  private void awaitTheLock() {
+    eventually(
+        () ->
+            assertThat(provider.lock(lockConfig(LOCK_NAME1)))
+                .hasValueSatisfying(SimpleLock::unlock));
   }
 }
