@@ -146,6 +146,13 @@
   </build>
 
   <profiles>
+    <!-- Its slow tests start many JVMs themselves. -->
+    <profile>
+      <id>full</id>
+      <properties>
+        <surefire.forks>1</surefire.forks>
+      </properties>
+    </profile>
     <!-- For the script examples/drill, which runs this program itself. -->
     <profile>
       <id>drill</id>

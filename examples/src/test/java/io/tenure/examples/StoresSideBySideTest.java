@@ -8,6 +8,9 @@ import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +23,20 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  */
 @Tag("full")
 final class StoresSideBySideTest {
+  /** Each starts four JVMs, and more of them starve each other on two cores. */
+  private static final Semaphore AT_ONCE = new Semaphore(2);
+
   @TempDir private Path temporary;
+
+  @BeforeEach
+  void awaitRoom() {
+    AT_ONCE.acquireUninterruptibly();
+  }
+
+  @AfterEach
+  void makeRoom() {
+    AT_ONCE.release();
+  }
 
   @Test
   @NeedsStore("etcd")

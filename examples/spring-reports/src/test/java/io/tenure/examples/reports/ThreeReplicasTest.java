@@ -153,8 +153,10 @@ class ThreeReplicasTest {
   /** The latest due time whose end is recorded in etcd. */
   private Instant done() throws InterruptedException {
     try (CoordinationClient client =
-        CoordinationClient.create(
-            EtcdBackend.builder(etcd.url()).user("root", "secret".toCharArray()).build())) {
+        CoordinationClient.builder(
+                EtcdBackend.builder(etcd.url()).user("root", "secret".toCharArray()).build())
+            .requestTimeout(Duration.ofMinutes(1))
+            .build()) {
       String record = client.cells().get("schedule:reports").orElseThrow().text();
       return Instant.parse(record.replaceFirst("^done=(\\S+).*$", "$1"));
     }
