@@ -4,11 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tenure.spi.StoreException.Outcome;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -38,12 +40,13 @@ import org.jspecify.annotations.Nullable;
  * @param <A> its answer
  */
 public final class RequestGroups<Q, A> {
-  private static final long GROUP_TIMEOUT_MILLIS = 100;
+  private static final Duration GROUP_TIMEOUT = Duration.ofMillis(100);
 
   private final int maxSize;
   private final boolean overlap;
   private final Function<List<Q>, CompletionStage<List<A>>> store;
   private final Executor groupTimeout;
+  private final Optional<Lockstep<Q>> lockstep;
 
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -58,6 +61,10 @@ public final class RequestGroups<Q, A> {
   @GuardedBy("lock")
   private int inFlightCount;
 
+  /** The newest group that was answered in lockstep. */
+  @GuardedBy("lock")
+  private @Nullable Lingering lingering;
+
   /** One timer at a time, since it wakes a thread. */
   @GuardedBy("lock")
   private boolean timerRuns;
@@ -71,6 +78,12 @@ public final class RequestGroups<Q, A> {
   /** Requests that were sent together; {@code over} is done when others need not wait any more. */
   private record InFlight(int count, CompletableFuture<@Nullable Void> over) {}
 
+  /** See {@link #inLockstep}; {@code linger} runs a short task after that time. */
+  record Lockstep<Q>(Function<Q, ?> kind, Executor linger) {}
+
+  /** An answered group, which is over as soon as so many requests wait. */
+  private record Lingering(int awaited, CompletableFuture<@Nullable Void> over) {}
+
   /**
    * Starts with no request in flight. Requests wait for the answer to others for 200 ms at most.
    *
@@ -82,13 +95,7 @@ public final class RequestGroups<Q, A> {
    */
   public RequestGroups(
       int maxSize, boolean overlap, Function<List<Q>, CompletionStage<List<A>>> store) {
-    // On the timer's own thread: sending does not block.
-    this(
-        maxSize,
-        overlap,
-        store,
-        CompletableFuture.delayedExecutor(
-            GROUP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS, Runnable::run));
+    this(maxSize, overlap, store, after(GROUP_TIMEOUT));
   }
 
   /**
@@ -106,11 +113,52 @@ public final class RequestGroups<Q, A> {
       boolean overlap,
       Function<List<Q>, CompletionStage<List<A>>> store,
       Executor groupTimeout) {
+    this(maxSize, overlap, store, groupTimeout, Optional.empty());
+  }
+
+  RequestGroups(
+      int maxSize,
+      boolean overlap,
+      Function<List<Q>, CompletionStage<List<A>>> store,
+      Executor groupTimeout,
+      Optional<Lockstep<Q>> lockstep) {
+    this.lockstep = lockstep;
     this.maxSize = maxSize;
     this.overlap = overlap;
     this.store = requireNonNull(store, "store");
     this.groupTimeout = requireNonNull(groupTimeout, "groupTimeout");
     this.size = maxSize;
+  }
+
+  /**
+   * Creates groups for a store in which a transaction costs much more than a further request inside
+   * it. Only requests of one kind are sent together, that of the oldest. After their answer, the
+   * next group lingers until as many new requests have come. So busy callers fall into step and
+   * share each transaction; otherwise two halves of them would take turns.
+   *
+   * <p>The answer to a single request delays nothing, unless others wait already. Requests wait for
+   * the answer to others for 200 ms for each kind at most.
+   *
+   * @param maxSize the maximum number of requests in a group
+   * @param kind returns equal values for requests that may be sent together; must not block
+   * @param linger how long to wait for new requests at most; less than a request takes
+   * @param store sends a group, as for the constructors
+   * @param <Q> a request
+   * @param <A> its answer
+   * @return groups that do not overlap, with no request in flight
+   */
+  public static <Q, A> RequestGroups<Q, A> inLockstep(
+      int maxSize,
+      Function<Q, ?> kind,
+      Duration linger,
+      Function<List<Q>, CompletionStage<List<A>>> store) {
+    Lockstep<Q> lockstep = new Lockstep<>(requireNonNull(kind, "kind"), after(linger));
+    return new RequestGroups<>(maxSize, false, store, after(GROUP_TIMEOUT), Optional.of(lockstep));
+  }
+
+  /** On the timer's own thread: sending does not block. */
+  private static Executor after(Duration delay) {
+    return CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run);
   }
 
   /**
@@ -122,11 +170,19 @@ public final class RequestGroups<Q, A> {
    */
   public CompletableFuture<A> send(QueueName queue, Q request) {
     CompletableFuture<A> answer = new CompletableFuture<>();
+    Lingering ended = null;
     lock.lock();
     try {
       waiting.add(new Request<>(queue, request, answer));
+      if (lingering != null && waiting.size() >= lingering.awaited()) {
+        ended = lingering;
+        lingering = null;
+      }
     } finally {
       lock.unlock();
+    }
+    if (ended != null) {
+      ended.over().complete(null);
     }
     sendWaiting();
     return answer;
@@ -149,16 +205,36 @@ public final class RequestGroups<Q, A> {
         startTimer();
         return;
       }
-      groups = groups(waiting);
-      sent = new InFlight(waiting.size(), new CompletableFuture<>());
-      waiting = new ArrayList<>();
+      List<Request<Q, A>> taken = take();
+      groups = groups(taken);
+      sent = new InFlight(taken.size(), new CompletableFuture<>());
       inFlight.add(sent);
       inFlightCount += sent.count();
+      if (!waiting.isEmpty()) {
+        startTimer();
+      }
     } finally {
       lock.unlock();
     }
     sent.over().thenRun(() -> next(sent));
     groups.forEach(group -> send(group, sent.over()));
+  }
+
+  /** Takes all requests that wait, or in lockstep those of the oldest one's kind. */
+  @GuardedBy("lock")
+  private List<Request<Q, A>> take() {
+    List<Request<Q, A>> all = waiting;
+    waiting = new ArrayList<>();
+    if (lockstep.isEmpty()) {
+      return all;
+    }
+    Function<Q, ?> kind = lockstep.get().kind();
+    Object oldest = kind.apply(all.get(0).content());
+    List<Request<Q, A>> taken = new ArrayList<>();
+    for (Request<Q, A> request : all) {
+      (oldest.equals(kind.apply(request.content())) ? taken : waiting).add(request);
+    }
+    return taken;
   }
 
   /** After the delay, requests do not wait any more for those that are in flight now. */
@@ -220,6 +296,7 @@ public final class RequestGroups<Q, A> {
         .whenComplete(
             (answers, error) -> {
               adaptSize(group.size(), error);
+              boolean lingers = error == null && lockstep.isPresent() && linger(group.size(), over);
               for (int i = 0; i < group.size(); i++) {
                 Request<Q, A> request = group.get(i);
                 if (error == null) {
@@ -231,8 +308,26 @@ public final class RequestGroups<Q, A> {
                 }
               }
               // Afterwards, so that the requests that follow from these answers form one group.
-              over.complete(null);
+              if (lingers && !over.isDone()) {
+                lockstep.orElseThrow().linger().execute(() -> over.complete(null));
+              } else {
+                over.complete(null);
+              }
             });
+  }
+
+  /** Begins to count the requests that follow from answers; false if that is of no use. */
+  private boolean linger(int answers, CompletableFuture<@Nullable Void> over) {
+    lock.lock();
+    try {
+      int awaited = waiting.size() + answers;
+      if (awaited > 1) {
+        lingering = new Lingering(awaited, over);
+      }
+      return awaited > 1;
+    } finally {
+      lock.unlock();
+    }
   }
 
   private void adaptSize(int sent, @Nullable Throwable error) {
