@@ -1,69 +1,72 @@
 package io.tenure.postgres;
 
+import static java.util.Collections.nCopies;
+
+import io.tenure.postgres.Enqueuing.Added;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.RequestGroups;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 
-/** The enqueues and removals of one session. Those that wait together share a transaction. */
+/**
+ * The enqueues and removals of one session. Enqueues that wait together share a transaction, and so
+ * do removals: the server needs as long for a transaction as for ten more changes inside it.
+ */
 final class Changes {
   private static final int MOST_AT_ONCE = 32;
 
-  private static final Sql ADD = Sql.transaction(Entries.LOCK, Enqueuing.EACH);
-  private static final Sql REMOVE = Sql.transaction(Entries.LOCK, Entries.REMOVE);
-  private static final Sql BOTH = Sql.transaction(Entries.LOCK, Entries.REMOVE, Enqueuing.EACH);
+  /** Enough for callers that are ready to wake up and come back. */
+  private static final Duration LINGER = Duration.ofNanos(250_000);
 
   private final Enqueuing enqueuing;
-  private final RequestGroups<Change, List<Row>> groups;
+  private final RequestGroups<Change, Result> groups;
 
   /** Has one of the two. */
   private record Change(QueueName queue, Optional<EntrySpec> added, Optional<Entry> removed) {}
 
+  /** What a transaction has done, by the paths of the queues: it has one change for each. */
+  private record Result(Map<String, Added> added, Set<String> removed) {}
+
   Changes(Store store, Enqueuing enqueuing) {
     this.enqueuing = enqueuing;
     this.groups =
-        new RequestGroups<>(
-            MOST_AT_ONCE, false, group -> store.ask(connection -> run(connection, group)));
+        RequestGroups.inLockstep(
+            MOST_AT_ONCE,
+            change -> change.added.isPresent(),
+            LINGER,
+            group -> store.ask(connection -> nCopies(group.size(), run(connection, group))));
   }
 
-  /** Returns the queue's rows of {@link Enqueuing#EACH}. */
-  CompletableFuture<List<Row>> add(QueueName queue, EntrySpec spec) {
-    return groups.send(queue, new Change(queue, Optional.of(spec), Optional.empty()));
+  /** Empty if this request has not added the entry; see {@link Enqueuing#each}. */
+  CompletableFuture<Optional<Added>> add(QueueName queue, EntrySpec spec) {
+    return groups
+        .send(queue, new Change(queue, Optional.of(spec), Optional.empty()))
+        .thenApply(result -> Optional.ofNullable(result.added.get(queue.path())));
   }
 
-  /** Returns the entry's row of {@link Entries#REMOVE}. */
-  CompletableFuture<List<Row>> remove(Entry entry) {
-    return groups.send(
-        entry.queue(), new Change(entry.queue(), Optional.empty(), Optional.of(entry)));
+  /** False if the entry was gone, or if a transaction keeps it. */
+  CompletableFuture<Boolean> remove(Entry entry) {
+    return groups
+        .send(entry.queue(), new Change(entry.queue(), Optional.empty(), Optional.of(entry)))
+        .thenApply(result -> result.removed.contains(entry.queue().path()));
   }
 
-  private List<List<Row>> run(Connection connection, List<Change> group) throws SQLException {
-    Map<QueueName, EntrySpec> added = new LinkedHashMap<>();
-    List<Entry> removed = new ArrayList<>();
-    for (Change change : group) {
-      change.added.ifPresent(spec -> added.put(change.queue, spec));
-      change.removed.ifPresent(removed::add);
+  private Result run(Connection connection, List<Change> group) throws SQLException {
+    if (group.get(0).removed.isPresent()) {
+      List<Entry> entries = group.stream().map(change -> change.removed.orElseThrow()).toList();
+      return new Result(Map.of(), Entries.remove(connection, entries));
     }
-    Map<String, Object> values = new HashMap<>(enqueuing.values(added));
-    values.putAll(Entries.removal(removed));
-    values.put("locked", Entries.paths(group.stream().map(Change::queue)));
-    Sql sql = removed.isEmpty() ? ADD : added.isEmpty() ? REMOVE : BOTH;
-    // A group has one change for each queue, and after the locks each row begins with its queue.
-    Map<String, List<Row>> rows =
-        sql.run(connection, values).stream()
-            .skip(1)
-            .flatMap(List::stream)
-            .collect(Collectors.groupingBy(row -> row.text(0)));
-    return group.stream().map(change -> rows.getOrDefault(change.queue.path(), List.of())).toList();
+    Map<QueueName, EntrySpec> specs = new LinkedHashMap<>();
+    group.forEach(change -> specs.put(change.queue, change.added.orElseThrow()));
+    return new Result(enqueuing.each(connection, specs), Set.of());
   }
 }

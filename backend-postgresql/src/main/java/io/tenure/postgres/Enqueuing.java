@@ -1,12 +1,19 @@
 package io.tenure.postgres;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.groupingBy;
+
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.QueueName;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,59 +21,68 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Adds the entries of one session. */
 final class Enqueuing {
-  /** OFFSET keeps the planner from a join, which would read what is below the floors. */
-  private static final String WITH_PRESENT =
+  private static final String FLOORS = "(SELECT each(:queues) queue, each(:floors) floor) n";
+
+  private static final String WANTED =
       """
-      WITH n AS (SELECT * FROM unnest(:queues, :floors, :ids, :kinds, :payloads)
-        n (queue, floor, id, kind, payload)),
-      live AS (%s),
-      present AS (SELECT e.* FROM n, LATERAL (
-        SELECT ctid AS place, queue, revision, id, kind, session FROM tenure_entry
-        WHERE queue = n.queue AND revision >= n.floor OFFSET 0) e WHERE (TABLE live))
+      (SELECT each(:queues) queue, each(:floors) floor, each(:ids) id, each(:kinds) kind,
+        each(:payloads) payload) n""";
+
+  /**
+   * The rows of the queues, and whether their sessions seem to be dead. Here and below, OFFSET
+   * keeps the planner from a join, which would read what is below the floors.
+   */
+  private static final String PRESENT =
       """
-          .formatted(Sessions.STATE);
+      SELECT e.* FROM %s, LATERAL (
+        SELECT queue, revision, id, kind, session, NULL, EXISTS (SELECT FROM tenure_session s
+          WHERE s.id = session AND s.id <> :session AND %s OFFSET 0)
+        FROM tenure_entry WHERE queue = n.queue AND revision >= n.floor
+        ORDER BY revision OFFSET 0) e"""
+          .formatted(FLOORS, Expiry.isLate(1));
 
-  /** The gaps: the revision, the size of a set, its condition, and lateness. */
-  private static final String INSERT =
-      WITH_PRESENT
-          + """
-      , missing AS (SELECT * FROM n WHERE (TABLE live)
-        AND NOT EXISTS (SELECT FROM present WHERE queue = n.queue AND id = n.id OFFSET 0)
-        AND NOT EXISTS (SELECT FROM tenure_withdrawn
-          WHERE session = :session AND queue = n.queue AND id = n.id OFFSET 0)),
-      added AS (
-        INSERT INTO tenure_entry (queue, revision, id, kind, session, together, payload)
-        SELECT queue, %s, id, kind, :session, %s, payload FROM missing WHERE %s
-        RETURNING queue, revision, id, kind, session)
-      SELECT queue, revision, id, kind, session, NULL, EXISTS (SELECT FROM tenure_session s
-        WHERE s.id = session AND s.id <> :session AND %s OFFSET 0) FROM present
-      UNION ALL SELECT *, NULL, false FROM added ORDER BY revision""";
+  /** Whether no other request has added the entry, or has withdrawn it. */
+  private static final String IS_NEW =
+      """
+      NOT EXISTS (SELECT FROM tenure_entry
+        WHERE queue = n.queue AND revision >= n.floor AND id = n.id OFFSET 0)
+      AND NOT EXISTS (SELECT FROM tenure_withdrawn
+        WHERE session = :session AND queue = n.queue AND id = n.id OFFSET 0)""";
 
-  /** Independent entries, each with a revision of its own. Needs the locks of their queues. */
-  static final String EACH =
-      INSERT.formatted("nextval('tenure_revision')", "1", "true", Expiry.isLate(1));
+  /**
+   * Independent entries, each with a revision of its own. The queues are read before, when most of
+   * them are empty. So there must not be two entries for one queue.
+   */
+  private static final Sql EACH =
+      Sql.locked(Entries.LOCK, PRESENT, insert("nextval('tenure_revision')", "1", IS_NEW));
 
-  /** A set of entries, after the removal of what is left of an earlier attempt. */
+  /**
+   * A set of entries, after the removal of what is left of an earlier attempt. The session's state
+   * comes last: if it is live then, it was so for all statements.
+   */
   private static final Sql ALL =
-      Sql.transaction(
+      Sql.locked(
           Entries.LOCK,
-          WITH_PRESENT
-              + """
-          , own AS (SELECT place FROM present JOIN n USING (queue, id) WHERE session = :session)
+          """
+          WITH own AS (SELECT e.* FROM %s, LATERAL (SELECT ctid AS place FROM tenure_entry
+            WHERE queue = n.queue AND revision >= n.floor AND id = n.id AND session + 0 = :session
+            OFFSET 0) e)
           DELETE FROM tenure_entry WHERE ctid = ANY (ARRAY (TABLE own))
-            AND (SELECT count(*) FROM own) < cardinality(:queues)""",
-          INSERT.formatted(
+            AND (SELECT count(*) FROM own) < cardinality(:queues) AND (%s)"""
+              .formatted(WANTED, Sessions.STATE),
+          insert(
               "(SELECT nextval('tenure_revision'))",
               "cardinality(:queues)",
-              "(SELECT count(*) FROM missing) = cardinality(:queues)",
-              Expiry.isLate(1)));
+              "(SELECT bool_and(%s) FROM %s)".formatted(IS_NEW, WANTED)),
+          PRESENT,
+          Sessions.STATE);
 
   /**
    * The lock first, so that a request that is applied later finds the withdrawal. It is deleted
    * with the session. The sum keeps the planner from the index of sessions, which has no floor.
    */
   private static final Sql WITHDRAW =
-      Sql.transaction(
+      Sql.locked(
           Entries.LOCK,
           """
           INSERT INTO tenure_withdrawn (session, queue, id)
@@ -97,11 +113,18 @@ final class Enqueuing {
     return floors.getOrDefault(queue, 0L);
   }
 
-  /** The parameters of {@link #EACH}. */
-  Map<String, Object> values(Map<QueueName, EntrySpec> specs) {
+  /** Returns the queue and the revision of each new entry. Adds none unless the session is live. */
+  private static String insert(String revision, String together, String condition) {
+    return """
+        INSERT INTO tenure_entry (queue, revision, id, kind, session, together, payload)
+        SELECT queue, %s, id, kind, :session, %s, payload FROM %s WHERE (%s) AND %s
+        RETURNING queue, revision"""
+        .formatted(revision, together, WANTED, Sessions.STATE, condition);
+  }
+
+  private Map<String, ?> values(Map<QueueName, EntrySpec> specs) {
     return Map.of(
         "queues", Entries.paths(specs.keySet().stream()),
-        "locked", Entries.paths(specs.keySet().stream()),
         "floors", specs.keySet().stream().map(this::floor).toArray(Long[]::new),
         "ids", specs.values().stream().map(EntrySpec::id).toArray(String[]::new),
         "kinds", specs.values().stream().map(EntrySpec::kind).toArray(String[]::new),
@@ -109,45 +132,86 @@ final class Enqueuing {
         "session", session);
   }
 
-  /** Adds all entries or none, and returns the rows of their queues. */
-  List<Row> all(Connection connection, Map<QueueName, EntrySpec> specs) throws SQLException {
-    return ALL.last(connection, values(specs));
-  }
+  /**
+   * The answers to an enqueue, and the other sessions in its queues that seem to be dead.
+   *
+   * @param enqueued for each queue
+   */
+  record Added(List<Enqueued> enqueued, Long[] late) {}
 
-  /** The other sessions in these queues that seem to be dead. */
-  static Long[] late(List<Row> rows) {
-    return rows.stream().filter(row -> row.flag(6)).map(row -> row.number(4)).toArray(Long[]::new);
-  }
-
-  /** Finds the entries in the rows of their queues; empty if one is missing. */
-  Optional<List<Enqueued>> answers(List<Row> rows, Map<QueueName, EntrySpec> specs) {
-    List<Entry> entries = Entries.entries(rows);
-    List<Enqueued> answers = new ArrayList<>();
-    specs.forEach(
-        (queue, spec) ->
-            answer(entries.stream().filter(entry -> entry.queue().equals(queue)).toList(), spec)
-                .ifPresent(answers::add));
-    return answers.size() == specs.size() ? Optional.of(answers) : Optional.empty();
-  }
-
-  private Optional<Enqueued> answer(List<Entry> queue, EntrySpec spec) {
-    for (int i = 0; i < queue.size(); i++) {
-      Entry entry = queue.get(i);
-      if (entry.id().equals(spec.id()) && entry.locator().equals(Long.toString(session))) {
-        if (floors.size() >= MOST_FLOORS) {
-          floors.clear();
-        }
-        floors.merge(entry.queue(), queue.get(0).revision(), Math::max);
-        return Optional.of(new Enqueued(entry, queue.subList(0, i), entry.revision()));
-      }
+  /**
+   * Adds entries that do not depend on each other.
+   *
+   * @return those that this request has added, by the paths of their queues. For the others, {@link
+   *     #all} finds out why not
+   */
+  Map<String, Added> each(Connection connection, Map<QueueName, EntrySpec> specs)
+      throws SQLException {
+    List<List<Row>> found = EACH.run(connection, values(specs));
+    Map<String, List<Row>> present = found.get(0).stream().collect(groupingBy(row -> row.text(0)));
+    Map<String, Added> added = new HashMap<>();
+    for (Row row : found.get(1)) {
+      QueueName queue = new QueueName(row.text(0));
+      Entry own = own(queue, requireNonNull(specs.get(queue)), row.number(1));
+      List<Row> ahead = present.getOrDefault(row.text(0), List.of());
+      added.put(
+          row.text(0), new Added(List.of(enqueued(own, Entries.entries(ahead))), late(ahead)));
     }
-    return Optional.empty();
+    return added;
+  }
+
+  private Entry own(QueueName queue, EntrySpec spec, long revision) {
+    String locator = Long.toString(session);
+    return new Entry(queue, spec.id(), spec.kind(), revision, revision, locator, Optional.empty());
+  }
+
+  /**
+   * Adds all entries or none, or finds them.
+   *
+   * @throws StoreException if the session has ended, or an entry must not be created
+   */
+  Added all(Connection connection, Map<QueueName, EntrySpec> specs) throws SQLException {
+    List<List<Row>> found = ALL.run(connection, values(specs));
+    Sessions.check(session, found.get(2));
+    List<Entry> entries = Entries.entries(found.get(1));
+    List<Enqueued> answers = new ArrayList<>();
+    specs.forEach((queue, spec) -> answers.add(enqueued(find(entries, queue, spec), entries)));
+    return new Added(answers, late(found.get(1)));
+  }
+
+  private Entry find(List<Entry> entries, QueueName queue, EntrySpec spec) {
+    return entries.stream()
+        .filter(entry -> entry.queue().equals(queue) && entry.id().equals(spec.id()))
+        .filter(entry -> entry.locator().equals(Long.toString(session)))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new StoreException(
+                    Outcome.REFUSED,
+                    spec + " in " + queue + " was withdrawn, or belongs to another session"));
+  }
+
+  private Enqueued enqueued(Entry own, List<Entry> entries) {
+    List<Entry> ahead =
+        entries.stream()
+            .filter(entry -> entry.queue().equals(own.queue()) && entry.revision() < own.revision())
+            .sorted(Comparator.comparingLong(Entry::revision))
+            .toList();
+    if (floors.size() >= MOST_FLOORS) {
+      floors.clear();
+    }
+    floors.merge(own.queue(), (ahead.isEmpty() ? own : ahead.get(0)).revision(), Math::max);
+    return new Enqueued(own, ahead, own.revision());
+  }
+
+  private static Long[] late(List<Row> rows) {
+    return rows.stream().filter(row -> row.flag(6)).map(row -> row.number(4)).toArray(Long[]::new);
   }
 
   boolean withdraw(Connection connection, QueueName queue, String id) throws SQLException {
     Map<String, ?> values =
         Map.of(
-            "locked",
+            "queues",
             new String[] {queue.path()},
             "queue",
             queue.path(),

@@ -1,5 +1,7 @@
 package io.tenure.postgres;
 
+import static java.util.stream.Collectors.toSet;
+
 import io.tenure.spi.Detail;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntrySpec;
@@ -10,6 +12,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The rows of queues, which any client may read, change and remove. */
@@ -24,7 +27,7 @@ final class Entries {
   static final String LOCK =
       """
       SELECT pg_advisory_xact_lock(key) FROM (
-        SELECT hashtextextended(unnest(:locked), 74656) AS key ORDER BY key) keys""";
+        SELECT hashtextextended(each(:queues), 74656) AS key ORDER BY key) keys""";
 
   /**
    * For a deleted row named "gone". Under the queue's lock, either this finds the waiter, or the
@@ -51,22 +54,24 @@ final class Entries {
           WHERE queue >= :directory || '/' AND queue < :directory || '0'
             AND strpos(substr(queue, length(:directory) + 2), '/') = 0""");
 
-  /**
-   * Has a row for each entry that was there: its queue, and whether it is gone now. It does not
-   * wait for a user's transaction that keeps one.
-   */
-  static final String REMOVE =
-      """
-      WITH found AS (SELECT e.* FROM unnest(:left, :revisions, :leavers) n (queue, revision, id),
-        LATERAL (SELECT ctid AS place, queue FROM tenure_entry
-          WHERE queue = n.queue AND revision = n.revision AND id = n.id OFFSET 0) e),
-      deleted AS (DELETE FROM tenure_entry gone WHERE ctid = ANY (ARRAY (
-        SELECT ctid FROM tenure_entry WHERE ctid = ANY (ARRAY (SELECT place FROM found))
-        FOR UPDATE SKIP LOCKED)) RETURNING queue, %s)
-      SELECT queue, queue = ANY (ARRAY (SELECT queue FROM deleted)) FROM found"""
-          .formatted(NOTIFY_WAITER);
+  /** It does not wait for a user's transaction that keeps a row. */
+  private static final Sql REMOVE =
+      Sql.locked(
+          LOCK,
+          """
+          DELETE FROM tenure_entry gone WHERE ctid = ANY (ARRAY (
+            SELECT (SELECT ctid FROM tenure_entry
+              WHERE queue = n.queue AND revision = n.revision AND id = n.id FOR UPDATE SKIP LOCKED)
+            FROM (SELECT each(:queues) queue, each(:revisions) revision, each(:ids) id) n))
+          RETURNING queue,
+          """
+              + NOTIFY_WAITER);
 
-  private static final Sql REMOVE_ONE = Sql.transaction(LOCK, REMOVE);
+  private static final Sql FIND =
+      Sql.transaction(
+          """
+          SELECT 1 FROM tenure_entry
+          WHERE queue = :queue AND revision = :revision AND id = :id""");
 
   private static final Sql UPDATE =
       Sql.transaction(
@@ -123,22 +128,25 @@ final class Entries {
     return queues.map(QueueName::path).toArray(String[]::new);
   }
 
-  /** The parameters of {@link #REMOVE}. */
-  static Map<String, Object> removal(List<Entry> entries) {
-    String[] queues = paths(entries.stream().map(Entry::queue));
-    return Map.of(
-        "locked",
-        queues,
-        "left",
-        queues,
-        "revisions",
-        entries.stream().map(Entry::revision).toArray(Long[]::new),
-        "leavers",
-        entries.stream().map(Entry::id).toArray(String[]::new));
+  /**
+   * Removes entries of different queues.
+   *
+   * @return the paths of the queues in which it has. Other entries were gone, or a transaction
+   *     keeps them
+   */
+  static Set<String> remove(Connection connection, List<Entry> entries) throws SQLException {
+    Map<String, ?> values =
+        Map.of(
+            "queues", paths(entries.stream().map(Entry::queue)),
+            "revisions", entries.stream().map(Entry::revision).toArray(Long[]::new),
+            "ids", entries.stream().map(Entry::id).toArray(String[]::new));
+    return REMOVE.last(connection, values).stream().map(row -> row.text(0)).collect(toSet());
   }
 
-  static List<Row> remove(Connection connection, Entry entry) throws SQLException {
-    return REMOVE_ONE.last(connection, removal(List.of(entry)));
+  static boolean exists(Connection connection, Entry entry) throws SQLException {
+    Map<String, ?> values =
+        Map.of("queue", entry.queue().path(), "revision", entry.revision(), "id", entry.id());
+    return !FIND.last(connection, values).isEmpty();
   }
 
   static boolean update(Connection connection, Entry entry, byte[] payload) throws SQLException {

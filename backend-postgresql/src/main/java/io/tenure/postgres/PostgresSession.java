@@ -3,6 +3,7 @@ package io.tenure.postgres;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.tenure.Subscription;
+import io.tenure.postgres.Enqueuing.Added;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntryListener;
@@ -22,10 +23,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A session: a row that the heartbeats change. */
@@ -80,53 +79,44 @@ final class PostgresSession implements StoreSession {
 
   @Override
   public CompletionStage<Enqueued> enqueue(QueueName queue, EntrySpec spec) {
-    return add(Map.of(queue, spec), () -> changes.add(queue, spec)).thenApply(all -> all.get(0));
+    Map<QueueName, EntrySpec> specs = Map.of(queue, spec);
+    CompletableFuture<Added> request =
+        changes
+            .add(queue, spec)
+            .thenCompose(
+                added ->
+                    added.map(CompletableFuture::completedFuture).orElseGet(() -> addAll(specs)));
+    return withoutDead(specs, request).thenApply(added -> added.enqueued().get(0));
   }
 
   @Override
   public CompletionStage<List<Enqueued>> enqueueAll(Map<QueueName, EntrySpec> specs) {
     Map<QueueName, EntrySpec> copy = new LinkedHashMap<>(specs);
-    return add(copy, () -> store.ask(connection -> enqueuing.all(connection, copy)));
+    return withoutDead(copy, addAll(copy)).thenApply(Added::enqueued);
   }
 
-  private CompletableFuture<List<Enqueued>> add(
-      Map<QueueName, EntrySpec> specs, Supplier<CompletableFuture<List<Row>>> request) {
-    return store
-        .ofAcquire(request.get())
-        .thenCompose(rows -> withoutDead(specs.keySet(), rows, request))
-        .thenCompose(
-            rows ->
-                enqueuing
-                    .answers(rows, specs)
-                    .map(CompletableFuture::completedFuture)
-                    .orElseGet(() -> explain(specs)));
+  private CompletableFuture<Added> addAll(Map<QueueName, EntrySpec> specs) {
+    return store.ask(connection -> enqueuing.all(connection, specs));
   }
 
   /** Gives the entries of sessions that seem to be dead the time to end. */
-  private CompletableFuture<List<Row>> withoutDead(
-      Set<QueueName> queues, List<Row> rows, Supplier<CompletableFuture<List<Row>>> request) {
-    Long[] late = Enqueuing.late(rows);
-    // The entries exist, so a failure from here on must not be reported as not done.
-    return late.length == 0
-        ? completedFuture(rows)
-        : store
-            .awaitEnd(queues, late)
-            .thenCompose(settled -> settled ? request.get() : completedFuture(rows))
-            .exceptionally(
-                error -> {
-                  throw new StoreException(
-                      Outcome.UNKNOWN, String.valueOf(error.getMessage()), error);
-                });
+  private CompletableFuture<Added> withoutDead(
+      Map<QueueName, EntrySpec> specs, CompletableFuture<Added> request) {
+    return store
+        .ofAcquire(request)
+        .thenCompose(
+            added -> added.late().length == 0 ? completedFuture(added) : afterEnd(specs, added));
   }
 
-  private <T> CompletableFuture<T> explain(Map<QueueName, EntrySpec> missing) {
-    return store.ask(
-        connection -> {
-          Sessions.check(connection, key);
-          throw new StoreException(
-              Outcome.REFUSED,
-              "an entry of " + missing + " was withdrawn, or belongs to another session");
-        });
+  /** The entries exist, so a failure from here on must not be reported as not done. */
+  private CompletableFuture<Added> afterEnd(Map<QueueName, EntrySpec> specs, Added added) {
+    return store
+        .awaitEnd(specs.keySet(), added.late())
+        .thenCompose(settled -> settled ? addAll(specs) : completedFuture(added))
+        .exceptionally(
+            error -> {
+              throw new StoreException(Outcome.UNKNOWN, String.valueOf(error.getMessage()), error);
+            });
   }
 
   @Override
@@ -139,7 +129,7 @@ final class PostgresSession implements StoreSession {
 
   @Override
   public CompletionStage<Boolean> remove(Entry own) {
-    return store.remove(() -> changes.remove(own), System.nanoTime());
+    return store.remove(own, () -> changes.remove(own), System.nanoTime());
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.sql.SQLTransientConnectionException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +49,7 @@ final class Requests {
   private final AtomicLong obtained = new AtomicLong();
 
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition changed = lock.newCondition();
+  private final Condition ended = lock.newCondition();
 
   @GuardedBy("lock")
   private final Queue<Request<?>> waiting = new ArrayDeque<>();
@@ -61,8 +62,12 @@ final class Requests {
   @GuardedBy("lock")
   private int alive;
 
+  /**
+   * Wakes the threads that wait for a request, the one that worked last first: its connection has
+   * the warm caches, and the others end if they are not needed.
+   */
   @GuardedBy("lock")
-  private int idle;
+  private final Deque<Condition> idle = new ArrayDeque<>();
 
   @GuardedBy("lock")
   private boolean closed;
@@ -128,12 +133,12 @@ final class Requests {
         return;
       }
       waiting.add(request);
-      if (waiting.size() > idle && running < maxThreads) {
+      if (!idle.isEmpty()) {
+        idle.pop().signal();
+      } else if (running < maxThreads) {
         running++;
         alive++;
         threads.newThread(this::work).start();
-      } else {
-        changed.signal();
       }
     } finally {
       lock.unlock();
@@ -195,7 +200,7 @@ final class Requests {
       lock.lock();
       try {
         alive--;
-        changed.signalAll();
+        ended.signalAll();
       } finally {
         lock.unlock();
       }
@@ -206,9 +211,7 @@ final class Requests {
   private Optional<Request<?>> next() {
     lock.lock();
     try {
-      idle++;
       awaitRequest();
-      idle--;
       Optional<Request<?>> next = Optional.ofNullable(waiting.poll());
       if (next.isEmpty()) {
         running--;
@@ -222,9 +225,15 @@ final class Requests {
   @GuardedBy("lock")
   private void awaitRequest() {
     long leftNanos = TimeUnit.SECONDS.toNanos(IDLE_SECONDS);
+    Condition needed = lock.newCondition();
     try {
       while (waiting.isEmpty() && !closed && leftNanos > 0) {
-        leftNanos = changed.awaitNanos(leftNanos);
+        idle.push(needed);
+        try {
+          leftNanos = needed.awaitNanos(leftNanos);
+        } finally {
+          idle.remove(needed);
+        }
       }
     } catch (InterruptedException e) {
       log.debug("a thread of the PostgreSQL backend was interrupted", e);
@@ -341,7 +350,7 @@ final class Requests {
     lock.lock();
     try {
       while (alive > 0 && leftNanos > 0) {
-        leftNanos = changed.awaitNanos(leftNanos);
+        leftNanos = ended.awaitNanos(leftNanos);
       }
     } finally {
       lock.unlock();
@@ -354,7 +363,7 @@ final class Requests {
     lock.lock();
     try {
       closed = true;
-      changed.signalAll();
+      idle.forEach(Condition::signal);
     } finally {
       lock.unlock();
     }

@@ -9,12 +9,17 @@ import org.jspecify.annotations.Nullable;
 
 /** A row of an answer. Columns count from 0. */
 record Row(@Nullable Object[] values) {
-  /** Reads the rows of each statement that returns some, in the order of the statements. */
-  static List<List<Row>> all(PreparedStatement executed) throws SQLException {
+  /**
+   * Reads the rows of each statement that returns some, in the order of the statements.
+   *
+   * @param skipped how many of these are left out at the beginning
+   */
+  static List<List<Row>> all(PreparedStatement executed, int skipped) throws SQLException {
     List<List<Row>> answers = new ArrayList<>();
+    int seen = 0;
     boolean hasRows = executed.getResultSet() != null;
     while (hasRows || executed.getUpdateCount() >= 0) {
-      if (hasRows) {
+      if (hasRows && seen++ >= skipped) {
         answers.add(read(executed.getResultSet()));
       }
       hasRows = executed.getMoreResults();

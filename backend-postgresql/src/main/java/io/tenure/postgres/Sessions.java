@@ -33,8 +33,6 @@ final class Sessions {
           """
               + IS_CURRENT);
 
-  private static final Sql READ = Sql.transaction(STATE);
-
   private Sessions() {}
 
   /** Like {@link #STATE}, for an expression. */
@@ -49,10 +47,6 @@ final class Sessions {
 
   static void renew(Connection connection, long session) throws SQLException {
     check(session, HEARTBEAT.last(connection, Map.of("session", session)));
-  }
-
-  static void check(Connection connection, long session) throws SQLException {
-    check(session, READ.last(connection, Map.of("session", session)));
   }
 
   /** Throws unless the answer to {@link #STATE} says that the session is live. */

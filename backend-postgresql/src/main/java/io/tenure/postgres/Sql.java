@@ -3,7 +3,6 @@ package io.tenure.postgres;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -12,6 +11,10 @@ import java.util.regex.Pattern;
 /**
  * One or several statements with parameters such as {@code :queue}, which are sent together: one
  * round trip.
+ *
+ * <p>In a select list, {@code each(:queues)} gives a row for each element of an array. If all such
+ * arrays have one element, the statements are sent with plain parameters instead: the server sets
+ * up each plan anew for every execution, and those with arrays take it a third longer.
  */
 final class Sql {
   /**
@@ -32,20 +35,31 @@ final class Sql {
           WHEN 'off' THEN 'on' ELSE current_setting('synchronous_commit') END, true);
       """;
 
-  private static final Pattern PARAMETER = Pattern.compile("(?<!:):([a-z]+)");
+  private static final Pattern PARAMETER = Pattern.compile("(each\\()?(?<!:):([a-z]+)");
 
-  private final String text;
-  private final List<String> parameters = new ArrayList<>();
+  private final String forMany;
+  private final String forOne;
+  private final List<Parameter> parameters;
 
-  /** The answers of {@link #BEGIN}. */
+  /** How many answers at the beginning are of no use. */
   private final int skipped;
 
-  private Sql(String text, int skipped) {
-    Matcher names = PARAMETER.matcher(text);
-    while (names.find()) {
-      parameters.add(names.group(1));
+  private record Parameter(String name, boolean isEach) {
+    Object in(Map<String, ?> values) {
+      Object value = values.get(name);
+      if (value == null) {
+        throw new IllegalArgumentException("no value for " + name);
+      }
+      return value;
     }
-    this.text = names.replaceAll("?");
+  }
+
+  private Sql(String text, int skipped) {
+    Matcher found = PARAMETER.matcher(text);
+    this.parameters =
+        found.results().map(one -> new Parameter(one.group(2), one.group(1) != null)).toList();
+    this.forMany = found.replaceAll(one -> one.group(1) == null ? "?" : "unnest(?");
+    this.forOne = found.replaceAll(one -> one.group(1) == null ? "?" : "(?");
     this.skipped = skipped;
   }
 
@@ -57,6 +71,11 @@ final class Sql {
   /** Statements in one transaction, each of which sees all that was committed before it began. */
   static Sql transaction(String... statements) {
     return new Sql(BEGIN + String.join(";\n", statements) + ";\nCOMMIT", 1);
+  }
+
+  /** A {@link #transaction} that begins with a query for locks, whose rows are left out. */
+  static Sql locked(String locks, String... statements) {
+    return new Sql(BEGIN + locks + ";\n" + String.join(";\n", statements) + ";\nCOMMIT", 2);
   }
 
   /** The beginning of a transaction that {@link #end} continues on the same connection. */
@@ -71,18 +90,28 @@ final class Sql {
 
   /** Returns the rows of each statement that returns some. */
   List<List<Row>> run(Connection connection, Map<String, ?> values) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(text)) {
+    boolean isOne = isOne(values);
+    try (PreparedStatement statement = connection.prepareStatement(isOne ? forOne : forMany)) {
       for (int i = 0; i < parameters.size(); i++) {
-        Object value = values.get(parameters.get(i));
-        if (value == null) {
-          throw new IllegalArgumentException("no value for " + parameters.get(i));
-        }
-        statement.setObject(i + 1, converted(connection, value));
+        Object value = parameters.get(i).in(values);
+        statement.setObject(
+            i + 1,
+            isOne && parameters.get(i).isEach
+                ? ((Object[]) value)[0]
+                : converted(connection, value));
       }
       statement.execute();
-      List<List<Row>> answers = Row.all(statement);
-      return answers.subList(skipped, answers.size());
+      return Row.all(statement, skipped);
     }
+  }
+
+  private boolean isOne(Map<String, ?> values) {
+    for (Parameter parameter : parameters) {
+      if (parameter.isEach && ((Object[]) parameter.in(values)).length != 1) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns the rows of the last statement that returns some. */

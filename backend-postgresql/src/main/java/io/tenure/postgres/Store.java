@@ -1,5 +1,7 @@
 package io.tenure.postgres;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.tenure.Subscription;
 import io.tenure.Versioned;
 import io.tenure.spi.ClientLog;
@@ -123,13 +125,20 @@ final class Store implements StoreConnection {
    * the store for unreachable, and hold back the client's other requests.
    */
   CompletableFuture<Boolean> remove(
-      Supplier<CompletableFuture<List<Row>>> request, long sinceNanos) {
+      Entry entry, Supplier<CompletableFuture<Boolean>> request, long sinceNanos) {
     return request
         .get()
         .thenCompose(
-            rows -> {
-              if (rows.isEmpty() || rows.get(0).flag(1)) {
-                return CompletableFuture.completedFuture(!rows.isEmpty());
+            removed -> removed ? completedFuture(true) : removeIfKept(entry, request, sinceNanos));
+  }
+
+  private CompletableFuture<Boolean> removeIfKept(
+      Entry entry, Supplier<CompletableFuture<Boolean>> request, long sinceNanos) {
+    return ask(connection -> Entries.exists(connection, entry))
+        .thenCompose(
+            kept -> {
+              if (!kept) {
+                return completedFuture(false);
               }
               if (System.nanoTime() - sinceNanos > patience().toNanos()) {
                 throw new StoreException(
@@ -137,7 +146,7 @@ final class Store implements StoreConnection {
                     "a transaction still requires the lease: release it after the commit");
               }
               return CompletableFuture.runAsync(() -> {}, SOON)
-                  .thenCompose(none -> remove(request, sinceNanos));
+                  .thenCompose(none -> remove(entry, request, sinceNanos));
             });
   }
 
@@ -206,7 +215,10 @@ final class Store implements StoreConnection {
   public CompletionStage<Boolean> change(Entry entry, Optional<byte[]> payload) {
     return payload.isPresent()
         ? ask(connection -> Entries.update(connection, entry, payload.get()))
-        : remove(() -> ask(connection -> Entries.remove(connection, entry)), System.nanoTime());
+        : remove(
+            entry,
+            () -> ask(connection -> !Entries.remove(connection, List.of(entry)).isEmpty()),
+            System.nanoTime());
   }
 
   @Override

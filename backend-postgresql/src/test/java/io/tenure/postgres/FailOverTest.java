@@ -14,6 +14,7 @@ import io.tenure.LossReason;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.EntryListener;
+import io.tenure.spi.EntrySpec;
 import io.tenure.spi.Mutation;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.StoreConnection;
@@ -82,7 +83,8 @@ class FailOverTest {
     PostgresBackend backend = PostgresBackend.connect(url);
     Lease lease = new FrozenLease(patient.unaware(backend).lock("x").acquire());
     StoreSession session = answer(patient.store(url).openSession());
-    Enqueued second = answer(session.enqueue(WithDatabase.X, Patient.entry()));
+    EntrySpec spec = Patient.entry();
+    Enqueued second = answer(session.enqueue(WithDatabase.X, spec));
     endReplication();
     failOver();
 
@@ -96,6 +98,7 @@ class FailOverTest {
     eventually(() -> assertRegressed(session.write(Optional.of(second.self()), List.of(write))));
     eventually(
         () -> assertRegressed(session.enqueue(new QueueName("default/lock/y"), Patient.entry())));
+    eventually(() -> assertRegressed(session.enqueue(WithDatabase.X, spec)));
     CompletableFuture<Boolean> watched = new CompletableFuture<>();
     session.watch(
         second.ahead().get(0),

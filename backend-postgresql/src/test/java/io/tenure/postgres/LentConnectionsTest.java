@@ -1,5 +1,6 @@
 package io.tenure.postgres;
 
+import static io.tenure.testkit.Eventually.answer;
 import static io.tenure.testkit.Eventually.eventually;
 import static io.tenure.testkit.Eventually.failure;
 import static io.tenure.testkit.Eventually.throughout;
@@ -12,9 +13,11 @@ import io.tenure.BackendRefusedException;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.spi.ClientSpec;
+import io.tenure.spi.Entry;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
+import io.tenure.spi.StoreSession;
 import io.tenure.testkit.server.NeedsStore;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -28,6 +31,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -131,6 +135,32 @@ class LentConnectionsTest extends WithDatabase {
       throughout(Duration.ofMillis(100), () -> connections.drainTo(taken));
       connections.addAll(taken);
       assertThat(taken).hasSizeLessThan(3);
+    }
+    assertAsBefore(connections);
+  }
+
+  @Test
+  void anEnqueueAndARemovalAreOneRequestEachAlsoBehindAHolder() throws Exception {
+    BlockingQueue<Connection> connections = connections(url);
+    DataSource pool = plainPool(connections);
+    AtomicInteger borrowed = new AtomicInteger();
+    DataSource counted =
+        proxy(
+            DataSource.class,
+            (source, method, none) -> {
+              borrowed.incrementAndGet();
+              return pool.getConnection();
+            });
+    Duration patience = Duration.ofMinutes(10);
+    try (StoreConnection store =
+        PostgresBackend.using(counted)
+            .open(new ClientSpec("a", patience, patience, patience, patience))) {
+      StoreSession session = answer(store.openSession());
+      int before = borrowed.get();
+      Entry holder = answer(session.enqueue(X, Patient.entry())).self();
+      answer(session.enqueue(X, Patient.entry()));
+      answer(session.remove(holder));
+      assertThat(borrowed).hasValue(before + 3);
     }
     assertAsBefore(connections);
   }
