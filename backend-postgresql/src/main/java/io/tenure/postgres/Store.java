@@ -93,7 +93,6 @@ final class Store implements StoreConnection {
           }
           Throwable failure = error instanceof CompletionException ? error.getCause() : error;
           if (failure instanceof NoConnectionException cause && !keeper.isFailing()) {
-
             throw new StoreException(Outcome.REFUSED, String.valueOf(cause.getMessage()), cause);
           }
           throw new CompletionException(failure);
@@ -121,8 +120,9 @@ final class Store implements StoreConnection {
   }
 
   /**
-   * Repeats a removal while a transaction keeps the row. If it failed at once, the core would take
-   * the store for unreachable, and hold back the client's other requests.
+   * Repeats a removal while a transaction keeps the row.
+   *
+   * @param request tries it once, and answers whether it has removed the row
    */
   CompletableFuture<Boolean> remove(
       Entry entry, Supplier<CompletableFuture<Boolean>> request, long sinceNanos) {
@@ -130,6 +130,10 @@ final class Store implements StoreConnection {
         .get()
         .thenCompose(
             removed -> removed ? completedFuture(true) : removeIfKept(entry, request, sinceNanos));
+  }
+
+  CompletableFuture<Boolean> removeOnce(Entry entry) {
+    return ask(connection -> !Entries.remove(connection, List.of(entry)).isEmpty());
   }
 
   private CompletableFuture<Boolean> removeIfKept(
@@ -141,8 +145,7 @@ final class Store implements StoreConnection {
                 return completedFuture(false);
               }
               if (System.nanoTime() - sinceNanos > patience().toNanos()) {
-                throw new StoreException(
-                    Outcome.NOT_DONE,
+                throw new StoreException.InUse(
                     "a transaction still requires the lease: release it after the commit");
               }
               return CompletableFuture.runAsync(() -> {}, SOON)
@@ -215,10 +218,7 @@ final class Store implements StoreConnection {
   public CompletionStage<Boolean> change(Entry entry, Optional<byte[]> payload) {
     return payload.isPresent()
         ? ask(connection -> Entries.update(connection, entry, payload.get()))
-        : remove(
-            entry,
-            () -> ask(connection -> !Entries.remove(connection, List.of(entry)).isEmpty()),
-            System.nanoTime());
+        : remove(entry, () -> removeOnce(entry), System.nanoTime());
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.tenure.postgres;
 
 import static io.tenure.testkit.Eventually.answer;
+import static io.tenure.testkit.Eventually.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +11,9 @@ import io.tenure.LeaseLostException;
 import io.tenure.Schedule;
 import io.tenure.SingletonTask;
 import io.tenure.inmemory.InMemoryBackend;
+import io.tenure.spi.Detail;
+import io.tenure.spi.Entry;
+import io.tenure.spi.StoreException;
 import io.tenure.testkit.Eventually;
 import io.tenure.testkit.server.NeedsStore;
 import java.sql.Connection;
@@ -137,6 +141,17 @@ class RequiredLeaseTest extends WithDatabase {
     releases.forEach(Eventually::answer);
     // Requests that fail make the client's new ones wait.
     assertThat(patient.retries()).isEmpty();
+  }
+
+  @Test
+  void aReleaseThatHasWaitedForLongIsNoOutage() throws Exception {
+    backend.require(transaction, client.lock("x").acquire());
+    Store store = (Store) patient.store(url);
+    Entry kept = answer(store.read(X, Detail.NAMES)).entries().get(0);
+    long longAgoNanos = System.nanoTime() - Duration.ofHours(1).toNanos();
+
+    assertThat(failure(store.remove(kept, () -> store.removeOnce(kept), longAgoNanos)))
+        .isInstanceOf(StoreException.InUse.class);
   }
 
   @Test

@@ -60,4 +60,22 @@ public class StoreException extends RuntimeException {
   public Outcome outcome() {
     return outcome;
   }
+
+  /**
+   * The store has answered, but other work there keeps what the request would change: {@link
+   * Outcome#NOT_DONE}. That is no outage, so the core repeats the request at once, and holds back
+   * no other. A backend reports it only after it has waited for a part of the request's timeout.
+   */
+  public static final class InUse extends StoreException {
+    private static final long serialVersionUID = 1L;
+
+    /**
+     * Creates an exception.
+     *
+     * @param message what is in use, and by what
+     */
+    public InUse(String message) {
+      super(Outcome.NOT_DONE, message);
+    }
+  }
 }

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>What says nothing about the connection has a {@link Backoff} of its own, so that it delays no
  * other request: refusals, entries that others delete, and users' work. So do heartbeats, which
- * must never wait.
+ * must never wait. A request for what is {@linkplain StoreException.InUse in use} has waited in the
+ * backend, and is repeated at once.
  *
  * <p>All methods are called in the lane. Callbacks come in the lane too, never from within the
  * method that causes them.
@@ -252,6 +253,12 @@ public final class RetryGate {
       boolean definite = e.outcome() != Outcome.UNKNOWN && e.outcome() != Outcome.NOT_DONE;
       if (definite || cancelled) {
         end();
+      } else if (e instanceof StoreException.InUse && !closed) {
+        reachable = true;
+        answered();
+        context.needs.missing(this, waiter.what.get(), e);
+        context.events.retrying(waiter.what.get(), 0, e);
+        send();
       } else {
         reachable = false;
         context.needs.missing(this, waiter.what.get(), e);

@@ -72,6 +72,41 @@ class RetryGateTest {
   }
 
   @Test
+  void requestsForWhatIsInUseAreRepeatedAndHoldBackNoOther() {
+    send(3);
+    for (int i = 0; i < 3; i++) {
+      store.fail("read", new StoreException.InUse("a transaction keeps it"));
+    }
+    send(1);
+
+    assertThat(store.asked()).hasSize(4);
+    assertThat(retries()).containsExactly("r0", "r1", "r2");
+    assertThat(results).isEmpty();
+  }
+
+  @Test
+  void aProbeThatFindsSomethingInUseEndsTheOutage() {
+    send(3);
+    failAll();
+    script.time.pass(Script.PAUSE);
+
+    store.fail("read", new StoreException.InUse("a transaction keeps it"));
+
+    assertThat(store.asked()).hasSize(3);
+  }
+
+  @Test
+  void aCancelledRequestForWhatIsInUseEnds() {
+    RetryGate.Request<?> request = send(1).get(0);
+    script.inLane(request::cancel);
+
+    store.fail("read", new StoreException.InUse("a transaction keeps it"));
+
+    assertThat(results).containsExactly("r0 NOT_DONE");
+    assertThat(store.asked()).isEmpty();
+  }
+
+  @Test
   void aDefiniteFailureEndsIt() {
     send(3);
 

@@ -114,7 +114,11 @@ public final class ScriptedStore implements StoreConnection {
   }
 
   public void fail(String what, Outcome outcome) {
-    take(what).completeExceptionally(new StoreException(outcome, "for this test"));
+    fail(what, new StoreException(outcome, "for this test"));
+  }
+
+  void fail(String what, StoreException failure) {
+    take(what).completeExceptionally(failure);
   }
 
   /** Answers a request for an entry in each of two queues; only the second may be blocked. */
