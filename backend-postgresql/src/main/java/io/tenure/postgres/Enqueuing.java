@@ -39,7 +39,7 @@ final class Enqueuing {
           WHERE s.id = session AND s.id <> :session AND %s OFFSET 0)
         FROM tenure_entry WHERE queue = n.queue AND revision >= n.floor
         ORDER BY revision OFFSET 0) e"""
-          .formatted(FLOORS, Expiry.isLate(1));
+          .formatted(FLOORS, ExpiryQueries.isLate(1));
 
   /** Whether no other request has added the entry, or has withdrawn it. */
   private static final String IS_NEW =

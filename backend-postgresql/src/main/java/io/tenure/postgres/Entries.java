@@ -47,6 +47,17 @@ final class Entries {
   private static final Sql READ = Sql.transaction(ROWS);
   private static final Sql READ_AGAIN = Sql.transaction(Sessions.STATE, ROWS);
 
+  private static final Sql LOOK =
+      Sql.transaction(
+          """
+          SELECT (%s), e.revision IS NOT NULL, CASE WHEN w.own THEN e.payload END
+          FROM unnest(:queues, :revisions, :sessions, :own)
+            WITH ORDINALITY w (queue, revision, session, own, nth)
+          LEFT JOIN LATERAL (SELECT revision, payload FROM tenure_entry
+            WHERE queue = w.queue AND revision = w.revision OFFSET 0) e ON true
+          ORDER BY w.nth"""
+              .formatted(Sessions.state("w.session")));
+
   private static final Sql QUEUES =
       Sql.transaction(
           """
@@ -97,6 +108,17 @@ final class Entries {
             Map.of("session", session, "queue", queue.path(), "floor", floor, "payloads", false));
     Sessions.check(session, found.get(0));
     return new QueueView(entries(found.get(1)), 0);
+  }
+
+  /** Returns a row for each watch, as {@link EntryWatch#seen} takes it. */
+  static List<Row> look(Connection connection, List<EntryWatch> watches) throws SQLException {
+    return LOOK.last(
+        connection,
+        Map.of(
+            "queues", paths(watches.stream().map(watch -> watch.entry.queue())),
+            "revisions", watches.stream().map(watch -> watch.entry.revision()).toArray(Long[]::new),
+            "sessions", watches.stream().map(watch -> watch.session).toArray(Long[]::new),
+            "own", watches.stream().map(watch -> watch.own).toArray(Boolean[]::new)));
   }
 
   /** Leaves out what other programs have written. */

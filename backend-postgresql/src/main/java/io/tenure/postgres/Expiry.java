@@ -1,5 +1,6 @@
 package io.tenure.postgres;
 
+import io.tenure.postgres.ExpiryQueries.Suspect;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.QueueName;
 import java.sql.Connection;
@@ -33,52 +34,6 @@ final class Expiry {
   private static final Executor SOON =
       CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS, Runnable::run);
 
-  /**
-   * The sessions to watch: those ahead of this client's entries, and those that seem to be late.
-   * The server's clock only saves reading the others. After a jump, in either direction, a live
-   * session is in this list until its next heartbeat, and a dead one stays.
-   */
-  private static final Sql SUSPECTS =
-      Sql.transaction(
-          """
-          SELECT id, beats, ttl_millis, ended, silent_millis, %s, %s FROM tenure_session
-          WHERE ended OR id = ANY (:watched) OR %s"""
-              .formatted(isLate(1), Tables.HISTORY, isLate(0.3)));
-
-  private static final Sql KEEP =
-      Sql.transaction(
-          """
-          UPDATE tenure_session SET silent_millis = silent_millis + :seen
-          WHERE id = :session AND beats = :beats AND silent_millis = :before""");
-
-  private static final Sql STILL_LATE =
-      Sql.transaction(
-          "SELECT 1 FROM tenure_session WHERE id = ANY (:late) AND NOT ended AND " + isLate(1));
-
-  /**
-   * The session first, so that it cannot be renewed any more. An entry that a user's transaction
-   * keeps remains, and so does the session, until a later attempt.
-   */
-  private static final Sql END =
-      Sql.transaction(
-          """
-          UPDATE tenure_session SET ended = true
-          WHERE id = :session AND NOT ended AND (beats = :beats OR :always)""",
-          """
-          WITH gone AS (
-            DELETE FROM tenure_entry WHERE (queue, revision) IN (
-              SELECT e.queue, e.revision FROM tenure_entry e JOIN tenure_session s ON s.id = e.session
-              WHERE s.id = :session AND s.ended FOR UPDATE OF e SKIP LOCKED)
-            RETURNING queue, revision)
-          SELECT %s FROM gone"""
-              .formatted(Entries.NOTIFY_WAITER),
-          """
-          DELETE FROM tenure_cell WHERE session IN (
-            SELECT id FROM tenure_session WHERE id = :session AND ended)""",
-          """
-          DELETE FROM tenure_session s WHERE id = :session AND ended
-            AND NOT EXISTS (SELECT FROM tenure_entry WHERE session = s.id)""");
-
   private final Requests keeper;
   private final Requests requests;
   private final Tables tables;
@@ -95,19 +50,14 @@ final class Expiry {
    * A counter, for how long others have seen it, and when it was first seen here: after the answer,
    * so at least as late as its change. In another history, later heartbeats may be missing.
    */
-  private record Observation(
-      String history, long beats, long ttlMillis, long silentMillis, long atNanos, boolean isLate) {
+  private record Observation(Suspect read, long atNanos) {
+    boolean isOf(Suspect now) {
+      return read.beats() == now.beats() && read.history().equals(now.history());
+    }
+
     long seenMillis() {
       return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - atNanos);
     }
-  }
-
-  /** SQL: whether a session seems not to be renewed for a part of its TTL, or to be from later. */
-  static String isLate(double part) {
-    return "clock_timestamp() - renewed NOT BETWEEN interval '0'"
-        + " AND ttl_millis * interval '"
-        + part
-        + " milliseconds'";
   }
 
   Expiry(Requests keeper, Requests requests, Tables tables, Watches watches) {
@@ -143,22 +93,19 @@ final class Expiry {
       return 0;
     }
     Set<Long> present = new HashSet<>();
-    for (Row row : SUSPECTS.last(connection, Map.of("watched", watches.sessions()))) {
-      long session = row.number(0);
-      long beats = row.number(1);
+    for (Suspect now : ExpiryQueries.suspects(connection, watches.sessions())) {
+      long session = now.session();
       present.add(session);
       Observation first = observed.get(session);
-      if (first == null || first.beats != beats || !first.history.equals(row.text(6))) {
-        first =
-            new Observation(
-                row.text(6), beats, row.number(2), row.number(4), System.nanoTime(), row.flag(5));
+      if (first == null || !first.isOf(now)) {
+        first = new Observation(now, System.nanoTime());
         observed.put(session, first);
       }
-      if (!row.flag(5)) {
+      if (!now.isLate()) {
         blocking.remove(session);
       }
-      if (row.flag(3) || first.silentMillis + first.seenMillis() >= row.number(2)) {
-        end(session, beats, false)
+      if (now.ended() || first.read.silentMillis() + first.seenMillis() >= now.ttlMillis()) {
+        end(session, now.beats(), false)
             .whenComplete(
                 (done, error) -> {
                   if (error != null) {
@@ -184,7 +131,7 @@ final class Expiry {
         .ask(
             connection -> {
               read(connection);
-              return STILL_LATE.last(connection, Map.of("late", late)).isEmpty();
+              return !ExpiryQueries.isAnyLate(connection, late);
             })
         .thenCompose(
             settled ->
@@ -204,32 +151,21 @@ final class Expiry {
   Duration pending(QueueName queue, Duration reserve) {
     return observed.entrySet().stream()
         .filter(one -> blocking.getOrDefault(one.getKey(), Set.of()).contains(queue))
-        .map(one -> reserve.plusMillis(one.getValue().ttlMillis))
+        .map(one -> reserve.plusMillis(one.getValue().read.ttlMillis()))
         .max(Comparator.naturalOrder())
         .orElse(Duration.ZERO);
   }
 
   /** Leaves what this client has seen of late sessions to the next one. */
   CompletableFuture<Boolean> keep() {
-    if (observed.values().stream().noneMatch(Observation::isLate)) {
+    if (observed.values().stream().noneMatch(seen -> seen.read.isLate())) {
       return CompletableFuture.completedFuture(false);
     }
     return keeper.ask(
         connection -> {
-          for (Map.Entry<Long, Observation> one : observed.entrySet()) {
-            Observation seen = one.getValue();
-            if (seen.isLate) {
-              KEEP.run(
-                  connection,
-                  Map.of(
-                      "session",
-                      one.getKey(),
-                      "beats",
-                      seen.beats,
-                      "before",
-                      seen.silentMillis,
-                      "seen",
-                      seen.seenMillis()));
+          for (Observation seen : observed.values()) {
+            if (seen.read.isLate()) {
+              ExpiryQueries.keep(connection, seen.read, seen.seenMillis());
             }
           }
           return true;
@@ -245,7 +181,7 @@ final class Expiry {
   CompletableFuture<Boolean> end(long session, long beats, boolean always) {
     return requests.ask(
         connection -> {
-          END.run(connection, Map.of("session", session, "beats", beats, "always", always));
+          ExpiryQueries.end(connection, session, beats, always);
           return true;
         });
   }

@@ -32,7 +32,6 @@ final class PostgresSession implements StoreSession {
   private final Store store;
   private final long key;
   private final Duration ttl;
-
   private final Watches watches;
   private final Enqueuing enqueuing;
   private final Changes changes;
@@ -41,7 +40,6 @@ final class PostgresSession implements StoreSession {
     this.store = store;
     this.key = key;
     this.ttl = ttl;
-
     this.watches = watches;
     this.enqueuing = new Enqueuing(key);
     this.changes = new Changes(store, enqueuing);

@@ -22,7 +22,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import org.postgresql.PGConnection;
 
 /**
  * Runs requests on a few threads with a connection each. Threads and connections exist only while
@@ -275,14 +274,11 @@ final class Requests {
     return used;
   }
 
-  /**
-   * Finds out without a round trip whether the server has ended an idle connection, for example by
-   * a restart: its last message is there then. Notifications would be lost.
-   */
+  /** A connection that listens is not checked: it would lose its notifications. */
   private boolean isOpen(Opened opened) {
     try {
       if (!listens) {
-        opened.connection.unwrap(PGConnection.class).getNotifications();
+        Notifications.checkOpen(opened.connection);
       }
       return true;
     } catch (SQLException e) {
@@ -305,7 +301,6 @@ final class Requests {
     try {
       connection.setAutoCommit(true);
       connection.setNetworkTimeout(Runnable::run, (int) timeout.toMillis() + EXTRA_MILLIS);
-
       return opened;
     } catch (SQLException | RuntimeException e) {
       opened.close();

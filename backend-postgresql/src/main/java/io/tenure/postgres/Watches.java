@@ -9,13 +9,10 @@ import io.tenure.spi.QueueName;
 import io.tenure.spi.QueueView;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,9 +20,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-import org.postgresql.PGConnection;
-import org.postgresql.PGNotification;
 
 /**
  * All watches of a client. While there are any, it waits for notifications on the connection that
@@ -38,22 +32,6 @@ final class Watches {
 
   /** An uncontended acquire and its release would otherwise begin and end the listening. */
   private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-  /** The name tells an administrator who listens. */
-  private static final String LISTENER = "tenure (listens)";
-
-  private static final String NAME = "ApplicationName";
-
-  private static final Sql LOOK =
-      Sql.transaction(
-          """
-          SELECT (%s), e.revision IS NOT NULL, CASE WHEN w.own THEN e.payload END
-          FROM unnest(:queues, :revisions, :sessions, :own)
-            WITH ORDINALITY w (queue, revision, session, own, nth)
-          LEFT JOIN LATERAL (SELECT revision, payload FROM tenure_entry
-            WHERE queue = w.queue AND revision = w.revision OFFSET 0) e ON true
-          ORDER BY w.nth"""
-              .formatted(Sessions.state("w.session")));
 
   private static final Executor LATER =
       CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS, Runnable::run);
@@ -72,10 +50,9 @@ final class Watches {
   private volatile boolean closed;
 
   // The rest belongs to the keeper's thread.
-  private @Nullable Connection listening;
+  private final Notifications notifications = new Notifications();
   private long lookedAtNanos;
   private long usedAtNanos;
-  private @Nullable String formerName;
 
   /** Short after news: a watch that begins now may have missed it, and looks at the next step. */
   private int stepMillis = STEP_MILLIS;
@@ -166,16 +143,10 @@ final class Watches {
     if (!isIdle()) {
       usedAtNanos = nowNanos;
     } else if (closed || nowNanos - usedAtNanos > LINGER_NANOS) {
-      stopListening(connection);
+      notifications.stop(connection);
       return false;
     }
-    boolean begins = listens && listening != connection;
-    if (begins) {
-      formerName = connection.getClientInfo(NAME);
-      execute(connection, "LISTEN tenure");
-      listening = connection;
-      connection.setClientInfo(NAME, LISTENER);
-    }
+    boolean begins = listens && notifications.listen(connection);
     if (begins || nowNanos - lookedAtNanos >= everyNanos) {
       fresh.clear();
       read(connection, entries, queues);
@@ -205,36 +176,17 @@ final class Watches {
   }
 
   private Set<String> await(Connection connection) throws SQLException {
-    Set<String> news = new HashSet<>();
     if (listens) {
-      for (PGNotification one :
-          connection.unwrap(PGConnection.class).getNotifications(stepMillis)) {
-        news.add(one.getParameter());
-      }
+      Set<String> news = Notifications.await(connection, stepMillis);
       stepMillis = news.isEmpty() ? Math.min(2 * stepMillis, STEP_MILLIS) : 1;
-    } else {
-      try {
-        TimeUnit.NANOSECONDS.sleep(
-            Math.min(everyNanos, TimeUnit.MILLISECONDS.toNanos(STEP_MILLIS)));
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
+      return news;
     }
-    return news;
-  }
-
-  private void stopListening(Connection connection) throws SQLException {
-    if (listening == connection) {
-      execute(connection, "UNLISTEN tenure");
-      connection.setClientInfo(NAME, formerName);
+    try {
+      TimeUnit.NANOSECONDS.sleep(Math.min(everyNanos, TimeUnit.MILLISECONDS.toNanos(STEP_MILLIS)));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
-    listening = null;
-  }
-
-  private static void execute(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    }
+    return Set.of();
   }
 
   private void read(
@@ -242,18 +194,7 @@ final class Watches {
       throws SQLException {
     List<EntryWatch> some = new ArrayList<>(entries);
     if (!some.isEmpty()) {
-      List<Row> rows =
-          LOOK.last(
-              connection,
-              Map.of(
-                  "queues",
-                  some.stream().map(watch -> watch.entry.queue().path()).toArray(String[]::new),
-                  "revisions",
-                  some.stream().map(watch -> watch.entry.revision()).toArray(Long[]::new),
-                  "sessions",
-                  some.stream().map(watch -> watch.session).toArray(Long[]::new),
-                  "own",
-                  some.stream().map(watch -> watch.own).toArray(Boolean[]::new)));
+      List<Row> rows = Entries.look(connection, some);
       for (int i = 0; i < some.size(); i++) {
         some.get(i).seen(rows.get(i));
       }
