@@ -5,6 +5,7 @@ import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ExecutorService;
@@ -12,6 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
@@ -24,7 +26,7 @@ public final class DatabaseComparison {
 
   private record Round(double alone, double together, double handOverMillis) {}
 
-  private record Peer(
+  private record Measured(
       DatabaseLock lock,
       DatabaseLock.Client client,
       DatabaseLock.Client other,
@@ -43,7 +45,7 @@ public final class DatabaseComparison {
 
   static String table(Options options) throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(THREADS);
-    List<Peer> peers = new ArrayList<>();
+    List<Measured> all = new ArrayList<>();
     try (StoreServer server = Servers.postgresql().start();
         HikariDataSource pool = new HikariDataSource()) {
       pool.setJdbcUrl(server.url());
@@ -52,41 +54,74 @@ public final class DatabaseComparison {
       JdbcTemplate jdbc = new JdbcTemplate(pool);
       jdbc.execute(DatabaseLock.TABLES);
       for (DatabaseLock lock : DatabaseLock.values()) {
-        Peer peer =
-            new Peer(lock, lock.client.apply(pool), lock.client.apply(pool), new ArrayList<>());
-        peers.add(peer);
-        perSecond(threads, peer, THREADS, options.warmUpSeconds() / 2);
-        perSecond(threads, peer, 1, options.warmUpSeconds() / 2);
+        Measured one =
+            new Measured(lock, lock.client.apply(pool), lock.client.apply(pool), new ArrayList<>());
+        all.add(one);
+        perSecond(threads, one, THREADS, options.warmUpSeconds() / 2);
+        perSecond(threads, one, 1, options.warmUpSeconds() / 2);
       }
       for (int round = 0; round < options.rounds(); round++) {
-        for (Peer peer : peers) {
-          peer.rounds.add(
+        for (Measured one : all) {
+          one.rounds.add(
               new Round(
-                  perSecond(threads, peer, 1, options.seconds()),
-                  perSecond(threads, peer, THREADS, options.seconds()),
-                  handOverMillis(threads, peer)));
+                  perSecond(threads, one, 1, options.seconds()),
+                  perSecond(threads, one, THREADS, options.seconds()),
+                  handOverMillis(threads, one)));
         }
       }
-      for (Peer peer : peers) {
-        peer.client.close();
-        peer.other.close();
+      for (Measured one : all) {
+        one.client.close();
+        one.other.close();
       }
       return server.description()
           + "\n\n| | 1 thread | 16 threads | Hand-over, ms |\n|---|--:|--:|--:|\n"
-          + peers.stream().map(DatabaseComparison::line).collect(Collectors.joining());
+          + all.stream().map(DatabaseComparison::line).collect(Collectors.joining())
+          + String.format(
+              Locale.ROOT,
+              "| **Tenure ÷ the best peer** | %s | %s | %s |%n",
+              ratio(all, Round::alone, Comparator.naturalOrder()),
+              ratio(all, Round::together, Comparator.naturalOrder()),
+              ratio(all, Round::handOverMillis, Comparator.reverseOrder()));
     } finally {
       threads.shutdownNow();
     }
   }
 
-  private static String line(Peer peer) {
+  private static String line(Measured one) {
     return String.format(
         Locale.ROOT,
         "| %s | %,.0f | %,.0f | %.1f |%n",
-        peer.lock.title,
-        peer.median(Round::alone),
-        peer.median(Round::together),
-        peer.median(Round::handOverMillis));
+        one.lock.title,
+        one.median(Round::alone),
+        one.median(Round::together),
+        one.median(Round::handOverMillis));
+  }
+
+  /**
+   * The median of the ratios within each round, and their quartiles: the machine's speed varies.
+   */
+  private static String ratio(
+      List<Measured> all, ToDoubleFunction<Round> figure, Comparator<Double> better) {
+    List<Round> tenure =
+        all.stream().filter(one -> one.lock == DatabaseLock.TENURE).findAny().orElseThrow().rounds;
+    List<Round> best =
+        all.stream()
+            .filter(one -> DatabaseLock.PEERS.contains(one.lock))
+            .max(Comparator.comparing(one -> one.median(figure), better))
+            .orElseThrow()
+            .rounds;
+    double[] ratios =
+        IntStream.range(0, tenure.size())
+            .mapToDouble(
+                i -> figure.applyAsDouble(tenure.get(i)) / figure.applyAsDouble(best.get(i)))
+            .sorted()
+            .toArray();
+    return String.format(
+        Locale.ROOT,
+        "%.2f (%.2f to %.2f)",
+        median(ratios),
+        ratios[ratios.length / 4],
+        ratios[ratios.length - 1 - ratios.length / 4]);
   }
 
   private static double median(double... figures) {
@@ -95,7 +130,7 @@ public final class DatabaseComparison {
   }
 
   /** Each thread has a name of its own. */
-  private static double perSecond(ExecutorService threads, Peer peer, int count, double seconds)
+  private static double perSecond(ExecutorService threads, Measured one, int count, double seconds)
       throws Exception {
     long begun = System.nanoTime();
     List<Future<Integer>> running = new ArrayList<>();
@@ -106,15 +141,15 @@ public final class DatabaseComparison {
               () -> {
                 int cycles = 0;
                 do {
-                  peer.client.acquire(name).close();
+                  one.client.acquire(name).close();
                   cycles++;
                 } while (System.nanoTime() - begun < seconds * 1e9);
                 return cycles;
               }));
     }
     long cycles = 0;
-    for (Future<Integer> one : running) {
-      cycles += one.get();
+    for (Future<Integer> thread : running) {
+      cycles += thread.get();
     }
     return cycles * 1e9 / (System.nanoTime() - begun);
   }
@@ -122,14 +157,14 @@ public final class DatabaseComparison {
   /**
    * From the beginning of a release until another client holds, spread over the pause of a poll.
    */
-  private static double handOverMillis(ExecutorService threads, Peer peer) throws Exception {
+  private static double handOverMillis(ExecutorService threads, Measured one) throws Exception {
     double[] millis = new double[HAND_OVERS];
     for (int i = 0; i < HAND_OVERS; i++) {
-      AutoCloseable held = peer.client.acquire("passed");
+      AutoCloseable held = one.client.acquire("passed");
       Future<Long> next =
           threads.submit(
               () -> {
-                AutoCloseable own = peer.other.acquire("passed");
+                AutoCloseable own = one.other.acquire("passed");
                 long now = System.nanoTime();
                 own.close();
                 return now;
@@ -139,7 +174,7 @@ public final class DatabaseComparison {
       held.close();
       millis[i] = (next.get() - released) / 1e6;
       if (millis[i] < 0) {
-        throw new IllegalStateException(peer.lock.title + " had two holders");
+        throw new IllegalStateException(one.lock.title + " had two holders");
       }
     }
     return median(millis);

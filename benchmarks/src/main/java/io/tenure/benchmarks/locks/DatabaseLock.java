@@ -20,6 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Function;
 import javax.sql.DataSource;
@@ -35,10 +37,15 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 enum DatabaseLock {
   ADVISORY("`pg_advisory_lock`", DatabaseLock::advisory),
   RAW("INSERT + DELETE", DatabaseLock::raw),
+  ORDERED("… under a queue's lock", DatabaseLock::ordered),
+  HANDED_OVER("… and on another thread", pool -> onOtherThreads(ordered(pool))),
   SHEDLOCK("ShedLock", DatabaseLock::shedLock),
   SPRING("Spring Integration", DatabaseLock::spring),
   DB_SCHEDULER("db-scheduler", DatabaseLock::dbScheduler),
   TENURE("Tenure", DatabaseLock::tenure);
+
+  /** The libraries that Tenure is compared with. The others show what is possible. */
+  static final List<DatabaseLock> PEERS = List.of(SHEDLOCK, SPRING, DB_SCHEDULER);
 
   /** Spring Integration's default. The others that poll get the same. */
   static final long POLL_MILLIS = 100;
@@ -84,11 +91,26 @@ enum DatabaseLock {
     return found.get();
   }
 
+  /** Runs statements whose parameters are all the name, and returns how many rows they changed. */
   private static int execute(Connection connection, String sql, String name) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      statement.setString(1, name);
-      statement.execute();
-      return statement.getUpdateCount();
+      int parameter = 0;
+      for (int at = sql.indexOf('?'); at >= 0; at = sql.indexOf('?', at + 1)) {
+        statement.setString(++parameter, name);
+      }
+      int changed = 0;
+      for (boolean hasRows = statement.execute();
+          hasRows || statement.getUpdateCount() >= 0;
+          hasRows = statement.getMoreResults()) {
+        changed += Math.max(0, statement.getUpdateCount());
+      }
+      return changed;
+    }
+  }
+
+  private static int execute(DataSource pool, String sql, String name) throws SQLException {
+    try (Connection connection = pool.getConnection()) {
+      return execute(connection, sql, name);
     }
   }
 
@@ -105,13 +127,50 @@ enum DatabaseLock {
   }
 
   private static Client raw(DataSource pool) {
-    JdbcTemplate jdbc = new JdbcTemplate(pool);
+    return insertAndDelete(pool, "%s");
+  }
+
+  /** What any lock needs whose waiters are in order, before it reads or checks anything. */
+  private static Client ordered(DataSource pool) {
+    return insertAndDelete(
+        pool,
+        "BEGIN ISOLATION LEVEL READ COMMITTED; SELECT pg_advisory_xact_lock(1, hashtext(?)); %s;"
+            + " COMMIT");
+  }
+
+  /**
+   * A row is the lock.
+   *
+   * @param transaction has a gap for the statement; all parameters are the lock's name
+   */
+  private static Client insertAndDelete(DataSource pool, String transaction) {
+    String insert = transaction.formatted("INSERT INTO raw VALUES (?) ON CONFLICT DO NOTHING");
+    String delete = transaction.formatted("DELETE FROM raw WHERE name = ?");
     return name -> {
-      poll(
-          () ->
-              Optional.of(jdbc.update("INSERT INTO raw VALUES (?) ON CONFLICT DO NOTHING", name))
-                  .filter(rows -> rows == 1));
-      return () -> jdbc.update("DELETE FROM raw WHERE name = ?", name);
+      poll(() -> Optional.of(execute(pool, insert, name)).filter(rows -> rows == 1));
+      return () -> execute(pool, delete, name);
+    };
+  }
+
+  /** What any lock needs whose calls can be interrupted, or can be asynchronous: JDBC blocks. */
+  private static Client onOtherThreads(Client blocking) {
+    ExecutorService threads = Executors.newCachedThreadPool();
+    return new Client() {
+      @Override
+      public AutoCloseable acquire(String name) throws Exception {
+        AutoCloseable held = threads.submit(() -> blocking.acquire(name)).get();
+        Callable<Boolean> release =
+            () -> {
+              held.close();
+              return true;
+            };
+        return () -> threads.submit(release).get();
+      }
+
+      @Override
+      public void close() {
+        threads.shutdown();
+      }
     };
   }
 
