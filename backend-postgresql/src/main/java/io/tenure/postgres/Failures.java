@@ -11,6 +11,9 @@ final class Failures {
   /** If it is the log's disk, the server stops at once, perhaps after it has written the commit. */
   private static final String DISK_FULL = "53100";
 
+  /** It ends the connection, at worst just after the commit. */
+  private static final String TRANSACTION_TIMEOUT = "25P04";
+
   private Failures() {}
 
   /**
@@ -36,7 +39,7 @@ final class Failures {
     if (state.equals(FOREIGN_KEY)) {
       return Outcome.SESSION_GONE;
     }
-    if (sent && state.equals(DISK_FULL)) {
+    if (sent && (state.equals(DISK_FULL) || state.equals(TRANSACTION_TIMEOUT))) {
       return Outcome.UNKNOWN;
     }
     return switch (state.length() < 2 ? "" : state.substring(0, 2)) {

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.postgresql.PGConnection;
+import org.postgresql.util.PGobject;
 
 /**
  * One or several statements with parameters such as {@code :queue}, which are sent together: one
@@ -32,7 +34,17 @@ final class Sql {
         set_config('plan_cache_mode', 'force_generic_plan', true),
         set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true),
         set_config('synchronous_commit', CASE current_setting('synchronous_commit')
-          WHEN 'off' THEN 'on' ELSE current_setting('synchronous_commit') END, true);
+          WHEN 'off' THEN 'on' ELSE current_setting('synchronous_commit') END, true)
+      """;
+
+  /**
+   * One more setting, known from PostgreSQL 17 on. If a partition begins between two packets of a
+   * request, no other timeout ends its transaction, which would keep its locks.
+   */
+  private static final String LIMITED =
+      """
+      , CASE WHEN current_setting('transaction_timeout', true) IS NOT NULL
+          THEN set_config('transaction_timeout', '15000', true) END
       """;
 
   private static final Pattern PARAMETER = Pattern.compile("(each\\()?(?<!:):([a-z]+)");
@@ -70,22 +82,26 @@ final class Sql {
 
   /** Statements in one transaction, each of which sees all that was committed before it began. */
   static Sql transaction(String... statements) {
-    return new Sql(BEGIN + String.join(";\n", statements) + ";\nCOMMIT", 1);
+    return new Sql(BEGIN + ";" + committed(statements), 1);
   }
 
   /** A {@link #transaction} that begins with a query for locks, whose rows are left out. */
   static Sql locked(String locks, String... statements) {
-    return new Sql(BEGIN + locks + ";\n" + String.join(";\n", statements) + ";\nCOMMIT", 2);
+    return new Sql(BEGIN + LIMITED + ";" + locks + ";\n" + committed(statements), 2);
   }
 
   /** The beginning of a transaction that {@link #end} continues on the same connection. */
   static Sql begin(String... statements) {
-    return new Sql(BEGIN + String.join(";\n", statements), 1);
+    return new Sql(BEGIN + ";" + String.join(";\n", statements), 1);
   }
 
   /** The rest of a transaction. */
   static Sql end(String... statements) {
-    return new Sql(String.join(";\n", statements) + ";\nCOMMIT", 0);
+    return new Sql(committed(statements), 0);
+  }
+
+  private static String committed(String... statements) {
+    return String.join(";\n", statements) + ";\nCOMMIT";
   }
 
   /** Returns the rows of each statement that returns some. */
@@ -94,11 +110,9 @@ final class Sql {
     try (PreparedStatement statement = connection.prepareStatement(isOne ? forOne : forMany)) {
       for (int i = 0; i < parameters.size(); i++) {
         Object value = parameters.get(i).in(values);
+        boolean isElement = isOne && parameters.get(i).isEach;
         statement.setObject(
-            i + 1,
-            isOne && parameters.get(i).isEach
-                ? ((Object[]) value)[0]
-                : converted(connection, value));
+            i + 1, converted(connection, isElement ? ((Object[]) value)[0] : value));
       }
       statement.execute();
       return Row.all(statement, skipped);
@@ -121,6 +135,13 @@ final class Sql {
   }
 
   private static Object converted(Connection connection, Object value) throws SQLException {
+    if (value instanceof String text && connection.isWrapperFor(PGConnection.class)) {
+      // With stringtype=unspecified, the driver would send each statement with a text on its own.
+      PGobject typed = new PGobject();
+      typed.setType("text");
+      typed.setValue(text);
+      return typed;
+    }
     if (value instanceof String[] texts) {
       return connection.createArrayOf("text", texts);
     }

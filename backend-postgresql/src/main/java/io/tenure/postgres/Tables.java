@@ -13,6 +13,8 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.postgresql.PGConnection;
+import org.postgresql.jdbc.PreferQueryMode;
 
 /** The tables of a client: checked before its first request, and created before its first write. */
 final class Tables {
@@ -76,8 +78,16 @@ final class Tables {
     }
   }
 
-  /** Creates the tables unless they exist. */
+  /** Comes before a write: checks the connection, and creates the tables unless they exist. */
   void prepare(Connection connection) throws SQLException {
+    if (connection.isWrapperFor(PGConnection.class)
+        && connection.unwrap(PGConnection.class).getPreferQueryMode() == PreferQueryMode.SIMPLE) {
+      throw new StoreException(
+          Outcome.REFUSED,
+          "with preferQueryMode=simple the driver sends a transaction in parts, and arrays without"
+              + " their types: give Tenure connections with another mode. Behind PgBouncer,"
+              + " prepareThreshold=0 is enough");
+    }
     if (!exist(connection)) {
       createOrExplain(connection);
       checkFormat(connection);

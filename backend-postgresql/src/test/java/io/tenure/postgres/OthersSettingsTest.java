@@ -11,7 +11,10 @@ import io.tenure.spi.StoreSession;
 import io.tenure.spi.WriteOutcome;
 import io.tenure.testkit.TcpProxy;
 import io.tenure.testkit.server.NeedsStore;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,6 +49,17 @@ class OthersSettingsTest extends WithDatabase {
   void transactionsThatAreReadOnlyByDefaultDoNotMatter() {
     setDefault("default_transaction_read_only = on");
     assertThat(answer(patient.client(url).lock("x").acquireAsync()).isHeld()).isTrue();
+  }
+
+  /** No other timeout ends a transaction of which only the first packets have arrived. */
+  @Test
+  void aTransactionWithTheLocksOfQueuesHasALimitWhereTheServerKnowsOne() throws SQLException {
+    boolean known = database.number("SELECT current_setting('server_version_num')::int") >= 170_000;
+    Sql show =
+        Sql.locked("SELECT", "SELECT coalesce(current_setting('transaction_timeout', true), '')");
+    try (Connection connection = Database.connect(url)) {
+      assertThat(show.last(connection, Map.of()).get(0).text(0)).isEqualTo(known ? "15s" : "");
+    }
   }
 
   /** Begins a guarded write, which has two round trips, and cuts its client off between them. */

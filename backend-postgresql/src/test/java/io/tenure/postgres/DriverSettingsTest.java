@@ -1,0 +1,103 @@
+package io.tenure.postgres;
+
+import static io.tenure.testkit.Eventually.answer;
+import static io.tenure.testkit.Eventually.failure;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.BackendRefusedException;
+import io.tenure.CoordinationClient;
+import io.tenure.Lease;
+import io.tenure.testkit.server.NeedsStore;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.SocketFactory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Parameters of the driver, which an application sets for its own statements. */
+@NeedsStore("postgresql")
+public class DriverSettingsTest extends WithDatabase {
+  /** Between two round trips, a client that is frozen would keep the lock of a queue. */
+  @ParameterizedTest
+  @ValueSource(strings = {"stringtype=unspecified", "prepareThreshold=0", "binaryTransfer=false"})
+  void locksWorkAndATransactionIsOneRoundTrip(String setting) throws SQLException {
+    CoordinationClient client = patient.client(url + "&" + setting);
+    Lease held = answer(client.lock("x").acquireAsync());
+    CompletableFuture<Lease> next =
+        patient.client(url + "&" + setting).lockAll(List.of("x", "y")).acquireAsync();
+    held.close();
+    assertThat(answer(next).isHeld()).isTrue();
+
+    Sql sql = Sql.locked(Entries.LOCK, "SELECT each(:queues)", "SELECT :name");
+    Map<String, ?> values = Map.of("queues", new String[] {"a"}, "name", "b");
+    try (Connection connection =
+        Database.connect(url + "&" + setting + "&socketFactory=" + Counting.class.getName())) {
+      int before = Counting.flushes.get();
+      // The driver changes its way after some executions.
+      for (int i = 0; i < 20; i++) {
+        sql.run(connection, values);
+      }
+      assertThat(Counting.flushes).hasValue(before + 20);
+    }
+  }
+
+  @Test
+  void theSimpleProtocolIsRefusedByName() {
+    assertThat(failure(patient.client(url + "&preferQueryMode=simple").lock("x").acquireAsync()))
+        .isInstanceOf(BackendRefusedException.class)
+        .hasMessageContaining("preferQueryMode=simple");
+  }
+
+  /** The driver flushes before it waits for an answer. */
+  public static final class Counting extends SocketFactory {
+    static final AtomicInteger flushes = new AtomicInteger();
+
+    @Override
+    public Socket createSocket() {
+      return new Socket() {
+        @Override
+        public OutputStream getOutputStream() throws IOException {
+          return new FilterOutputStream(super.getOutputStream()) {
+            @Override
+            public void flush() throws IOException {
+              flushes.incrementAndGet();
+              super.flush();
+            }
+          };
+        }
+      };
+    }
+
+    @Override
+    public Socket createSocket(String host, int port) throws IOException {
+      throw new IOException("the driver connects its sockets itself");
+    }
+
+    @Override
+    public Socket createSocket(String host, int port, InetAddress local, int localPort)
+        throws IOException {
+      return createSocket(host, port);
+    }
+
+    @Override
+    public Socket createSocket(InetAddress host, int port) throws IOException {
+      return createSocket(host.getHostAddress(), port);
+    }
+
+    @Override
+    public Socket createSocket(InetAddress host, int port, InetAddress local, int localPort)
+        throws IOException {
+      return createSocket(host, port);
+    }
+  }
+}
