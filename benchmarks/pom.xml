@@ -290,7 +290,7 @@
                 </goals>
                 <configuration>
                   <executable>${java.home}/bin/java</executable>
-                  <commandlineArgs>-cp %classpath io.tenure.benchmarks.locks.${performance.main} ${performance.args}</commandlineArgs>
+                  <commandlineArgs>-Dtenure.servers.version=${servers.version} -cp %classpath io.tenure.benchmarks.locks.${performance.main} ${performance.args}</commandlineArgs>
                 </configuration>
               </execution>
             </executions>

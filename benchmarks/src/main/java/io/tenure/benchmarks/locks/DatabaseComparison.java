@@ -14,6 +14,7 @@ import java.util.concurrent.Future;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import javax.sql.DataSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
@@ -24,7 +25,15 @@ public final class DatabaseComparison {
   private static final int THREADS = 16;
   private static final int HAND_OVERS = 5;
 
-  private record Round(double alone, double together, double handOverMillis) {}
+  private record Round(double alone, double driverPart, double together, double handOverMillis) {
+    double driverMicros() {
+      return driverPart * 1e6 / alone;
+    }
+
+    double otherMicros() {
+      return (1 - driverPart) * 1e6 / alone;
+    }
+  }
 
   private record Measured(
       DatabaseLock lock,
@@ -53,18 +62,26 @@ public final class DatabaseComparison {
       pool.setMaximumPoolSize(THREADS + 2);
       JdbcTemplate jdbc = new JdbcTemplate(pool);
       jdbc.execute(DatabaseLock.TABLES);
+      DriverTime driver = new DriverTime();
+      DataSource source = driver.of(pool);
       for (DatabaseLock lock : DatabaseLock.values()) {
         Measured one =
-            new Measured(lock, lock.client.apply(pool), lock.client.apply(pool), new ArrayList<>());
+            new Measured(
+                lock, lock.client.apply(source), lock.client.apply(source), new ArrayList<>());
         all.add(one);
         perSecond(threads, one, THREADS, options.warmUpSeconds() / 2);
         perSecond(threads, one, 1, options.warmUpSeconds() / 2);
       }
       for (int round = 0; round < options.rounds(); round++) {
         for (Measured one : all) {
+          driver.takeNanos();
+          long begun = System.nanoTime();
+          double alone = perSecond(threads, one, 1, options.seconds());
+          double driverPart = (double) driver.takeNanos() / (System.nanoTime() - begun);
           one.rounds.add(
               new Round(
-                  perSecond(threads, one, 1, options.seconds()),
+                  alone,
+                  driverPart,
                   perSecond(threads, one, THREADS, options.seconds()),
                   handOverMillis(threads, one)));
         }
@@ -74,11 +91,12 @@ public final class DatabaseComparison {
         one.other.close();
       }
       return server.description()
-          + "\n\n| | 1 thread | 16 threads | Hand-over, ms |\n|---|--:|--:|--:|\n"
+          + "\n\n| | 1 thread | µs in statements | µs beside | 16 threads | Hand-over, ms |\n"
+          + "|---|--:|--:|--:|--:|--:|\n"
           + all.stream().map(DatabaseComparison::line).collect(Collectors.joining())
           + String.format(
               Locale.ROOT,
-              "| **Tenure ÷ the best peer** | %s | %s | %s |%n",
+              "| **Tenure ÷ the best peer** | %s | | | %s | %s |%n",
               ratio(all, Round::alone, Comparator.naturalOrder()),
               ratio(all, Round::together, Comparator.naturalOrder()),
               ratio(all, Round::handOverMillis, Comparator.reverseOrder()));
@@ -90,9 +108,11 @@ public final class DatabaseComparison {
   private static String line(Measured one) {
     return String.format(
         Locale.ROOT,
-        "| %s | %,.0f | %,.0f | %.1f |%n",
+        "| %s | %,.0f | %,.0f | %,.0f | %,.0f | %.1f |%n",
         one.lock.title,
         one.median(Round::alone),
+        one.median(Round::driverMicros),
+        one.median(Round::otherMicros),
         one.median(Round::together),
         one.median(Round::handOverMillis));
   }
