@@ -103,11 +103,14 @@ class RequestGroupsInLockstepTest {
 
   @Test
   void anotherKindWaitsForAGroupWithoutAnAnswerOnlyUntilItsTimeout() {
-    send("+x", "+y", "-a", "-b", "+c");
+    sendTogether("+p", "+q");
+    send("-a", "+b", "*c");
+    answer();
+    pass(lingers);
+    assertThat(inFlight()).containsExactly(List.of("-a"));
     pass(timeouts);
-    assertThat(inFlight()).endsWith(List.of("-a", "-b"));
     pass(timeouts);
-    assertThat(inFlight()).endsWith(List.of("+c"));
+    assertThat(inFlight()).containsExactly(List.of("-a"), List.of("+b"), List.of("*c"));
   }
 
   @Test
