@@ -3,9 +3,9 @@ package io.tenure.internal.queue;
 import static java.util.Objects.requireNonNull;
 
 import io.tenure.internal.execution.Backoff;
-import io.tenure.internal.queue.EntryMachine.Input;
 import io.tenure.internal.session.LiveSession;
 import io.tenure.internal.session.RetryGate;
+import io.tenure.internal.session.SessionContext;
 import io.tenure.internal.session.SessionKeeper.SessionCloser;
 import io.tenure.spi.Scheduler;
 import io.tenure.spi.StoreException;
@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * the permission is not restored soon, the session is retired. Belongs to the lane.
  */
 final class EntryRemoval {
-  private final QueueContext context;
-  private final QueueEntry entry;
+  private final SessionContext context;
+  private final Supplier<String> what;
+  private final Runnable removed;
   private final LiveSession session;
   private final Supplier<CompletionStage<Boolean>> attempt;
   private @Nullable Backoff refusals;
@@ -34,26 +35,29 @@ final class EntryRemoval {
   /**
    * Prepares a removal.
    *
+   * @param what returns the entry's contender in words
    * @param attempt sends the request once; it is idempotent
+   * @param removed is called when the entry is definitely gone
    */
-  EntryRemoval(QueueContext context, QueueEntry entry, Supplier<CompletionStage<Boolean>> attempt) {
+  EntryRemoval(
+      SessionContext context,
+      LiveSession session,
+      Supplier<String> what,
+      Supplier<CompletionStage<Boolean>> attempt,
+      Runnable removed) {
     this.context = context;
-    this.entry = entry;
-    this.session = entry.session;
+    this.session = session;
+    this.what = what;
+    this.removed = removed;
     this.attempt = attempt;
   }
 
-  void begin() {
-    context.removals.incrementAndGet();
-    send();
-  }
-
-  private void send() {
+  void send() {
     request = context.gate.send(this::request, attempt, found -> succeeded(), this::failed);
   }
 
   private String request() {
-    return entry.what() + ": remove";
+    return what.get() + ": remove";
   }
 
   private void succeeded() {
@@ -61,7 +65,7 @@ final class EntryRemoval {
     if (refusals != null) {
       context.problems.clear(problem());
     }
-    entry.on(Input.REMOVED);
+    removed.run();
   }
 
   private void failed(StoreException e) {
@@ -71,7 +75,7 @@ final class EntryRemoval {
     }
     context.problems.report(
         problem(),
-        entry.what()
+        what.get()
             + " is blocked by a released entry until session "
             + session
             + " ends: the store refuses the removal: "
@@ -89,7 +93,7 @@ final class EntryRemoval {
    * SessionCloser}.
    */
   private String problem() {
-    return SessionCloser.problems(session.store) + entry.what();
+    return SessionCloser.problems(session.store) + what.get();
   }
 
   /** Whether an attempt was not answered, so that it may still reach the store. */
@@ -105,6 +109,5 @@ final class EntryRemoval {
     if (request != null) {
       request.cancel();
     }
-    context.removals.decrementAndGet();
   }
 }

@@ -22,6 +22,7 @@ import io.tenure.spi.StoreException.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -276,12 +277,10 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   }
 
   private Predecessors predecessors() {
-    Predecessors present = predecessors;
-    if (present == null) {
-      present = new Predecessors(context, this);
-      predecessors = present;
+    if (predecessors == null) {
+      predecessors = new Predecessors(context, this);
     }
-    return present;
+    return predecessors;
   }
 
   private void forgetPredecessors() {
@@ -312,16 +311,17 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     Entry known = own;
     removal =
         new EntryRemoval(
-            context,
-            this,
-            () -> {
-              // An unanswered enqueue may still reach the store, and would create it again.
-              if (known == null || enqueuedLate) {
-                return session.store.withdraw(queue(), id());
-              }
-              return isHead ? session.store.removeHead(known) : session.store.remove(known);
-            });
-    removal.begin();
+            context, session, this::what, () -> removeOnce(known, isHead), () -> on(Input.REMOVED));
+    context.removals.incrementAndGet();
+    removal.send();
+  }
+
+  private CompletionStage<Boolean> removeOnce(@Nullable Entry known, boolean isHead) {
+    // An unanswered enqueue may still reach the store, and would create it again.
+    if (known == null || enqueuedLate) {
+      return session.store.withdraw(queue(), id());
+    }
+    return isHead ? session.store.removeHead(known) : session.store.remove(known);
   }
 
   private void forget() {
@@ -330,6 +330,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     stopLooking();
     if (removal != null) {
       removal.end();
+      context.removals.decrementAndGet();
     }
     session.entries().remove(slot, isAmbiguous());
     owner.removed(this);
