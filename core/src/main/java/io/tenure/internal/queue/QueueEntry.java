@@ -11,6 +11,7 @@ import io.tenure.internal.queue.EntryMachine.State;
 import io.tenure.internal.session.LiveSession;
 import io.tenure.internal.session.LiveSession.SessionEntries;
 import io.tenure.internal.session.RetryGate;
+import io.tenure.internal.session.SessionKeeper.SessionCloser;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntrySpec;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -277,10 +279,12 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   }
 
   private Predecessors predecessors() {
-    if (predecessors == null) {
-      predecessors = new Predecessors(context, this);
+    Predecessors present = predecessors;
+    if (present == null) {
+      present = new Predecessors(context, this);
+      predecessors = present;
     }
-    return predecessors;
+    return present;
   }
 
   private void forgetPredecessors() {
@@ -311,17 +315,14 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     Entry known = own;
     removal =
         new EntryRemoval(
-            context, session, this::what, () -> removeOnce(known, isHead), () -> on(Input.REMOVED));
-    context.removals.incrementAndGet();
-    removal.send();
-  }
-
-  private CompletionStage<Boolean> removeOnce(@Nullable Entry known, boolean isHead) {
-    // An unanswered enqueue may still reach the store, and would create it again.
-    if (known == null || enqueuedLate) {
-      return session.store.withdraw(queue(), id());
-    }
-    return isHead ? session.store.removeHead(known) : session.store.remove(known);
+            () -> {
+              // An unanswered enqueue may still reach the store, and would create it again.
+              if (known == null || enqueuedLate) {
+                return session.store.withdraw(queue(), id());
+              }
+              return isHead ? session.store.removeHead(known) : session.store.remove(known);
+            });
+    removal.begin();
   }
 
   private void forget() {
@@ -330,7 +331,6 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     stopLooking();
     if (removal != null) {
       removal.end();
-      context.removals.decrementAndGet();
     }
     session.entries().remove(slot, isAmbiguous());
     owner.removed(this);
@@ -494,6 +494,96 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
       ended = true;
       context.needs.met(this);
       pause.cancel();
+    }
+  }
+
+  /**
+   * Removes the entry from the store, with retries until that is definite or its session has ended.
+   *
+   * <p>An entry whose removal is refused blocks its queue for as long as its session is renewed. If
+   * the permission is not restored soon, the session is retired. Belongs to the lane.
+   */
+  private final class EntryRemoval {
+    private final Supplier<CompletionStage<Boolean>> attempt;
+    private @Nullable Backoff refusals;
+    private RetryGate.@Nullable Request<Boolean> request;
+    private Scheduler.Cancellable pause = () -> {};
+    private Scheduler.Cancellable retirement = () -> {};
+    private boolean ended;
+    private boolean ambiguous;
+
+    /**
+     * Prepares a removal.
+     *
+     * @param attempt sends the request once; it is idempotent
+     */
+    EntryRemoval(Supplier<CompletionStage<Boolean>> attempt) {
+      this.attempt = attempt;
+    }
+
+    void begin() {
+      context.removals.incrementAndGet();
+      send();
+    }
+
+    private void send() {
+      request = context.gate.send(this::request, attempt, found -> succeeded(), this::failed);
+    }
+
+    private String request() {
+      return what() + ": remove";
+    }
+
+    private void succeeded() {
+      ambiguous |= requireNonNull(request).isAmbiguous();
+      if (refusals != null) {
+        context.problems.clear(problem());
+      }
+      on(Input.REMOVED);
+    }
+
+    private void failed(StoreException e) {
+      ambiguous |= requireNonNull(request).isAmbiguous();
+      if (context.sessions.endedBy(session, e) || ended) {
+        return;
+      }
+      context.problems.report(
+          problem(),
+          what()
+              + " is blocked by a released entry until session "
+              + session
+              + " ends: the store refuses the removal: "
+              + e.getMessage());
+      if (refusals == null) {
+        refusals = context.backoff();
+        retirement =
+            context.after(context.config.renewEveryNanos(), () -> context.sessions.retire(session));
+      }
+      pause = context.retry(request(), refusals, e, this::send);
+    }
+
+    /**
+     * The key of the problem, which is reported until the session is closed; see {@link
+     * SessionCloser}.
+     */
+    private String problem() {
+      return SessionCloser.problems(session.store) + what();
+    }
+
+    /** Whether an attempt was not answered, so that it may still reach the store. */
+    boolean isAmbiguous() {
+      return ambiguous;
+    }
+
+    /** Stops retrying, because the entry is gone or its session has ended. */
+    void end() {
+      ended = true;
+      pause.cancel();
+      retirement.cancel();
+      if (request != null) {
+        request.cancel();
+      }
+      context.removals.decrementAndGet();
     }
   }
 }
