@@ -20,12 +20,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.SocketFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Parameters of the driver, which an application sets for its own statements. */
 @NeedsStore("postgresql")
+@Tag("full")
 public class DriverSettingsTest extends WithDatabase {
   /** Between two round trips, a client that is frozen would keep the lock of a queue. */
   @ParameterizedTest
