@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Names with characters that the core escapes, at agents whose rules for keys differ. The agents of
  * other versions than the server's are imitations.
  */
+@Tag("full")
 class EscapedNamesTest extends ConsulTest {
   private static final List<String> NAMES =
       List.of("plain", "accounts/42", "com.example.Job", "nightly report", "a..b", "日本 🔒");

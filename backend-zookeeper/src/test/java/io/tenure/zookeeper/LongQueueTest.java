@@ -18,6 +18,7 @@ import org.apache.curator.framework.api.transaction.CuratorOp;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.server.ServerCnxn;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * ZooKeeper's client closes its connection on an answer that is longer than {@code jute.maxbuffer},
  * and with it the connection of all leases.
  */
+@Tag("full")
 class LongQueueTest extends StoreTest {
   /** 21,000 names of 46 bytes and their lengths are more than 1 MiB. */
   private static final int TRANSACTIONS = 21;

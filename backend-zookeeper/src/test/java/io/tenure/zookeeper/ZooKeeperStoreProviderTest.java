@@ -16,11 +16,13 @@ import io.tenure.testkit.server.StoreServer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a URI does not say about the servers. */
+@Tag("full")
 class ZooKeeperStoreProviderTest {
   private static Backend backend(String servers) {
     return StoreAddress.parse("the store", "zookeeper://" + servers, "").connect(StoreAccess.NONE);

@@ -27,6 +27,7 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.RetryOneTime;
 import org.apache.zookeeper.client.ZKClientConfig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and ZooKeeper's client share one Netty, though each requires another version.
  */
 @NeedsStore({"etcd", "zookeeper"})
+@Tag("full")
 final class OneClassPathTest {
   private static final String VERSION = "4.2.22.Final";
   private static final String VERSIONS = "META-INF/io.netty.versions.properties";

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * A user's tasks under simulated faults: one correct, two with mistakes. {@code
  * docs/testing-your-code.md} shows this code; {@link ReadmeTest} compares the two.
  */
+@Tag("full")
 final class SimulatedTaskTest {
   @SimulatedTest(schedules = 400, sometimes = "StaleTokenException")
   void noReportIsLost(Simulation sim) {
@@ -47,7 +48,6 @@ final class SimulatedTaskTest {
                 }));
   }
 
-  @Tag("full")
   @SimulatedTest(schedules = 200, sometimes = "StaleTokenException")
   void noReportIsLostUnderALock(Simulation sim) {
     Archive archive = new Archive(sim);

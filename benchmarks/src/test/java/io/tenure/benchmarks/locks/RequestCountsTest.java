@@ -6,12 +6,14 @@ import io.tenure.testkit.server.NeedsStore;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The number of requests and writes per cycle of acquire and release, by the server's counters. The
  * test fails if it grows; times are only measured, by {@link LockComparison}.
  */
+@Tag("full")
 class RequestCountsTest {
   private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 

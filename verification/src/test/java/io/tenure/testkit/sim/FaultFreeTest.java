@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The conditions of the checks that run without faults. */
+@Tag("full")
 class FaultFreeTest {
   private static final Duration FAULTS = Duration.ofSeconds(20);
 
