@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -151,7 +150,6 @@ class ExecutionTest {
   }
 
   @Test
-  @Tag("full")
   void whoeverAsksTheCommandToEndWaitsForTheProgram() throws Exception {
     try (CommandProcess process = start("slow", "--", "sh", "-c", slow(directory))) {
       awaitStart();
@@ -162,7 +160,6 @@ class ExecutionTest {
   }
 
   @Test
-  @Tag("full")
   void whatTheProgramHasStartedMaySaveItsWorkToo() throws Exception {
     try (CommandProcess process =
         start("slow", "--", "sh", "-c", "sh -c \"$1\" & wait", "sh", slow(directory))) {
@@ -174,7 +171,6 @@ class ExecutionTest {
   }
 
   @Test
-  @Tag("full")
   void theUserCanLimitThatTime() throws Exception {
     try (CommandProcess process =
         start("slow", "--kill-after", "100ms", "--", "sh", "-c", slow(directory))) {
@@ -187,7 +183,6 @@ class ExecutionTest {
 
   /** The program of util-linux that gives a command a terminal takes a line for the shell. */
   @Test
-  @Tag("full")
   void atATerminalTheProgramCanAskForAPassword() throws Exception {
     Path line =
         Files.writeString(

@@ -11,7 +11,6 @@ import io.tenure.testkit.server.StoreServer;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jdbc.init.DataSourceScriptDatabaseInitializer;
@@ -89,7 +88,6 @@ class DatabaseStoreTest {
 
   @Test
   @NeedsStore("postgresql")
-  @Tag("full")
   void anApplicationMayStartBeforeItsDatabase() {
     try (StoreServer server = Servers.postgresql().unsafeNoFsync().start()) {
       server.stop();
