@@ -49,9 +49,9 @@ final class EtcdSession implements StoreSession {
   private final EntryWatches entryWatches;
   private final EntryWatches ownEntryWatches;
   private final AtomicBoolean closing = new AtomicBoolean();
-
-  /** Whether the core knows that the store has lost history. */
-  private volatile boolean regressionReported;
+  private final CompletableFuture<StoreException> ended = new CompletableFuture<>();
+  private final AtomicBoolean reporting = new AtomicBoolean();
+  private final CompletableFuture<@Nullable Void> reported = new CompletableFuture<>();
 
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -82,6 +82,7 @@ final class EtcdSession implements StoreSession {
     this.ownEntryWatches = entryWatches(store, true);
     this.closure =
         connection.isOwn() ? Optional.empty() : Optional.of(new ClosureDetector(connection));
+    closure.ifPresent(it -> it.closed().thenAccept(ended::complete));
     closure.ifPresent(ClosureDetector::open);
   }
 
@@ -117,7 +118,7 @@ final class EtcdSession implements StoreSession {
 
   @Override
   public CompletionStage<StoreException> ended() {
-    return closure.map(ClosureDetector::closed).orElseGet(CompletableFuture::new);
+    return ended.minimalCompletionStage();
   }
 
   @Override
@@ -190,44 +191,20 @@ final class EtcdSession implements StoreSession {
     }
     try {
       requireSameStore();
-      return reported(
-          send.get()
-              .handle(
-                  (answer, error) -> {
-                    if (error != null) {
-                      return this.<T>failed(
-                          ErrorMapper.explain(Effect.WRITE, "use the session", error));
-                    }
-                    requireSameStore();
-                    return CompletableFuture.completedFuture(answer);
-                  })
-              .thenCompose(Function.identity()));
+      return send.get()
+          .handle(
+              (answer, error) -> {
+                if (error != null) {
+                  return this.<T>failed(
+                      ErrorMapper.explain(Effect.WRITE, "use the session", error));
+                }
+                requireSameStore();
+                return CompletableFuture.completedFuture(answer);
+              })
+          .thenCompose(Function.identity());
     } catch (StoreException e) {
-      regressionReported = regressionReported || isRegression(e);
       return CompletableFuture.failedFuture(e);
     }
-  }
-
-  /**
-   * Notes a reported regression after the caller was notified: until then, a view without the
-   * session's entries must not be shown.
-   */
-  private <T extends @Nullable Object> CompletableFuture<T> reported(CompletableFuture<T> answer) {
-    CompletableFuture<T> result = new CompletableFuture<>();
-    answer.whenComplete(
-        (value, error) -> {
-          if (error == null) {
-            result.complete(value);
-          } else {
-            result.completeExceptionally(error);
-            regressionReported = regressionReported || isRegression(ErrorMapper.unwrap(error));
-          }
-        });
-    return result;
-  }
-
-  private static boolean isRegression(Throwable error) {
-    return error instanceof StoreException known && known.outcome() == Outcome.STORE_REGRESSED;
   }
 
   /**
@@ -264,19 +241,32 @@ final class EtcdSession implements StoreSession {
    * @throws StoreException if it has
    */
   private void requireSameStore() {
-    regressionDetector.requireSameLife(openedAt);
+    Optional<StoreException> regression = regressionDetector.regressionSince(openedAt);
+    if (regression.isPresent()) {
+      report(regression.get());
+      throw regression.get();
+    }
   }
 
   /**
-   * Checks that a view is of the same store that this session was opened on: otherwise missing
-   * entries would be treated as removed.
+   * Ends the session if the store has lost history since it was opened.
    *
-   * @throws StoreException if the store has lost history since the session was opened
+   * @return completes when the listeners of {@link #ended()} have been called, if so
    */
-  void requireViewOfSameStore() {
-    if (!closing.get() && !regressionReported) {
-      regressionDetector.requireSameLife(openedAt);
+  CompletableFuture<?> endIfRegressed() {
+    return regressionDetector
+        .regressionSince(openedAt)
+        .map(this::report)
+        .orElseGet(() -> CompletableFuture.completedFuture(null));
+  }
+
+  private CompletableFuture<@Nullable Void> report(StoreException regression) {
+    // One thread only: with two, either could return while the other still calls a listener.
+    if (reporting.compareAndSet(false, true)) {
+      ended.complete(regression);
+      reported.complete(null);
     }
+    return reported;
   }
 
   private StoreException closedException() {

@@ -5,6 +5,7 @@ import io.etcd.jetcd.api.ResponseHeader;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -129,18 +130,15 @@ final class RegressionDetector {
     }
   }
 
-  /**
-   * Checks that an earlier state is still valid.
-   *
-   * @throws StoreException if the store has lost history since then
-   */
-  void requireSameLife(Mark since) {
+  /** Returns the failure to report if the store has lost history since an earlier state. */
+  Optional<StoreException> regressionSince(Mark since) {
     lock.lock();
     try {
-      if (life != since.life) {
-        reported = true;
-        throw new StoreException(Outcome.STORE_REGRESSED, change + ". " + ADVICE);
+      if (life == since.life) {
+        return Optional.empty();
       }
+      reported = true;
+      return Optional.of(new StoreException(Outcome.STORE_REGRESSED, change + ". " + ADVICE));
     } finally {
       lock.unlock();
     }

@@ -28,7 +28,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -39,10 +38,6 @@ final class Store implements StoreConnection {
   private final ClientSpec client;
   private final Parts parts;
   private final SecureRandom random = new SecureRandom();
-
-  /** The client's present session. */
-  private final AtomicReference<Optional<EtcdSession>> present =
-      new AtomicReference<>(Optional.empty());
 
   /**
    * The objects that sessions share.
@@ -74,7 +69,6 @@ final class Store implements StoreConnection {
    */
   @Override
   public CompletableFuture<StoreSession> openSession() {
-    present.set(Optional.empty());
     return withKeys(
         "open a session",
         keys -> {
@@ -123,7 +117,6 @@ final class Store implements StoreConnection {
                       Duration.ofSeconds(granted.getTTL()));
               parts.regressionDetector().logIfUnreported();
               parts.sessions().add(session);
-              present.set(Optional.of(session));
               return session;
             });
   }
@@ -140,17 +133,20 @@ final class Store implements StoreConnection {
 
   @Override
   public CompletableFuture<QueueView> read(QueueName queue, Detail detail) {
-    Optional<EtcdSession> session = present.get();
     return withKeys(
         "read " + queue,
         keys ->
             new Queues(parts.requests(), keys)
                 .read(queue, detail)
-                .thenApply(
-                    view -> {
-                      session.ifPresent(EtcdSession::requireViewOfSameStore);
-                      return view;
-                    }));
+                .thenCompose(view -> endRegressedSessions().thenApply(ended -> view)));
+  }
+
+  /** Before a view is shown, or the entries that a restore has lost would count as revoked. */
+  private CompletableFuture<Void> endRegressedSessions() {
+    return CompletableFuture.allOf(
+        parts.sessions().stream()
+            .map(EtcdSession::endIfRegressed)
+            .toArray(CompletableFuture<?>[]::new));
   }
 
   @Override

@@ -3,13 +3,16 @@ package io.tenure.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.spi.Detail;
-import io.tenure.spi.QueueName;
+import io.tenure.spi.QueueView;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -175,16 +178,59 @@ class ProofTest {
   }
 
   @Test
-  void aViewAfterAStoreRegressionIsNotShownBeforeTheRegressionIsReported() throws Exception {
-    QueueName queue = StoreTest.queue();
+  void aViewAfterAStoreRegressionIsNotShownBeforeEveryOlderSessionHasEnded() throws Exception {
+    etcd.revision = 100;
+    StoreSession second = Await.get(backend.openSession());
+    List<Outcome> ends = new CopyOnWriteArrayList<>();
+    List.of(session, second).forEach(it -> it.ended().thenAccept(e -> ends.add(e.outcome())));
+    etcd.revision = 99;
+    List<Outcome> endsBeforeView = Await.get(view().thenApply(view -> List.copyOf(ends)));
+    assertThat(endsBeforeView).containsExactly(Outcome.STORE_REGRESSED, Outcome.STORE_REGRESSED);
+  }
+
+  /** The core ignores the failure of a request that has timed out, or that nothing waits for. */
+  @Test
+  void aRequestThatFindsAStoreRegressionEndsTheSessionAlsoIfItsFailureIsIgnored() throws Exception {
+    goBack();
+    Await.failure(session.heartbeat());
+    assertThat(session.ended().toCompletableFuture())
+        .isCompletedWithValueMatching(end -> end.outcome() == Outcome.STORE_REGRESSED);
+  }
+
+  @Test
+  void aViewWaitsWhileAnotherThreadReportsTheStoreRegression() throws Exception {
+    CompletableFuture<Void> reporting = new CompletableFuture<>();
+    CompletableFuture<Void> resumed = new CompletableFuture<>();
+    session
+        .ended()
+        .thenRun(
+            () -> {
+              reporting.complete(null);
+              resumed.join();
+            });
+    goBack();
+    // Without a session, so that it is found and not yet reported.
+    Await.get(backend.queues("locks"));
+    new Thread(session::heartbeat).start();
+    CompletionStage<Boolean> shownAfterwards;
+    try {
+      Await.get(reporting);
+      shownAfterwards = view().thenApply(view -> resumed.isDone());
+      // A later request, so that etcd has answered the view.
+      Await.get(backend.queues("locks"));
+    } finally {
+      resumed.complete(null);
+    }
+    assertThat(Await.get(shownAfterwards)).isTrue();
+  }
+
+  private void goBack() throws Exception {
     etcd.revision = 100;
     heartbeat();
     etcd.revision = 99;
-    for (int i = 0; i < 2; i++) {
-      assertThat(Await.outcome(backend.read(queue, Detail.NAMES)))
-          .isEqualTo(Outcome.STORE_REGRESSED);
-    }
-    assertThat(Await.outcome(session.heartbeat())).isEqualTo(Outcome.STORE_REGRESSED);
-    assertThat(Await.get(backend.read(queue, Detail.NAMES)).version()).isEqualTo(99);
+  }
+
+  private CompletionStage<QueueView> view() {
+    return backend.read(StoreTest.queue(), Detail.NAMES);
   }
 }

@@ -1,5 +1,6 @@
 package io.tenure.etcd;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.etcd.jetcd.api.ResponseHeader;
@@ -24,10 +25,9 @@ class RegressionDetectorTest {
   }
 
   private void requireOver(Mark since) {
-    assertThatExceptionOfType(StoreException.class)
-        .isThrownBy(() -> regressionDetector.requireSameLife(since))
-        .withMessageContaining("restored")
-        .withMessageContaining("raise the generation")
+    assertThat(regressionDetector.regressionSince(since).orElseThrow())
+        .hasMessageContaining("restored")
+        .hasMessageContaining("raise the generation")
         .matches(e -> e.outcome() == Outcome.STORE_REGRESSED);
   }
 
@@ -58,7 +58,7 @@ class RegressionDetectorTest {
     answered(7, 10);
     answered(7, 10);
     answered(7, 12);
-    regressionDetector.requireSameLife(session);
+    assertThat(regressionDetector.regressionSince(session)).isEmpty();
   }
 
   @Test
@@ -69,7 +69,7 @@ class RegressionDetectorTest {
     Mark next = regressionDetector.mark();
     answered(7, 9);
     answered(7, 11);
-    regressionDetector.requireSameLife(next);
+    assertThat(regressionDetector.regressionSince(next)).isEmpty();
   }
 
   @Test
@@ -81,7 +81,7 @@ class RegressionDetectorTest {
     regressionDetector.read(regressionDetector.mark(), header(7, 10));
     requireOutdated(regressionDetector.mark(), 8);
     answered(7, 11);
-    regressionDetector.requireSameLife(session);
+    assertThat(regressionDetector.regressionSince(session)).isEmpty();
   }
 
   @Test
@@ -112,7 +112,7 @@ class RegressionDetectorTest {
     Mark sent = regressionDetector.mark();
     answered(7, 12);
     regressionDetector.wrote(sent, header(7, 11));
-    regressionDetector.requireSameLife(session);
+    assertThat(regressionDetector.regressionSince(session)).isEmpty();
     answered(7, 11);
     requireOver(session);
   }
@@ -125,8 +125,8 @@ class RegressionDetectorTest {
     Mark next = regressionDetector.mark();
     regressionDetector.wrote(early, header(7, 5));
     regressionDetector.wrote(early, header(7, 11));
-    regressionDetector.requireSameLife(next);
+    assertThat(regressionDetector.regressionSince(next)).isEmpty();
     answered(7, 6);
-    regressionDetector.requireSameLife(next);
+    assertThat(regressionDetector.regressionSince(next)).isEmpty();
   }
 }
