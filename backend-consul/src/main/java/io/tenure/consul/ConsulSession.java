@@ -183,7 +183,8 @@ final class ConsulSession implements StoreSession {
 
   @Override
   public Subscription watch(Entry entry, long fromVersion, EntryListener listener) {
-    EntryWatch departure = new EntryWatch(keys, entry, listener, entryWatches);
+    EntryWatch departure =
+        new EntryWatch(keys, entry, listener, entryWatches, () -> request(age::ask));
     entryWatches.add(departure);
     if (!closing.get()) {
       followers.follow(departure, fromVersion);

@@ -5,8 +5,13 @@ import io.tenure.spi.EntryListener;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.EntrySubscription;
 import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A watch on one entry until it is gone: its key was deleted, created again, or is no longer held
@@ -16,17 +21,25 @@ final class EntryWatch extends EntrySubscription implements Follower {
   private final Keys keys;
   private final Entry entry;
   private final Set<EntryWatch> running;
+  private final Supplier<CompletableFuture<Void>> checkHistory;
 
   /**
    * Prepares a watch.
    *
    * @param running the session's watches, from which this one removes itself at its end
+   * @param checkHistory reads the store's index, and fails if the session's history is lost
    */
-  EntryWatch(Keys keys, Entry entry, EntryListener listener, Set<EntryWatch> running) {
+  EntryWatch(
+      Keys keys,
+      Entry entry,
+      EntryListener listener,
+      Set<EntryWatch> running,
+      Supplier<CompletableFuture<Void>> checkHistory) {
     super(listener);
     this.keys = keys;
     this.entry = entry;
     this.running = running;
+    this.checkHistory = checkHistory;
   }
 
   @Override
@@ -50,12 +63,24 @@ final class EntryWatch extends EntrySubscription implements Follower {
   @Override
   public boolean see(Snapshot now) {
     Optional<Pair> found = now.find(keys, entry);
-    if (found.isEmpty()) {
+    if (found.isEmpty() && now.index() < entry.order()) {
+      checkHistory.get().whenComplete((same, error) -> goneBeforeItsCreation(error));
+    } else if (found.isEmpty()) {
       deleted();
     } else if (hasRevocation(found)) {
       revoked();
     }
     return found.isPresent();
+  }
+
+  /** A store that was restored never had the entry, which is neither a release nor a revocation. */
+  private void goneBeforeItsCreation(@Nullable Throwable error) {
+    Throwable cause = error instanceof CompletionException ? error.getCause() : error;
+    if (cause instanceof StoreException known && known.outcome() == Outcome.STORE_REGRESSED) {
+      failed(known);
+    } else {
+      deleted();
+    }
   }
 
   private static boolean hasRevocation(Optional<Pair> found) {

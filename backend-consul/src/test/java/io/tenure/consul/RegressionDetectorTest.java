@@ -7,11 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.consul.FakeAgent.Answer;
 import io.tenure.consul.FakeAgent.Asked;
+import io.tenure.spi.Enqueued;
 import io.tenure.spi.EntrySpec;
+import io.tenure.spi.QueueName;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.WatchedEntry;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -25,6 +28,9 @@ class RegressionDetectorTest extends ConsulTest {
   private static final String ID = "0123456789abcdef0123456789abcdef";
   private static final Answer NOT_FOUND =
       new Answer(404, "Session id 'some-session' not found", Map.of());
+
+  /** Without escapes, so that keys are read with GET. */
+  private final QueueName plain = new QueueName(namespace + "/lock/a");
 
   private final EntrySpec spec = new EntrySpec(ID, "w", bytes("a"));
   private volatile Answer renewal = Answer.renewed();
@@ -53,7 +59,10 @@ class RegressionDetectorTest extends ConsulTest {
     if (asked.looks()) {
       return look.now();
     }
-    String key = "tenure/" + queue.path() + "/w." + ID;
+    if (asked.method().equals("GET") && asked.uri().contains("/w." + ID)) {
+      return Answer.missing(50).now();
+    }
+    String key = "tenure/" + plain.path() + "/w." + ID;
     String pair =
         "{\"KV\": {\"Key\": \"%s\", \"Session\": \"%s\", \"CreateIndex\": %d, \"ModifyIndex\": %d}}"
             .formatted(key, FakeAgent.SESSION, created, created);
@@ -71,7 +80,7 @@ class RegressionDetectorTest extends ConsulTest {
   private void assertEnds() {
     eventually(() -> assertThat(outcome(session.heartbeat())).isEqualTo(Outcome.STORE_REGRESSED));
     assertThat(failure(session.heartbeat())).hasMessageContaining("went back");
-    assertThat(outcome(session.enqueue(queue, spec))).isEqualTo(Outcome.STORE_REGRESSED);
+    assertThat(outcome(session.enqueue(plain, spec))).isEqualTo(Outcome.STORE_REGRESSED);
   }
 
   @Test
@@ -123,21 +132,21 @@ class RegressionDetectorTest extends ConsulTest {
 
   @Test
   void anIndexThatFallsEndsTheSessionWithThatReasonAndTheNextOneLives() {
-    answer(session.enqueue(queue, spec));
+    answer(session.enqueue(plain, spec));
     look = Answer.missing(50);
     assertEnds();
 
     look = Answer.missing(51);
     created = 51;
     StoreSession next = answer(backend.openSession());
-    assertThat(answer(next.enqueue(queue, spec)).self().revision()).isEqualTo(51);
+    assertThat(answer(next.enqueue(plain, spec)).self().revision()).isEqualTo(51);
     assertThat(answer(next.heartbeat())).isEqualTo(TTL);
   }
 
   /** Between two heartbeats nothing else would notify the core. */
   @Test
   void theSessionReportsItsEndAsSoonAsAnythingShowsThatTheStoreWentBack() {
-    answer(session.enqueue(queue, spec));
+    answer(session.enqueue(plain, spec));
     look = Answer.missing(50);
     answer(backend.openSession());
     assertThat(answer(session.ended()).outcome()).isEqualTo(Outcome.STORE_REGRESSED);
@@ -152,7 +161,7 @@ class RegressionDetectorTest extends ConsulTest {
 
   @Test
   void aMissingSessionInAReplacedStoreIsReportedAsARegression() {
-    answer(session.enqueue(queue, spec));
+    answer(session.enqueue(plain, spec));
     look = Answer.missing(3);
     renewal = NOT_FOUND;
 
@@ -160,32 +169,48 @@ class RegressionDetectorTest extends ConsulTest {
   }
 
   @Test
+  void anEntryThatAnOlderStoreDoesNotKnowHasNotDeparted() {
+    Enqueued own = answer(session.enqueue(plain, spec));
+    look = Answer.missing(50);
+    WatchedEntry watch = WatchedEntry.ofOwn(session, own.self(), own.version());
+    assertThat(outcome(watch.deleted())).isEqualTo(Outcome.STORE_REGRESSED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anEntryIsGoneUnlessTheStoresIndexShowsARegression(boolean isAnswered) {
+    Enqueued own = answer(session.enqueue(plain, spec));
+    look = isAnswered ? Answer.missing(102) : new Answer(500, "rpc error", Map.of());
+    answer(WatchedEntry.ofOwn(session, own.self(), own.version()).deleted());
+  }
+
+  @Test
   void anEntryWithATokenBelowEarlierOnesIsNotAnsweredButEndsTheSession() {
-    answer(session.enqueue(queue, spec));
+    answer(session.enqueue(plain, spec));
     created = 52;
     look = Answer.missing(52);
-    StoreException end = (StoreException) failure(session.enqueue(queue, spec));
+    StoreException end = (StoreException) failure(session.enqueue(plain, spec));
     assertThat(end.outcome()).isEqualTo(Outcome.STORE_REGRESSED);
   }
 
   @Test
   void anOldEntryThatIsAskedForAgainIsNoSign() {
-    answer(session.enqueue(queue, spec));
+    answer(session.enqueue(plain, spec));
     look = Answer.missing(200);
-    assertThat(answer(session.enqueue(queue, spec)).self().revision()).isEqualTo(101);
+    assertThat(answer(session.enqueue(plain, spec)).self().revision()).isEqualTo(101);
     assertThat(answer(session.heartbeat())).isEqualTo(TTL);
   }
 
   @Test
   void whetherAnEntryIsOldIsUnknownIfTheStoreDoesNotSay() {
-    answer(session.enqueue(queue, spec));
+    answer(session.enqueue(plain, spec));
     look = new Answer(500, "rpc error", Map.of());
-    assertThat(outcome(session.enqueue(queue, spec))).isEqualTo(Outcome.UNKNOWN);
+    assertThat(outcome(session.enqueue(plain, spec))).isEqualTo(Outcome.UNKNOWN);
   }
 
   @Test
   void aLookThatFailsOrFindsSomethingIsNoSign() {
-    answer(session.enqueue(queue, spec));
+    answer(session.enqueue(plain, spec));
     look = new Answer(500, "rpc error", Map.of());
     assertThat(answer(session.heartbeat())).isEqualTo(TTL);
     look = Answer.found(7, "[{\"Key\": \"tenure/.nowhere\", \"ModifyIndex\": 7}]");

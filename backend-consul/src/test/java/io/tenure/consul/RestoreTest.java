@@ -47,13 +47,13 @@ class RestoreTest extends ConsulTest {
   }
 
   @Test
-  void aWaitForAnEntryThatTheSnapshotDoesNotHaveEnds() {
+  void anEntryThatTheSnapshotDoesNotHaveHasNotDeparted() {
     byte[] snapshot = operator.snapshot();
     Enqueued own = enqueue(session, "a");
     WatchedEntry wait = WatchedEntry.of(session, own.self(), own.version());
     eventually(() -> assertThat(operator.heldBack()).isOne());
     operator.restore(snapshot);
 
-    answer(wait.deleted());
+    assertThat(outcome(wait.deleted())).isEqualTo(Outcome.STORE_REGRESSED);
   }
 }
