@@ -24,20 +24,20 @@
     <module>fencing</module>
     <module>backend-inmemory</module>
     <module>testkit</module>
-    <!-- The slowest tests first, which shortens a parallel build. -->
-    <module>verification</module>
+    <!-- A parallel build starts modules in this order: first those that others wait for, the slowest one first. -->
     <module>backend-zookeeper</module>
+    <module>backend-etcd</module>
     <module>backend-consul</module>
+    <module>backend-postgresql</module>
     <module>integrations/kubernetes</module>
     <module>backend-kubernetes</module>
-    <module>backend-etcd</module>
-    <module>backend-postgresql</module>
-    <module>integrations/grpc</module>
     <module>integrations/micrometer</module>
+    <module>verification</module>
     <module>integrations/servlet</module>
-    <module>integrations/shedlock</module>
+    <module>integrations/grpc</module>
     <module>integrations/spring-boot</module>
     <module>cli</module>
+    <module>integrations/shedlock</module>
     <module>examples</module>
     <module>examples/spring-reports</module>
     <module>benchmarks</module>
