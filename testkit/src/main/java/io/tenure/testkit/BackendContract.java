@@ -1,5 +1,7 @@
 package io.tenure.testkit;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.Detail;
@@ -55,14 +57,21 @@ public abstract class BackendContract {
   final void startStore() {
     fixture = newFixture();
     Stores.tested(fixture.store());
+    openProbe();
+  }
+
+  /** Opens the probe; a previous one has to be closed. */
+  final void openProbe() {
     Backend backend = fixture.newProbe();
     traits = backend.traits();
     Duration ttl = traits.defaultTtl();
     probe =
         backend.open(
             new ClientSpec("probe", ttl, ttl.dividedBy(4), ttl.dividedBy(10), Eventually.BOUND));
-    // Connects now, so that no test counts it.
-    Eventually.answer(probe.read(new QueueName("contract/probe"), Detail.NAMES));
+    // Connects now, so that no test counts it. A store that was restarted may fail at first.
+    QueueName queue = new QueueName("contract/probe");
+    Eventually.eventually(
+        () -> assertThat(probe.read(queue, Detail.NAMES)).succeedsWithin(Eventually.BOUND));
   }
 
   @AfterAll

@@ -10,6 +10,7 @@ import io.tenure.spi.QueueName;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.Traits;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -30,11 +31,13 @@ abstract class ContractGroup {
   final String namespace = "contract-" + UUID.randomUUID().toString().substring(0, 8);
   final Clients clients;
   final Traits traits;
-  final StoreConnection probe;
+  StoreConnection probe;
+  private final BackendContract contract;
   private final int sessionsBefore;
   private final Set<Thread> threadsBefore;
 
   ContractGroup(BackendContract contract) {
+    this.contract = contract;
     fixture = contract.fixture();
     traits = contract.traits();
     probe = contract.probe();
@@ -57,6 +60,22 @@ abstract class ContractGroup {
         });
   }
 
+  /**
+   * Calls {@link BackendFixture#restart()}, and replaces the probe. Its session might expire
+   * meanwhile, and the threads of its next one would look like those of a client.
+   */
+  final boolean restartStore() {
+    probe.close();
+    try {
+      return fixture.restart();
+    } finally {
+      Set<Thread> others = ourThreads();
+      contract.openProbe();
+      probe = contract.probe();
+      ourThreads().stream().filter(it -> !others.contains(it)).forEach(threadsBefore::add);
+    }
+  }
+
   /** The number of sessions of this test's clients. */
   final int sessions() {
     return fixture.sessions() - sessionsBefore;
@@ -72,7 +91,7 @@ abstract class ContractGroup {
     return Thread.getAllStackTraces().keySet().stream()
         .filter(Thread::isAlive)
         .filter(thread -> thread.getName().startsWith("tenure-") || fixture.isClientThread(thread))
-        .collect(Collectors.toSet());
+        .collect(Collectors.toCollection(HashSet::new));
   }
 
   final QueueName lockQueue(String name) {

@@ -86,7 +86,7 @@ abstract class TokenContract extends ContractGroup {
     FencingToken before = once(clients.join("a"));
     clients.close();
     long writes = fixture.writes();
-    boolean restarted = fixture.restart();
+    boolean restarted = restartStore();
 
     assertThat(fixture.newBackend().traits().tokenSource().contains("restarts with the process"))
         .as("%s declares that its tokens end with its process", fixture.store())
@@ -101,7 +101,7 @@ abstract class TokenContract extends ContractGroup {
     Lease first = clients.join("a").lock("x").acquire();
     CompletableFuture<Lease> second = clients.join("b").lock("x").acquireAsync();
     awaitEntries(lockQueue("x"), 2);
-    fixture.restart();
+    restartStore();
 
     first.close();
     Lease lease = answer(second);
