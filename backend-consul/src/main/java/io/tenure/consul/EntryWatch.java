@@ -9,7 +9,6 @@ import io.tenure.spi.StoreException.Outcome;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -75,8 +74,9 @@ final class EntryWatch extends EntrySubscription implements Follower {
 
   /** A store that was restored never had the entry, which is neither a release nor a revocation. */
   private void goneBeforeItsCreation(@Nullable Throwable error) {
-    Throwable cause = error instanceof CompletionException ? error.getCause() : error;
-    if (cause instanceof StoreException known && known.outcome() == Outcome.STORE_REGRESSED) {
+    if (error != null
+        && ErrorMapper.unwrap(error) instanceof StoreException known
+        && known.outcome() == Outcome.STORE_REGRESSED) {
       failed(known);
     } else {
       deleted();
