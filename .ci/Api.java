@@ -103,9 +103,14 @@ final class Api {
     }
     List<String> lines = new ArrayList<>();
     for (Path classes : modules) {
-      read(classes, classes.getParent().getParent().getFileName() + " ", lines);
+      read(classes, moduleName(classes.getParent().getParent()) + " ", lines);
     }
     return lines;
+  }
+
+  /** A module has the name of its folder, except that testkit/contract holds tenure-testkit. */
+  private static String moduleName(Path folder) {
+    return folder.equals(Path.of("testkit", "contract")) ? "testkit" : folder.getFileName().toString();
   }
 
   private static void read(Path classes, String module, List<String> lines) throws IOException {

@@ -13,15 +13,14 @@
   <artifactId>tenure-examples</artifactId>
 
   <name>Tenure :: Examples</name>
-  <description>Programs that run as they are, and a drill that breaks a cluster and checks what it did.</description>
+  <description>Small programs that users can copy. They depend only on published artifacts.</description>
 
   <properties>
-    <!-- Not published. -->
+    <!-- This module is not published. -->
     <cyclonedx.skip>true</cyclonedx.skip>
     <gpg.skip>true</gpg.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
-    <surefire.forks>2</surefire.forks>
     <module.name>io.tenure.examples</module.name>
   </properties>
 
@@ -37,19 +36,7 @@
     </dependency>
     <dependency>
       <groupId>io.tenure</groupId>
-      <artifactId>tenure-backend-etcd</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.tenure</groupId>
       <artifactId>tenure-backend-inmemory</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.tenure</groupId>
-      <artifactId>tenure-backend-zookeeper</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.tenure</groupId>
-      <artifactId>tenure-cli</artifactId>
     </dependency>
     <dependency>
       <groupId>io.tenure</groupId>
@@ -59,44 +46,46 @@
       <groupId>io.tenure</groupId>
       <artifactId>tenure-fencing</artifactId>
     </dependency>
-    <!-- The servers that the drill and the measurement start are those of the tests. -->
-    <dependency>
-      <groupId>io.tenure</groupId>
-      <artifactId>tenure-testkit</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.zookeeper</groupId>
-      <artifactId>zookeeper</artifactId>
-    </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.dropwizard.metrics</groupId>
-      <artifactId>metrics-core</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
       <scope>runtime</scope>
     </dependency>
+
+    <!-- An application needs only the backend of its own store. -->
     <dependency>
-      <groupId>org.xerial.snappy</groupId>
-      <artifactId>snappy-java</artifactId>
+      <groupId>io.tenure</groupId>
+      <artifactId>tenure-backend-consul</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tenure</groupId>
+      <artifactId>tenure-backend-etcd</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tenure</groupId>
+      <artifactId>tenure-backend-kubernetes</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tenure</groupId>
+      <artifactId>tenure-backend-postgresql</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tenure</groupId>
+      <artifactId>tenure-backend-zookeeper</artifactId>
       <scope>runtime</scope>
     </dependency>
 
-    <!-- An application with recipes of Curator's, beside our backends on one class path. -->
     <dependency>
-      <groupId>org.apache.curator</groupId>
-      <artifactId>curator-recipes</artifactId>
-      <version>${curator.version}</version>
+      <groupId>io.tenure</groupId>
+      <artifactId>tenure-simulation</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -110,131 +99,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>declared-is-used</id>
-            <configuration>
-              <!-- The tests use what the stores' backends and the test kit bring anyway. -->
-              <ignoredUsedUndeclaredDependencies combine.children="append">
-                <dependency>io.etcd:jetcd-core</dependency>
-                <dependency>io.grpc:grpc-api</dependency>
-                <dependency>io.tenure:tenure-backend-consul</dependency>
-                <dependency>org.apache.curator:curator-client</dependency>
-                <dependency>org.apache.curator:curator-framework</dependency>
-              </ignoredUsedUndeclaredDependencies>
-              <ignoredNonTestScopedDependencies>
-                <dependency>io.etcd:jetcd-core</dependency>
-                <dependency>io.grpc:grpc-api</dependency>
-                <dependency>io.tenure:tenure-backend-etcd</dependency>
-                <dependency>io.tenure:tenure-backend-zookeeper</dependency>
-                <dependency>org.apache.curator:curator-client</dependency>
-                <dependency>org.apache.curator:curator-framework</dependency>
-                <dependency>org.junit.jupiter:junit-jupiter-api</dependency>
-                <dependency>org.junit.jupiter:junit-jupiter-params</dependency>
-              </ignoredNonTestScopedDependencies>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
-
-  <profiles>
-    <!-- Its slow tests start many JVMs themselves. -->
-    <profile>
-      <id>full</id>
-      <properties>
-        <surefire.forks>1</surefire.forks>
-      </properties>
-    </profile>
-    <!-- For the script examples/drill, which runs this program itself. -->
-    <profile>
-      <id>drill</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>drill</id>
-                <phase>compile</phase>
-                <goals>
-                  <goal>build-classpath</goal>
-                </goals>
-                <configuration>
-                  <includeScope>runtime</includeScope>
-                  <outputFile>${project.build.directory}/drill.classpath</outputFile>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-
-    <!-- mvn -q -Pchaos -pl examples -am package, with its arguments in chaos.args -->
-    <profile>
-      <id>chaos</id>
-      <properties>
-        <chaos.args/>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>chaos</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>${java.home}/bin/java</executable>
-                  <commandlineArgs>-cp %classpath io.tenure.examples.Chaos ${chaos.args}</commandlineArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-
-    <!-- mvn -q -Pavailability -pl examples -am package, with its arguments in availability.args -->
-    <profile>
-      <id>availability</id>
-      <properties>
-        <availability.args/>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>availability</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>${java.home}/bin/java</executable>
-                  <commandlineArgs>-cp %classpath io.tenure.examples.Availability ${availability.args}</commandlineArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -1,127 +1,23 @@
 package io.tenure.examples;
 
-import io.tenure.cli.GrpcLog;
 import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.spi.Backend;
 import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreAddress;
-import io.tenure.testkit.server.ServerSetup;
-import io.tenure.testkit.server.Servers;
-import io.tenure.testkit.server.Store;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Locale;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
-/** The stores that the examples can start. To use a running store, they need only its URI. */
-enum Stores {
-  ETCD(Servers::etcd),
-  CONSUL(Servers::consul),
-  ZOOKEEPER(Servers::zookeeper),
-  POSTGRESQL(Servers::postgresql),
+/**
+ * Lets every example run on any store. An application that knows its store calls that store's
+ * backend instead, as in {@code EtcdBackend.connect("http://etcd-1:2379")}.
+ */
+final class Stores {
+  private Stores() {}
 
-  /** An API server in front of an etcd. */
-  KUBERNETES(Servers::etcd);
-
-  private final Supplier<ServerSetup> servers;
-
-  Stores(Supplier<ServerSetup> servers) {
-    this.servers = servers;
-  }
-
-  /** The backend of an example: in memory, or the store that its first argument names. */
+  /** Connects to the store whose URI is the first argument, or uses memory if there is none. */
   static Backend fromArguments(String... args) {
-    return args.length == 0 ? InMemoryBackend.create() : connect(args[0]);
-  }
-
-  /**
-   * Creates a backend for the store at a URI. Does no I/O.
-   *
-   * @throws IllegalArgumentException if the kind of store is unknown, or its address is malformed
-   */
-  static Backend connect(String uri) {
-    GrpcLog.quieten();
-    return parse(uri).connect(StoreAccess.NONE);
-  }
-
-  /**
-   * Reads the URI of a store.
-   *
-   * @throws IllegalArgumentException if it contains credentials
-   */
-  static StoreAddress parse(String uri) {
-    return StoreAddress.parse(
-        "the store",
-        uri,
-        "use one that asks for none here, and in a program of yours the backend's builder");
-  }
-
-  /**
-   * Returns a kind of store.
-   *
-   * @throws IllegalArgumentException if there is none with that name
-   */
-  static Stores startable(String name) {
-    return named(name, List.of(values()));
-  }
-
-  /** Those that can be started as a cluster. */
-  static List<Stores> clusters() {
-    return Arrays.stream(values())
-        .filter(kind -> kind != KUBERNETES && Store.valueOf(kind.name()).electsLeader())
-        .toList();
-  }
-
-  /**
-   * Returns the store with a name.
-   *
-   * @throws IllegalArgumentException if it is not one of these
-   */
-  static Stores named(String name, List<Stores> kinds) {
-    return kinds.stream()
-        .filter(kind -> kind.scheme().equals(name))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "a store that can be started here is one of "
-                        + names(kinds)
-                        + ", but this is '"
-                        + name
-                        + "'"));
-  }
-
-  static String startableNames() {
-    return names(List.of(values()));
-  }
-
-  static String names(List<Stores> kinds) {
-    return kinds.stream().map(Stores::scheme).collect(Collectors.joining(", "));
-  }
-
-  /**
-   * Starts servers of this kind on this machine's loopback interface, like the tests.
-   *
-   * @param size how many
-   * @throws DrillFailure if the servers are not available or do not start
-   */
-  StartedStore start(int size) {
-    return StartedStore.start(this, servers, size);
-  }
-
-  /** Starts a single server, like {@link #start(int)}. */
-  RunningStore startOne() {
-    return this == KUBERNETES ? StartedApiServer.start() : start(1);
-  }
-
-  /** Returns the URI of a store of this kind at an address. */
-  String uri(String address) {
-    return scheme() + "://" + address;
-  }
-
-  /** The first part of the URI, which is also the name. */
-  String scheme() {
-    return name().toLowerCase(Locale.ROOT);
+    if (args.length == 0) {
+      return InMemoryBackend.create();
+    }
+    return StoreAddress.parse("the store", args[0], "pass them to the backend's builder instead")
+        .connect(StoreAccess.NONE);
   }
 }

@@ -1,7 +1,6 @@
 /**
- * Programs that run without changes. Each {@code …Example} class shows one feature in about ten
- * lines, in memory or on the store that is its argument. {@link io.tenure.examples.Drill} disturbs
- * three processes and checks the results.
+ * Small programs that each show one feature. They run in memory, or on the store whose URI is their
+ * first argument. To use an example in your own project, copy its class and {@code Stores}.
  */
 @NullMarked
 package io.tenure.examples;

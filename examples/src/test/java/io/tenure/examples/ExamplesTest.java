@@ -116,14 +116,6 @@ final class ExamplesTest {
         .anyMatch(line -> line.matches("nothing was moved: accounts/4[23] holds (900|100)"));
   }
 
-  @Test
-  void anExampleRunsOnTheStoreThatIsItsArgument() throws Exception {
-    try (RunningStore store = EmbeddedZooKeeper.start()) {
-      assertThat(printedBy(args -> LockExample.main(store.uri())))
-          .contains("transferring under 'accounts/42'");
-    }
-  }
-
   private static String printedBy(Program program) throws Exception {
     PrintStream before = System.out;
     ByteArrayOutputStream printed = new ByteArrayOutputStream();

@@ -1,0 +1,55 @@
+package io.tenure.drills;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Closes everything that a run has started, in reverse order: at its end, or when it is
+ * interrupted.
+ */
+final class Cleanup implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(Cleanup.class);
+
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Deque<AutoCloseable> newestFirst = new ArrayDeque<>();
+  private boolean closed;
+
+  /** Registers a resource; closes it immediately if the run has already ended. */
+  <T extends AutoCloseable> T add(T started) {
+    lock.lock();
+    try {
+      newestFirst.push(started);
+      if (closed) {
+        closeAll();
+      }
+      return started;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public void close() {
+    lock.lock();
+    try {
+      closed = true;
+      closeAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void closeAll() {
+    while (!newestFirst.isEmpty()) {
+      AutoCloseable next = newestFirst.pop();
+      try {
+        next.close();
+      } catch (Exception e) {
+        log.warn("could not end {}", next, e);
+      }
+    }
+  }
+}

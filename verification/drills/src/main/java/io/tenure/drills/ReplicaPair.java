@@ -1,0 +1,134 @@
+package io.tenure.drills;
+
+import io.tenure.drills.Report.What;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Two replicas in an election, one of which leads while the other waits. They are disturbed like
+ * the drill's, but repeatedly, and the outages are measured.
+ */
+final class ReplicaPair implements AutoCloseable {
+  private static final List<String> NAMES = List.of("replica-1", "replica-2");
+
+  private final ReplicaSettings settings;
+  private final History history = new History(moment -> {});
+  private final Cleanup cleanup = new Cleanup();
+  private final Replicas replicas;
+  private final Expectations expect;
+  private Optional<TimedReport> leader = Optional.empty();
+
+  ReplicaPair(ReplicaSettings settings, String password, Duration patience) {
+    this.settings = settings;
+    this.replicas = new Replicas(settings, password, history, cleanup);
+    this.expect = new Expectations(history, patience);
+  }
+
+  /** Starts them, and returns when one leads and the other waits. */
+  void start() throws IOException, InterruptedException {
+    cleanup.add(QueueObserver.start(settings, history));
+    TimedReport first = replicas.start(NAMES.get(0));
+    leads(expect.await("a first leader", first, moment -> moment.is(What.ELECTED)));
+    join(NAMES.get(1));
+  }
+
+  /** Stops the leader as for a deployment, and returns the time until the other one leads. */
+  Duration stop() throws IOException, InterruptedException {
+    TimedReport stopped = leader().stop();
+    Duration outage = untilNextLeader(stopped);
+    expect.awaitReplica(stopped.replica(), What.EXITED, stopped);
+    join(stopped.replica());
+    return outage;
+  }
+
+  /** Kills the leader, and returns the time until the other one leads. */
+  Duration kill() throws IOException, InterruptedException {
+    atAnyTime();
+    TimedReport killed = leader().kill();
+    Duration outage = untilNextLeader(killed);
+    join(killed.replica());
+    return outage;
+  }
+
+  /** Pauses the leader, and returns the time until the other one leads. */
+  Duration freeze() throws IOException, InterruptedException {
+    atAnyTime();
+    ReplicaProcess replica = leader();
+    TimedReport frozen = replica.freeze();
+    Duration outage = untilNextLeader(frozen);
+    TimedReport thawed = replica.thaw();
+    expect.awaitReplica(frozen.replica(), What.LOST, thawed);
+    expect.awaitReplica(frozen.replica(), What.STANDBY, thawed);
+    return outage;
+  }
+
+  /** Records a fault of the store. */
+  TimedReport note(Report report) {
+    return history.add("store", report);
+  }
+
+  /** Waits for a TTL after a fault, and returns the time without a leader. */
+  Duration outageSince(TimedReport fault) throws InterruptedException {
+    TimedReport before = leader.orElseThrow();
+    TimeUnit.NANOSECONDS.sleep(fault.atNanos() + settings.ttl().toNanos() - System.nanoTime());
+    Optional<TimedReport> lost = since(fault).filter(moment -> moment.is(What.LOST)).findFirst();
+    if (lost.isEmpty()) {
+      expect.awaitReplica(
+          before.replica(), What.APPENDED, note(Report.of(What.LOGGED, "a TTL later")));
+      return Duration.ZERO;
+    }
+    TimedReport next =
+        expect.await("a leader again", lost.get(), moment -> moment.is(What.ELECTED));
+    return Duration.ofNanos(next.atNanos() - lost.get().atNanos());
+  }
+
+  private Stream<TimedReport> since(TimedReport fault) {
+    return history.moments().stream().dropWhile(moment -> moment != fault);
+  }
+
+  /** Waits for a random time, since renewals are regular and faults are not. */
+  private void atAnyTime() throws InterruptedException {
+    long third = settings.ttl().toNanos() / 3;
+    TimeUnit.NANOSECONDS.sleep(ThreadLocalRandom.current().nextLong(third));
+  }
+
+  private ReplicaProcess leader() {
+    TimedReport elected = leader.orElseThrow();
+    if (since(elected)
+        .anyMatch(moment -> moment.is(What.LOST) && moment.token() == elected.token())) {
+      throw new DrillFailure(
+          elected.replica()
+              + " lost its lease although nothing was done to it; a slow machine needs a longer"
+              + " --ttl");
+    }
+    return replicas.get(elected.replica());
+  }
+
+  private Duration untilNextLeader(TimedReport endOfTerm) throws InterruptedException {
+    TimedReport next = expect.awaitOtherLeader(endOfTerm);
+    leads(next);
+    return Duration.ofNanos(next.atNanos() - endOfTerm.atNanos());
+  }
+
+  private void leads(TimedReport elected) throws InterruptedException {
+    leader = Optional.of(elected);
+    expect.awaitReplica(elected.replica(), What.APPENDED, elected);
+  }
+
+  private void join(String name) throws IOException, InterruptedException {
+    TimedReport started = replicas.start(name);
+    TimedReport waits = expect.awaitReplica(name, What.STANDBY, started);
+    // The queue already shows its entry; after another write of the leader it has seen that itself.
+    expect.awaitReplica(leader.orElseThrow().replica(), What.APPENDED, waits);
+  }
+
+  @Override
+  public void close() {
+    cleanup.close();
+  }
+}

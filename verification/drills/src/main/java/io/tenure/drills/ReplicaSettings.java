@@ -1,0 +1,43 @@
+package io.tenure.drills;
+
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The arguments of a replica.
+ *
+ * @param name its candidate id
+ * @param store the store, as for {@link Stores#connect}
+ * @param namespace separates this run from other users of the store
+ * @param ttl the TTL of its session
+ * @param ledger the ledger's JDBC URL
+ * @param guarded whether its writes are guarded
+ */
+record ReplicaSettings(
+    String name, String store, String namespace, Duration ttl, String ledger, boolean guarded) {
+  /** The election of all replicas. */
+  static final String ELECTION = "ledger";
+
+  /** The environment variable with the ledger's password, since other users can read arguments. */
+  static final String PASSWORD_VARIABLE = "TENURE_DRILL_PASSWORD";
+
+  private static final String USAGE =
+      "a replica is started by the drill, with NAME STORE NAMESPACE TTL LEDGER GUARDED";
+
+  List<String> arguments() {
+    return List.of(name, store, namespace, ttl.toString(), ledger, Boolean.toString(guarded));
+  }
+
+  static ReplicaSettings parse(String... args) {
+    if (args.length != 6) {
+      throw new IllegalArgumentException(USAGE + ", but has " + args.length + " arguments");
+    }
+    return new ReplicaSettings(
+        args[0], args[1], args[2], Duration.parse(args[3]), args[4], Boolean.parseBoolean(args[5]));
+  }
+
+  /** The same settings for a replica of another name. */
+  ReplicaSettings named(String other) {
+    return new ReplicaSettings(other, store, namespace, ttl, ledger, guarded);
+  }
+}

@@ -1,0 +1,98 @@
+package io.tenure.drills;
+
+import io.tenure.FencingToken;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * An event of a replica, as one line of text: its kind, the token, and a detail.
+ *
+ * @param what the kind
+ * @param token the relevant token, 0 if none
+ * @param detail see {@link What}; may be empty
+ */
+record Report(What what, long token, String detail) {
+
+  /**
+   * The kinds of events. The replica reports the first ones; the drill adds those from LOGGED on.
+   */
+  enum What {
+    /** It leads. */
+    ELECTED,
+    /** Its write was applied; the detail is the row's id. */
+    APPENDED,
+    /** It has prepared a write under a held lease, and holds it back. */
+    HOLDING,
+    /** It was asked to hold a write back, but does not lead. */
+    NOT_LEADING,
+    /** Its prepared write was applied; the detail is the row's id. */
+    LANDED,
+    /** Its write was refused; the detail is the newer token that the guard has seen. */
+    REFUSED,
+    /** It lost its lease; the detail is the reason. */
+    LOST,
+    /** It released its lease. */
+    RELEASED,
+    /** An unexpected failure; the detail is the message. */
+    FAILED,
+
+    /** It wrote the detail to its log. */
+    LOGGED,
+    /** Its process was started; the detail is the process id. */
+    STARTED,
+    /** It is in the queue; the detail is its place, where 1 is the leader. */
+    STANDBY,
+    /** Its process was killed. */
+    KILLED,
+    /** Its process was paused. */
+    FROZEN,
+    /** Its process was resumed. */
+    THAWED,
+    /** It was asked to stop in good order. */
+    STOP_REQUESTED,
+    /** Its process has ended as expected; the detail is the exit code. */
+    EXITED,
+    /** Its process has ended unexpectedly; the detail is the exit code. */
+    DIED
+  }
+
+  /** Keeps the detail on one line. */
+  Report {
+    detail = detail.replaceAll("\\s+", " ").strip();
+  }
+
+  static Report of(What what) {
+    return new Report(what, 0, "");
+  }
+
+  static Report of(What what, FencingToken token) {
+    return new Report(what, token.value(), "");
+  }
+
+  static Report of(What what, FencingToken token, Object detail) {
+    return new Report(what, token.value(), String.valueOf(detail));
+  }
+
+  static Report of(What what, Object detail) {
+    return new Report(what, 0, String.valueOf(detail));
+  }
+
+  /** The line: {@code appended 42 17}. */
+  String line() {
+    return what.name().toLowerCase(Locale.ROOT) + " " + token + " " + detail;
+  }
+
+  /** Parses a line; empty if it is not a report. */
+  static Optional<Report> parse(String line) {
+    String[] parts = line.split(" ", 3);
+    if (parts.length < 3) {
+      return Optional.empty();
+    }
+    try {
+      What what = What.valueOf(parts[0].toUpperCase(Locale.ROOT));
+      return Optional.of(new Report(what, Long.parseLong(parts[1]), parts[2]));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+}

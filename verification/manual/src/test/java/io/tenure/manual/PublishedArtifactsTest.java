@@ -1,0 +1,46 @@
+package io.tenure.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+final class PublishedArtifactsTest {
+  private static final Path ROOT = Path.of("../..");
+  private static final Pattern MODULE = Pattern.compile("<module>(.+?)</module>");
+  private static final Pattern ARTIFACT = Pattern.compile("<artifactId>(tenure-.+?)</artifactId>");
+
+  /** A module names either only to skip it. */
+  private static final Pattern NOT_PUBLISHED = Pattern.compile("maven[.-]deploy[.-](skip|plugin)");
+
+  @Test
+  void theBomListsThem() throws IOException {
+    List<String> published = new ArrayList<>();
+    for (String module : all(MODULE, pom("."))) {
+      String pom = pom(module);
+      if (!module.equals("bom") && !NOT_PUBLISHED.matcher(pom).find()) {
+        assertThat(pom).as("what Maven Central needs").contains("<name>", "<description>");
+        published.add(all(ARTIFACT, pom.substring(pom.indexOf("</parent>"))).get(0));
+      }
+    }
+    assertThat(published).contains("tenure-core").doesNotContain("tenure-examples");
+
+    String managed = pom("bom");
+    assertThat(all(ARTIFACT, managed.substring(managed.indexOf("<dependencyManagement>"))))
+        .containsExactlyInAnyOrderElementsOf(published);
+  }
+
+  private static String pom(String module) throws IOException {
+    return Files.readString(ROOT.resolve(module).resolve("pom.xml"));
+  }
+
+  private static List<String> all(Pattern pattern, String text) {
+    return pattern.matcher(text).results().map((MatchResult found) -> found.group(1)).toList();
+  }
+}

@@ -1,0 +1,69 @@
+package io.tenure.manual;
+
+import io.tenure.Candidate;
+import io.tenure.CoordinationClient;
+import io.tenure.FencingToken;
+import io.tenure.Lease;
+import io.tenure.Schedule;
+import io.tenure.SingletonTask;
+import io.tenure.Subscription;
+import io.tenure.etcd.EtcdBackend;
+import io.tenure.zookeeper.ZooKeeperBackend;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The code of the README and of some guides, in a class that is compiled; {@link ReadmeTest}
+ * compares the two. It is never run: the {@code …Example} classes are.
+ */
+@SuppressWarnings({"try", "unused"})
+abstract class ReadmeLines {
+  void schedule() {
+    var client =
+        CoordinationClient.create(EtcdBackend.connect("http://etcd-1:2379", "http://etcd-2:2379"));
+
+    SingletonTask.schedule(
+        client.leaderLatch("reports"),
+        Schedule.every(Duration.ofHours(1)),
+        (lease, due) -> rebuildReports(due));
+  }
+
+  void task() throws InterruptedException {
+    try (var client =
+            CoordinationClient.create(ZooKeeperBackend.connect("zk-1:2181,zk-2:2181,zk-3:2181"));
+        var latch = client.leaderLatch("reports").start();
+        var task =
+            SingletonTask.start(
+                latch,
+                lease -> {
+                  while (lease.isHeld()) {
+                    rebuild(lease.token());
+                    Thread.sleep(1_000);
+                  }
+                })) {
+      awaitShutdown();
+    }
+  }
+
+  void lock(CoordinationClient client) throws InterruptedException {
+    try (Lease lease = client.lock("accounts/42").acquire()) {
+      transfer(lease);
+    }
+    Optional<Lease> maybe = client.lock("accounts/42").tryAcquire(Duration.ofSeconds(2));
+  }
+
+  void observe(CoordinationClient client) {
+    Subscription s = client.election("reports").observe(leader -> log(leader));
+  }
+
+  abstract void rebuildReports(Instant due);
+
+  abstract void rebuild(FencingToken token);
+
+  abstract void awaitShutdown() throws InterruptedException;
+
+  abstract void transfer(Lease lease);
+
+  abstract void log(Optional<Candidate> leader);
+}

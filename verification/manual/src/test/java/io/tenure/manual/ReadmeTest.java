@@ -1,0 +1,86 @@
+package io.tenure.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ReadmeTest {
+  private static final Pattern JAVA_BLOCK = Pattern.compile("(?s)```java\n(.*?)```");
+
+  @ParameterizedTest
+  @CsvSource({
+    "README.md, manual/ReadmeLines",
+    "docs/guides/one-active-replica.md, manual/ReadmeLines main/FittestLeaderExample",
+    "docs/guides/locks.md, manual/ReadmeLines main/LockExample main/SharedLockExample",
+    "docs/guides/scheduled-jobs.md, main/ScheduledJobExample",
+    "docs/guides/shards.md, main/ShardsExample",
+    "docs/concepts/how-it-works.md, main/SeveralCellsExample",
+    "docs/backends/etcd.md, manual/StorePageLines",
+    "docs/backends/zookeeper.md, manual/StorePageLines",
+    "docs/backends/consul.md, manual/StorePageLines",
+    "docs/backends/memory.md, manual/StorePageLines",
+    "docs/backends/postgresql.md,"
+        + " backend-postgresql/src/test/java/io/tenure/postgres/PageLines.java",
+    "docs/backends/kubernetes.md,"
+        + " backend-kubernetes/src/test/java/io/tenure/kubernetes/backend/PageLines.java",
+    "docs/simulation.md, manual/StorePageLines",
+    "docs/testing-your-code.md, test/SimulatedTaskTest test/FrozenProcessTest",
+    "docs/guides/kubernetes.md,"
+        + " integrations/kubernetes/src/test/java/io/tenure/kubernetes/ReportsReplica.java",
+    "docs/guides/fencing-writes.md,"
+        + " examples/spring-reports/src/test/java/io/tenure/examples/writes/FencedWrites.java",
+    "docs/guides/metrics.md,"
+        + " integrations/micrometer/src/test/java/io/tenure/micrometer/MetricsGuideTest.java",
+    "docs/guides/migration.md,"
+        + " integrations/shedlock/src/test/java/io/tenure/shedlock/MigratedApplicationTest.java",
+    "docs/guides/spring-boot.md,"
+        + " integrations/spring-boot/src/test/java/io/tenure/spring/NightlyReports.java"
+        + " examples/spring-reports/src/main/java/io/tenure/examples/reports/NightlyReports.java"
+        + " examples/spring-reports/src/test/java/io/tenure/examples/reports/NightlyReportsTest.java"
+  })
+  void everyLineOfJavaInADocumentIsCompiled(String document, String sources) throws IOException {
+    StringBuilder compiled = new StringBuilder();
+    for (String source : sources.split(" ")) {
+      String[] file = source.split("/");
+      Path path = file.length == 2 ? source(file[0], file[1] + ".java") : Path.of("../..", source);
+      compiled.append(Files.readString(path));
+    }
+    assertCompiled(Path.of("../..", document), withoutLayout(compiled.toString()), sources);
+  }
+
+  /** Finds a class of this package ("manual/Name"), of the examples, or of the examples' tests. */
+  private static Path source(String place, String file) {
+    return switch (place) {
+      case "manual" -> Path.of("src/test/java/io/tenure/manual", file);
+      default -> Path.of("../../examples/src", place, "java/io/tenure/examples", file);
+    };
+  }
+
+  private static void assertCompiled(Path document, String compiled, String sources)
+      throws IOException {
+    List<String> shown =
+        JAVA_BLOCK
+            .matcher(Files.readString(document))
+            .results()
+            .map((MatchResult block) -> block.group(1))
+            .flatMap(block -> Stream.of(block.split("\n\n")))
+            .map(ReadmeTest::withoutLayout)
+            .toList();
+    assertThat(shown).isNotEmpty();
+    assertThat(shown)
+        .as("lines of %s that are not in %s, where the compiler would read them", document, sources)
+        .allMatch(compiled::contains);
+  }
+
+  private static String withoutLayout(String java) {
+    return java.replaceAll("(?m)//.*$", "").replaceAll("\\s+", "");
+  }
+}
