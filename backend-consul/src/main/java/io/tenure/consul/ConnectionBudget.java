@@ -13,6 +13,9 @@ import java.util.function.LongSupplier;
  * one more. Thread-safe.
  */
 final class ConnectionBudget {
+  /** How many waits may have a query of their own; further waits share their queries. */
+  static final int MAX_DEDICATED_QUERIES = 32;
+
   private static final long INCIDENT_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
 

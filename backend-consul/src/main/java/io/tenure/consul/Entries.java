@@ -313,7 +313,7 @@ final class Entries {
                 now.find(keys, own)
                     .filter(this::isHeldHere)
                     .map(updated -> delete(own, updated.modifyIndex(), isHead))
-                    .map(deletion -> deletion.thenApply(result -> Queues.orElseFail(what, result)))
+                    .map(deletion -> deletion.thenApply(result -> result.requireApplied(what)))
                     .orElse(CompletableFuture.completedFuture(false)));
   }
 
@@ -324,7 +324,7 @@ final class Entries {
         .send(new Transaction().lock(mark, NOTHING, session), what)
         .thenCompose(
             result -> {
-              Queues.orElseFail(what, result);
+              result.requireApplied(what);
               return queues.read(what, queue);
             })
         .thenCompose(
@@ -353,7 +353,7 @@ final class Entries {
             })
         .<@Nullable Void>thenApply(
             result -> {
-              Queues.orElseFail(what, result);
+              result.requireApplied(what);
               return null;
             });
   }

@@ -76,14 +76,14 @@ final class EscapedKeys {
         .read(agent, what)
         .thenApply(
             result -> {
-              Queues.orElseFail(what, result);
+              result.requireApplied(what);
               return Snapshot.of(result.pairs());
             });
   }
 
   private static Snapshot one(String what, Transaction.Result result) {
     if (result.failure() != null && !result.failure().isMissingKey()) {
-      Queues.orElseFail(what, result);
+      result.requireApplied(what);
     }
     if (result.failure() == null && result.pairs().isEmpty()) {
       throw new StoreException(

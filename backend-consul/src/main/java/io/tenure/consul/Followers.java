@@ -13,13 +13,12 @@ import java.util.concurrent.ConcurrentHashMap;
  * Serves all followers with a limited number of queries.
  *
  * <p>An agent refuses more than 200 connections from one address, including those of other
- * processes, and then requests fail as well. So the first {@value #DEDICATED} followers have
- * separate queries; the others share one query for each directory of queues. After a failure of a
- * separate query, its follower and some others move to shared ones. Thread-safe.
+ * processes, and then requests fail as well. So the first {@value
+ * ConnectionBudget#MAX_DEDICATED_QUERIES} followers have separate queries; the others share one
+ * query for each directory of queues. After a failure of a separate query, its follower and some
+ * others move to shared ones. Thread-safe.
  */
 final class Followers implements AutoCloseable {
-  static final int DEDICATED = 32;
-
   private static final Duration SPACING = Duration.ofMillis(20);
 
   private final Agent agent;

@@ -4,8 +4,6 @@ import io.tenure.spi.Detail;
 import io.tenure.spi.Entry;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.QueueView;
-import io.tenure.spi.StoreException;
-import io.tenure.spi.StoreException.Outcome;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -100,16 +98,8 @@ final class Queues {
                                               : change)
                                           .send(agent, what)))
                   .orElseGet(() -> change.send(agent, what))
-                  .thenApply(result -> orElseFail(what, result));
+                  .thenApply(result -> result.requireApplied(what));
             });
-  }
-
-  /** Returns true, or throws if the transaction was not applied. */
-  static boolean orElseFail(String what, Transaction.Result result) {
-    if (result.failure() != null) {
-      throw new StoreException(Outcome.NOT_DONE, "cannot " + what + ": " + result.failure());
-    }
-    return true;
   }
 
   static QueueView view(Keys keys, QueueName queue, Snapshot now, Detail detail) {

@@ -50,7 +50,7 @@ record Settings(
 
   /** How many waits may have a separate query. */
   int dedicatedQueries() {
-    return lent.isPresent() ? DEDICATED_QUERIES_ON_LENT : Followers.DEDICATED;
+    return lent.isPresent() ? DEDICATED_QUERIES_ON_LENT : ConnectionBudget.MAX_DEDICATED_QUERIES;
   }
 
   /** The record's default text would contain the token's supplier. */

@@ -72,7 +72,15 @@ final class Transaction {
   }
 
   /** The result: a pair for each operation that returns one, or a failure. */
-  record Result(List<Pair> pairs, @Nullable Failure failure) {}
+  record Result(List<Pair> pairs, @Nullable Failure failure) {
+    /** Returns true, or throws if the transaction was not applied. */
+    boolean requireApplied(String what) {
+      if (failure != null) {
+        throw new StoreException(Outcome.NOT_DONE, "cannot " + what + ": " + failure);
+      }
+      return true;
+    }
+  }
 
   /** Creates or locks the key for a session; no change if the session already holds it. */
   Transaction lock(String key, byte[] value, String session) {

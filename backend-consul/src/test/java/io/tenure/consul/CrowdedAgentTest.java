@@ -53,7 +53,7 @@ class CrowdedAgentTest extends ConsulTest {
 
   @Test
   void waitsYieldConnectionsToRequestsAndRenewalsAndAllAreGranted() {
-    assertThat(CONNECTIONS).isLessThan(Followers.DEDICATED);
+    assertThat(CONNECTIONS).isLessThan(ConnectionBudget.MAX_DEDICATED_QUERIES);
     StoreServer server =
         closeLater(
             Servers.consul()
@@ -113,16 +113,18 @@ class CrowdedAgentTest extends ConsulTest {
                 }));
     StoreConnection backend = started(ConsulBackend.builder(agent.url()), Duration.ofSeconds(60));
     StoreSession session = answer(backend.openSession());
-    for (int i = 0; i < Followers.DEDICATED; i++) {
+    for (int i = 0; i < ConnectionBudget.MAX_DEDICATED_QUERIES; i++) {
       WatchedEntry.of(session, entry, 7);
     }
-    eventually(() -> assertThat(alone).hasSize(Followers.DEDICATED));
+    eventually(() -> assertThat(alone).hasSize(ConnectionBudget.MAX_DEDICATED_QUERIES));
     assertThat(outcome(backend.get("full"))).isEqualTo(Outcome.NOT_DONE);
     List.copyOf(alone).forEach(answer -> answer.complete(unchanged));
 
-    int stay = Followers.DEDICATED / 2;
-    eventually(() -> assertThat(alone).hasSize(Followers.DEDICATED + stay));
+    int stay = ConnectionBudget.MAX_DEDICATED_QUERIES / 2;
+    eventually(() -> assertThat(alone).hasSize(ConnectionBudget.MAX_DEDICATED_QUERIES + stay));
     eventually(() -> assertThat(shared).hasSize(1));
-    throughout(Duration.ofMillis(300), () -> assertThat(alone).hasSize(Followers.DEDICATED + stay));
+    throughout(
+        Duration.ofMillis(300),
+        () -> assertThat(alone).hasSize(ConnectionBudget.MAX_DEDICATED_QUERIES + stay));
   }
 }

@@ -142,12 +142,13 @@ class DeparturesTest extends ConsulTest {
   @Tag("full")
   void beyondTheFirstFewAllShareOneQuery() {
     StoreSession session = session(started(builder(), LONG_TTL));
-    int many = 3 * Followers.DEDICATED;
+    int many = 3 * ConnectionBudget.MAX_DEDICATED_QUERIES;
     List<Enqueued> entries = enqueueMany(session, many);
     List<WatchedEntry> waits = awaitAll(session, entries);
     throughout(
-        Duration.ofSeconds(3), () -> assertThat(heldBack()).isLessThan(Followers.DEDICATED + 5));
-    eventually(() -> assertThat(heldBack()).isEqualTo(Followers.DEDICATED + 1));
+        Duration.ofSeconds(3),
+        () -> assertThat(heldBack()).isLessThan(ConnectionBudget.MAX_DEDICATED_QUERIES + 5));
+    eventually(() -> assertThat(heldBack()).isEqualTo(ConnectionBudget.MAX_DEDICATED_QUERIES + 1));
     assertThat(waits).noneMatch(DeparturesTest::isDone);
 
     for (int i = many - 1; i >= 0; i--) {
@@ -167,7 +168,7 @@ class DeparturesTest extends ConsulTest {
     StoreSession session = session(backend);
     List<Enqueued> entries = enqueueMany(session, MANY);
     List<WatchedEntry> waits = awaitAll(session, entries);
-    eventually(() -> assertThat(heldBack()).isEqualTo(Followers.DEDICATED + 1));
+    eventually(() -> assertThat(heldBack()).isEqualTo(ConnectionBudget.MAX_DEDICATED_QUERIES + 1));
 
     // Cancelled waits stay at the server for a while, while new ones arrive.
     for (int round = 0; round < 5; round++) {

@@ -141,7 +141,7 @@ class FakeAgentTest extends ConsulTest {
       writeSomething(backend);
       WatchedEntry.of(session, someEntry(), 7);
     }
-    agent.awaitAsked(1 + 1 + 16 + Followers.DEDICATED + 1);
+    agent.awaitAsked(1 + 1 + 16 + ConnectionBudget.MAX_DEDICATED_QUERIES + 1);
 
     assertThat(answer(session.heartbeat())).isEqualTo(TTL);
   }

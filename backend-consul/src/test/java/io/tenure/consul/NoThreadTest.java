@@ -55,7 +55,7 @@ class NoThreadTest extends ConsulTest {
     StoreSession holder = session();
     Enqueued held = enqueue(holder, "holder");
     StoreSession waiter = session(connect(builder()));
-    for (int taken = 0; taken <= Followers.DEDICATED; taken++) {
+    for (int taken = 0; taken <= ConnectionBudget.MAX_DEDICATED_QUERIES; taken++) {
       WatchedEntry failed =
           withoutThreads(() -> WatchedEntry.of(waiter, held.self(), held.version()));
       assertThat(outcome(failed.deleted())).isEqualTo(Outcome.NOT_DONE);

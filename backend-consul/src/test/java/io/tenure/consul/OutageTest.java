@@ -99,7 +99,7 @@ class OutageTest extends ConsulTest {
     StoreSession session = answer(backend.openSession());
     Enqueued entry = enqueue(session, "a");
     List<WatchedEntry> waits =
-        IntStream.range(0, Followers.DEDICATED + 20)
+        IntStream.range(0, ConnectionBudget.MAX_DEDICATED_QUERIES + 20)
             .mapToObj(i -> WatchedEntry.of(session, entry.self(), entry.version()))
             .toList();
     server.pause();

@@ -94,7 +94,7 @@ class QueueWatchTest extends ConsulTest {
     StoreConnection backend = started(builder(), Duration.ofMinutes(10));
     StoreSession session = session(backend);
     awaitTheEndOfFormerQueries();
-    int count = Followers.DEDICATED + 20;
+    int count = ConnectionBudget.MAX_DEDICATED_QUERIES + 20;
     List<List<QueueView>> seen = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       List<QueueView> mine = new CopyOnWriteArrayList<>();
@@ -103,7 +103,10 @@ class QueueWatchTest extends ConsulTest {
       closeLater(backend.watch(name, Detail.PAYLOADS, mine::add, end::complete));
     }
     eventually(() -> assertThat(seen).allMatch(mine -> mine.size() == 1));
-    eventually(() -> assertThat(operator().heldBack()).isEqualTo(Followers.DEDICATED + 1));
+    eventually(
+        () ->
+            assertThat(operator().heldBack())
+                .isEqualTo(ConnectionBudget.MAX_DEDICATED_QUERIES + 1));
     for (int i = 0; i < count; i++) {
       QueueName name = new QueueName(namespace + "/election/" + i);
       Enqueued mine = answer(session.enqueue(name, entry("a")));

@@ -52,7 +52,7 @@ class ReusedEntryIdTest extends ConsulTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, Followers.DEDICATED})
+  @ValueSource(ints = {0, ConnectionBudget.MAX_DEDICATED_QUERIES})
   void aLaterEntryMeansThatTheEarlierOneHasDeparted(int otherWaits) {
     Enqueued other = enqueue(owner, "other");
     Entry entry = enqueue();

@@ -176,7 +176,7 @@ class SecurityTest extends ConsulTest {
     StoreConnection backend = started(with("").token(token::get), TTL);
     StoreSession waiter = session(backend);
     List<WatchedEntry> waits = new ArrayList<>();
-    for (int i = 0; i < Followers.DEDICATED + 5; i++) {
+    for (int i = 0; i < ConnectionBudget.MAX_DEDICATED_QUERIES + 5; i++) {
       Enqueued entry = enqueue(owner, "a");
       waits.add(WatchedEntry.of(waiter, entry.self(), entry.version()));
     }
