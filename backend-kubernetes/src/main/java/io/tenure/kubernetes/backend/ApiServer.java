@@ -3,6 +3,7 @@ package io.tenure.kubernetes.backend;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.tenure.internal.kubernetes.ApiClient;
+import io.tenure.internal.kubernetes.Json;
 import io.tenure.spi.RequestTimeouts;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;

@@ -1,5 +1,6 @@
 package io.tenure.kubernetes.backend;
 
+import io.tenure.internal.kubernetes.Json;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.net.ConnectException;

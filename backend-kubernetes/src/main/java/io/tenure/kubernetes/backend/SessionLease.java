@@ -1,5 +1,6 @@
 package io.tenure.kubernetes.backend;
 
+import io.tenure.internal.kubernetes.Json;
 import io.tenure.spi.ClientSpec;
 import java.time.Duration;
 import java.time.Instant;

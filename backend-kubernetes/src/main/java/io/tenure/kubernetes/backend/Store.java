@@ -2,6 +2,7 @@ package io.tenure.kubernetes.backend;
 
 import io.tenure.Subscription;
 import io.tenure.Versioned;
+import io.tenure.internal.kubernetes.Json;
 import io.tenure.kubernetes.backend.RegressionDetector.Mark;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.Detail;

@@ -2,6 +2,7 @@ package io.tenure.kubernetes.backend;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tenure.internal.kubernetes.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

@@ -1,5 +1,6 @@
 package io.tenure.kubernetes.backend;
 
+import io.tenure.internal.kubernetes.Json;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;

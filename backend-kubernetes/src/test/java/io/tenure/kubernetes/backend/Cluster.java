@@ -2,6 +2,7 @@ package io.tenure.kubernetes.backend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.kubernetes.Json;
 import io.tenure.testkit.server.KubernetesServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;

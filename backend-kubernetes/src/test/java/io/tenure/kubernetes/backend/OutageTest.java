@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.internal.kubernetes.ApiClient;
+import io.tenure.internal.kubernetes.Json;
 import io.tenure.internal.kubernetes.Pod;
 import io.tenure.internal.kubernetes.TlsFiles;
 import io.tenure.spi.Detail;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.ClientBuilder;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.internal.kubernetes.Json;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.EntrySpec;

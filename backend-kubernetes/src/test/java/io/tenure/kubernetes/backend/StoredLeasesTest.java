@@ -10,6 +10,7 @@ import io.tenure.CoordinationClient;
 import io.tenure.Expected;
 import io.tenure.Lease;
 import io.tenure.Versioned;
+import io.tenure.internal.kubernetes.Json;
 import io.tenure.testkit.server.NeedsStore;
 import java.io.IOException;
 import java.nio.file.Files;

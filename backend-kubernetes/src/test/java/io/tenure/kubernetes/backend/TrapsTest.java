@@ -13,6 +13,7 @@ import io.tenure.CoordinationEvent;
 import io.tenure.Expected;
 import io.tenure.Lease;
 import io.tenure.LossReason;
+import io.tenure.internal.kubernetes.Json;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.EntryListener;
 import io.tenure.spi.QueueName;

@@ -1,7 +1,7 @@
 package io.tenure.kubernetes;
 
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import io.tenure.internal.kubernetes.Json;
+import java.util.Map;
 
 /**
  * What is read of an EndpointSlice.
@@ -14,30 +14,27 @@ record Slice(String version, long token, String addressType) {
   static final String TOKEN = "tenure.io/fencing-token";
   static final Slice NONE = new Slice("", 0, "");
 
-  private static final Pattern VERSION_FIELD = field("resourceVersion");
-  private static final Pattern TOKEN_FIELD = field(TOKEN);
-  private static final Pattern TYPE_FIELD = field("addressType");
+  private static final String NOT_A_SLICE = "the API server's answer is not an EndpointSlice: ";
 
   boolean exists() {
     return !version.isEmpty();
   }
 
-  /**
-   * Reads the API server's JSON. The metadata comes first in it, and quotes within strings are
-   * escaped, so the first match is the field.
-   */
+  /** Reads the API server's JSON. */
   static Slice parse(String json) {
-    Matcher version = VERSION_FIELD.matcher(json);
-    Matcher type = TYPE_FIELD.matcher(json);
-    if (!version.find() || !type.find()) {
-      throw new IllegalStateException("the API server's answer is no EndpointSlice: " + json);
+    Map<String, Object> slice;
+    try {
+      slice = Json.parse(json);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalStateException(NOT_A_SLICE + json, e);
     }
-    Matcher token = TOKEN_FIELD.matcher(json);
-    return new Slice(
-        version.group(1), token.find() ? Long.parseLong(token.group(1)) : 0, type.group(1));
-  }
-
-  private static Pattern field(String name) {
-    return Pattern.compile("\"" + Pattern.quote(name) + "\"\\s*:\\s*\"([^\"]*)\"");
+    Map<String, Object> metadata = Json.object(slice, "metadata");
+    String version = Json.text(metadata, "resourceVersion");
+    String addressType = Json.text(slice, "addressType");
+    if (version.isEmpty() || addressType.isEmpty()) {
+      throw new IllegalStateException(NOT_A_SLICE + json);
+    }
+    String token = Json.text(Json.object(metadata, "annotations"), TOKEN);
+    return new Slice(version, token.isEmpty() ? 0 : Long.parseLong(token), addressType);
   }
 }

@@ -1,4 +1,4 @@
-package io.tenure.kubernetes.backend;
+package io.tenure.internal.kubernetes;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -9,9 +9,9 @@ import java.util.Map;
  * The API server's JSON. Objects are maps, arrays are lists, and everything else is its text;
  * members that are null are left out.
  */
-final class Json {
+public final class Json {
   /** For a request that has to say it; an answer's is left out. */
-  static final Object NULL =
+  public static final Object NULL =
       new Object() {
         @Override
         public String toString() {
@@ -34,7 +34,7 @@ final class Json {
    *
    * @throws IllegalArgumentException if the text is something else
    */
-  static Map<String, Object> parse(String text) {
+  public static Map<String, Object> parse(String text) {
     try {
       if (new Json(text).value() instanceof Map<?, ?> map) {
         return object(map);
@@ -47,22 +47,22 @@ final class Json {
 
   /** An object; an empty one if the value is something else, as if it was missing. */
   @SuppressWarnings("unchecked")
-  static Map<String, Object> object(Object value) {
+  public static Map<String, Object> object(Object value) {
     return value instanceof Map<?, ?> map ? (Map<String, Object>) map : Map.of();
   }
 
   /** A member that is an object; an empty one if it is missing. */
-  static Map<String, Object> object(Map<String, Object> parent, String name) {
+  public static Map<String, Object> object(Map<String, Object> parent, String name) {
     return object(parent.getOrDefault(name, ""));
   }
 
   /** A member that is an array; an empty one if it is missing. */
-  static List<?> list(Map<String, Object> parent, String name) {
+  public static List<?> list(Map<String, Object> parent, String name) {
     return parent.get(name) instanceof List<?> list ? list : List.of();
   }
 
   /** A member's text; empty if it is missing. */
-  static String text(Map<String, Object> parent, String name) {
+  public static String text(Map<String, Object> parent, String name) {
     return parent.getOrDefault(name, "").toString();
   }
 
@@ -159,7 +159,7 @@ final class Json {
   }
 
   /** Writes maps, lists, and texts; every other value as it prints itself. */
-  static String write(Object value) {
+  public static String write(Object value) {
     StringBuilder out = new StringBuilder();
     write(value, out);
     return out.toString();

@@ -1,4 +1,4 @@
-package io.tenure.kubernetes.backend;
+package io.tenure.internal.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
