@@ -1,40 +1,12 @@
 package io.tenure.consul;
 
-import io.tenure.testkit.BackendFixture;
-import io.tenure.testkit.FencingScenarioContract;
-import io.tenure.testkit.LateLeader;
-import io.tenure.testkit.server.ChildProgram;
+import io.tenure.internal.testkit.ServerFencingContract;
 import io.tenure.testkit.server.NeedsStore;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 
 /** Late, paused and repeated requests of former leaders, with leases of Consul. */
 @NeedsStore("consul")
-@Tag("full")
-class ConsulFencingTest extends FencingScenarioContract {
-  private Optional<ConsulFixture> store = Optional.empty();
-
-  @Override
-  protected BackendFixture newFixture() {
-    store = Optional.of(new ConsulFixture());
-    return store.get();
-  }
-
-  @Override
-  protected Optional<ChildProgram> startLeader(List<String> arguments) {
-    List<String> all = new ArrayList<>(List.of(store.orElseThrow().url()));
-    all.addAll(arguments);
-    return Optional.of(ChildProgram.start(Leader.class, all));
-  }
-
-  /** A leader in its own process. */
-  static final class Leader {
-    public static void main(String... args) throws IOException, InterruptedException {
-      List<String> all = List.of(args);
-      LateLeader.main(ConsulFixture.backend(all.get(0)), all.subList(1, all.size()));
-    }
+class ConsulFencingTest extends ServerFencingContract<ConsulFixture> {
+  ConsulFencingTest() {
+    super(ConsulFixture::new, ConsulFixture::url, ConsulFixture::backend);
   }
 }

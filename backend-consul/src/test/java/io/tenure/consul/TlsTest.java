@@ -3,6 +3,7 @@ package io.tenure.consul;
 import static io.tenure.testkit.Eventually.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.testkit.Certificates;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException.Outcome;

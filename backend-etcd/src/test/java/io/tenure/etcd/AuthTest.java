@@ -16,6 +16,8 @@ import io.tenure.CoordinationClient;
 import io.tenure.Expected;
 import io.tenure.Health;
 import io.tenure.Lease;
+import io.tenure.internal.testkit.Certificates;
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.EntrySpec;
@@ -25,6 +27,7 @@ import io.tenure.spi.QueueView;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.WatchedEntry;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
@@ -67,9 +70,9 @@ class AuthTest {
       Pattern.compile("\\| `ROOT/([^`]*)` \\| `(read|readwrite)` \\|.*");
 
   private static void user(Auth auth, String user, char[] password) {
-    Etcd.get(auth.userAdd(bytes(user), bytes(new String(password))));
-    Etcd.get(auth.roleAdd(bytes(user)));
-    Etcd.get(auth.userGrantRole(bytes(user), bytes(user)));
+    Eventually.answer(auth.userAdd(bytes(user), bytes(new String(password))));
+    Eventually.answer(auth.roleAdd(bytes(user)));
+    Eventually.answer(auth.userGrantRole(bytes(user), bytes(user)));
   }
 
   /** Grants a role exactly the documented permissions. */
@@ -83,7 +86,7 @@ class AuthTest {
     for (Matcher row : rows) {
       String key = root + "/" + row.group(1).replace("NAMESPACE", "test");
       Permission.Type type = Permission.Type.valueOf(row.group(2).toUpperCase(Locale.ROOT));
-      Etcd.get(auth.roleGrantPermission(bytes(role), bytes(key), end(key), type));
+      Eventually.answer(auth.roleGrantPermission(bytes(role), bytes(key), end(key), type));
     }
   }
 
@@ -102,7 +105,7 @@ class AuthTest {
       grant(auth, "app", "tenure");
       user(auth, "other", PASSWORD);
       grant(auth, "other", "other");
-      Etcd.get(auth.authEnable());
+      Eventually.answer(auth.authEnable());
     }
   }
 
@@ -125,31 +128,31 @@ class AuthTest {
         "--auth-token=jwt,sign-method=RS256,ttl=%ds,pub-key=%s,priv-key=%s"
             .formatted(
                 TOKEN_LIFE.toSeconds(),
-                Certificates.write(
+                Certificates.writePem(
                     directory.resolve("public.pem"), "PUBLIC KEY", keys.getPublic().getEncoded()),
-                Certificates.write(
+                Certificates.writePem(
                     directory.resolve("key.pem"), "PRIVATE KEY", keys.getPrivate().getEncoded()));
     try (StoreServer server = Servers.etcd().unsafeNoFsync().arguments(tokens).start()) {
       switchOn(server);
       try (StoreConnection backend = backend(server, "app", PASSWORD);
           StoreConnection other = backend(server, "app", PASSWORD)) {
-        StoreSession session = Await.get(backend.openSession());
+        StoreSession session = Eventually.answer(backend.openSession());
         QueueName queue = StoreTest.queue();
-        Enqueued own = Await.get(session.enqueue(queue, StoreTest.entry()));
+        Enqueued own = Eventually.answer(session.enqueue(queue, StoreTest.entry()));
         // Opens the stream of watches, with the first token.
         WatchedEntry early = WatchedEntry.of(session, own.self(), own.version());
-        Await.get(other.read(queue, Detail.NAMES));
+        Eventually.answer(other.read(queue, Detail.NAMES));
         live(session, TOKEN_LIFE.multipliedBy(2).plusSeconds(1));
 
-        Await.get(other.read(queue, Detail.NAMES));
+        Eventually.answer(other.read(queue, Detail.NAMES));
         WatchedEntry late = WatchedEntry.of(session, own.self(), own.version());
         CompletableFuture<QueueView> seen = new CompletableFuture<>();
         backend.watch(queue, Detail.NAMES, seen::complete, seen::completeExceptionally);
-        assertThat(Await.get(seen).entries()).hasSize(1);
-        assertThat(Await.get(session.remove(own.self()))).isTrue();
-        Await.get(late.deleted());
-        Await.get(early.deleted());
-        Await.get(session.close());
+        assertThat(Eventually.answer(seen).entries()).hasSize(1);
+        assertThat(Eventually.answer(session.remove(own.self()))).isTrue();
+        Eventually.answer(late.deleted());
+        Eventually.answer(early.deleted());
+        Eventually.answer(session.close());
       }
     }
   }
@@ -160,14 +163,14 @@ class AuthTest {
     try (StoreServer server = Servers.etcd().unsafeNoFsync().start()) {
       switchOn(server);
       try (StoreConnection backend = backend(server, "app", PASSWORD)) {
-        StoreSession session = Await.get(backend.openSession());
+        StoreSession session = Eventually.answer(backend.openSession());
         List<CompletionStage<Enqueued>> requests =
             Stream.generate(() -> session.enqueue(StoreTest.queue(), StoreTest.entry()))
                 .limit(50)
                 .toList();
         Set<Long> revisions = new HashSet<>();
         for (CompletionStage<Enqueued> request : requests) {
-          revisions.add(Await.get(request).self().order());
+          revisions.add(Eventually.answer(request).self().order());
         }
         assertThat(revisions).hasSameSizeAs(requests);
       }
@@ -177,7 +180,7 @@ class AuthTest {
   private static void live(StoreSession session, Duration time) throws Exception {
     long start = System.nanoTime();
     while (System.nanoTime() - start < time.toNanos()) {
-      assertThat(Await.get(session.heartbeat())).isEqualTo(StoreTest.TTL);
+      assertThat(Eventually.answer(session.heartbeat())).isEqualTo(StoreTest.TTL);
     }
   }
 
@@ -187,12 +190,12 @@ class AuthTest {
     try (StoreServer server = Servers.etcd().unsafeNoFsync().start()) {
       switchOn(server);
       try (StoreConnection backend = backend(server, "app", PASSWORD)) {
-        StoreSession session = Await.get(backend.openSession());
+        StoreSession session = Eventually.answer(backend.openSession());
         QueueName queue = StoreTest.queue();
-        Await.get(session.enqueue(queue, StoreTest.entry()));
+        Eventually.answer(session.enqueue(queue, StoreTest.entry()));
         server.restart();
-        Await.until("a heartbeat gets through", () -> StoreTest.succeeds(session));
-        assertThat(Await.get(session.enqueue(queue, StoreTest.entry())).ahead()).hasSize(1);
+        Eventually.until("a heartbeat gets through", () -> StoreTest.succeeds(session));
+        assertThat(Eventually.answer(session.enqueue(queue, StoreTest.entry())).ahead()).hasSize(1);
 
         try (Client root =
             Client.builder()
@@ -201,9 +204,9 @@ class AuthTest {
                 .password(bytes("root"))
                 .build()) {
           // Changes the auth store, which invalidates every token of its old revision.
-          Etcd.get(root.getAuthClient().roleAdd(bytes("new")));
+          Eventually.answer(root.getAuthClient().roleAdd(bytes("new")));
         }
-        assertThat(Await.get(session.enqueue(queue, StoreTest.entry())).ahead()).hasSize(2);
+        assertThat(Eventually.answer(session.enqueue(queue, StoreTest.entry())).ahead()).hasSize(2);
         refusesWhoHasNoRight(server, queue);
       }
     }
@@ -211,8 +214,8 @@ class AuthTest {
 
   private static void refusesWhoHasNoRight(StoreServer server, QueueName queue) throws Exception {
     try (StoreConnection wrong = backend(server, "app", "wrong".toCharArray())) {
-      assertThat(Await.outcome(wrong.openSession())).isEqualTo(Outcome.REFUSED);
-      assertThat(Await.outcome(wrong.read(queue, Detail.NAMES))).isEqualTo(Outcome.REFUSED);
+      assertThat(StoreAnswers.outcome(wrong.openSession())).isEqualTo(Outcome.REFUSED);
+      assertThat(StoreAnswers.outcome(wrong.read(queue, Detail.NAMES))).isEqualTo(Outcome.REFUSED);
     }
     try (StoreConnection elsewhere =
         EtcdBackend.builder(server.url())
@@ -220,14 +223,14 @@ class AuthTest {
             .root("elsewhere")
             .build()
             .open(StoreTest.spec(StoreTest.TTL, StoreTest.TIMEOUT))) {
-      assertThat(Await.outcome(elsewhere.openSession())).isEqualTo(Outcome.REFUSED);
+      assertThat(StoreAnswers.outcome(elsewhere.openSession())).isEqualTo(Outcome.REFUSED);
       CompletableFuture<Throwable> ended = new CompletableFuture<>();
       elsewhere.watch(queue, Detail.NAMES, view -> {}, ended::complete);
-      assertThat(Await.get(ended)).hasMessageContaining("permission denied");
+      assertThat(Eventually.answer(ended)).hasMessageContaining("permission denied");
     }
     try (StoreConnection unauthenticated =
         EtcdBackend.connect(server.url()).open(StoreTest.spec(StoreTest.TTL, StoreTest.TIMEOUT))) {
-      assertThat(Await.outcome(unauthenticated.get("k"))).isEqualTo(Outcome.REFUSED);
+      assertThat(StoreAnswers.outcome(unauthenticated.get("k"))).isEqualTo(Outcome.REFUSED);
     }
   }
 
@@ -245,21 +248,23 @@ class AuthTest {
         CompletableFuture<Lease> next = client.lock("x").acquireAsync();
         Lease turn = client.leaderLatch("e").start().await();
         assertThat(client.election("e").leader()).isPresent();
-        Await.get(
+        Eventually.answer(
             client
                 .cells()
                 .guardedBy(turn)
                 .compareAndSwapAsync("c", Expected.absent(), new byte[1]));
         lease.close();
-        Await.get(next).close();
+        Eventually.answer(next).close();
 
-        StoreSession session = Await.get(backend.openSession());
+        StoreSession session = Eventually.answer(backend.openSession());
         QueueName queue = StoreTest.queue();
         EntrySpec spec = StoreTest.entry();
-        Await.get(session.withdraw(queue, spec.id()));
-        assertThat(Await.failure(session.enqueue(queue, spec))).hasMessageContaining("withdrawn");
+        Eventually.answer(session.withdraw(queue, spec.id()));
+        assertThat(StoreAnswers.failure(session.enqueue(queue, spec)))
+            .hasMessageContaining("withdrawn");
         Mutation generation = StoreTest.create("test/generation", "1", false);
-        assertThat(Await.outcome(backend.write(List.of(generation)))).isEqualTo(Outcome.REFUSED);
+        assertThat(StoreAnswers.outcome(backend.write(List.of(generation))))
+            .isEqualTo(Outcome.REFUSED);
       }
     }
   }
@@ -296,7 +301,8 @@ class AuthTest {
                   .password(bytes("root"))
                   .build()) {
         GetOption all = GetOption.builder().isPrefix(true).build();
-        List<KeyValue> keys = Etcd.get(operator.getKVClient().get(bytes("tenure/"), all)).getKvs();
+        List<KeyValue> keys =
+            Eventually.answer(operator.getKVClient().get(bytes("tenure/"), all)).getKvs();
         assertThat(keys).hasSize(2);
         for (KeyValue key : keys) {
           refused(tenantsClient.getKVClient().get(key.getKey()));
@@ -306,7 +312,7 @@ class AuthTest {
         }
         assertThat(same.isHeld()).isTrue();
         assertThat(lease.isHeld()).isTrue();
-        assertThat(Etcd.get(operator.getKVClient().get(bytes("tenure/"), all)).getKvs())
+        assertThat(Eventually.answer(operator.getKVClient().get(bytes("tenure/"), all)).getKvs())
             .extracting(KeyValue::getModRevision)
             .containsExactlyElementsOf(keys.stream().map(KeyValue::getModRevision).toList());
       }
@@ -327,7 +333,7 @@ class AuthTest {
     try (StoreServer server = Servers.etcd().unsafeNoFsync().start()) {
       switchOn(server);
       try (StoreConnection backend = backend(server, "app", PASSWORD)) {
-        StoreSession session = Await.get(backend.openSession());
+        StoreSession session = Eventually.answer(backend.openSession());
         List<CompletionStage<Enqueued>> allowed = new ArrayList<>();
         List<CompletionStage<Enqueued>> foreign = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
@@ -335,10 +341,10 @@ class AuthTest {
           foreign.add(session.enqueue(new QueueName("foreign/lock/" + i), StoreTest.entry()));
         }
         for (CompletionStage<Enqueued> each : allowed) {
-          assertThat(Await.get(each).ahead()).isEmpty();
+          assertThat(Eventually.answer(each).ahead()).isEmpty();
         }
         for (CompletionStage<Enqueued> each : foreign) {
-          assertThat(Await.outcome(each)).isEqualTo(Outcome.REFUSED);
+          assertThat(StoreAnswers.outcome(each)).isEqualTo(Outcome.REFUSED);
         }
       }
     }
@@ -349,19 +355,19 @@ class AuthTest {
   void authenticationIsSwitchedOnWhileClientsRun() throws Exception {
     try (StoreServer server = Servers.etcd().unsafeNoFsync().start();
         StoreConnection backend = backend(server, "app", PASSWORD)) {
-      StoreSession session = Await.get(backend.openSession());
+      StoreSession session = Eventually.answer(backend.openSession());
       QueueName queue = StoreTest.queue();
-      Enqueued own = Await.get(session.enqueue(queue, StoreTest.entry()));
+      Enqueued own = Eventually.answer(session.enqueue(queue, StoreTest.entry()));
       WatchedEntry early = WatchedEntry.of(session, own.self(), own.version());
       switchOn(server);
-      assertThat(Await.get(session.heartbeat())).isEqualTo(StoreTest.TTL);
-      Enqueued next = Await.get(session.enqueue(queue, StoreTest.entry()));
+      assertThat(Eventually.answer(session.heartbeat())).isEqualTo(StoreTest.TTL);
+      Enqueued next = Eventually.answer(session.enqueue(queue, StoreTest.entry()));
       assertThat(next.ahead()).hasSize(1);
       WatchedEntry late = WatchedEntry.of(session, own.self(), own.version());
-      assertThat(Await.get(session.remove(own.self()))).isTrue();
-      Await.get(late.deleted());
-      Await.get(early.deleted());
-      Await.get(session.close());
+      assertThat(Eventually.answer(session.remove(own.self()))).isTrue();
+      Eventually.answer(late.deleted());
+      Eventually.answer(early.deleted());
+      Eventually.answer(session.close());
     }
   }
 
@@ -386,7 +392,7 @@ class AuthTest {
                 .user(bytes("root"))
                 .password(bytes("root"))
                 .build()) {
-          Etcd.get(
+          Eventually.answer(
               operator
                   .getAuthClient()
                   .userChangePassword(bytes("app"), bytes(new String(replaced))));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.Expected;
 import io.tenure.Versioned;
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Entry;
 import io.tenure.spi.Mutation;
 import io.tenure.spi.QueueName;
@@ -15,6 +16,7 @@ import io.tenure.spi.WriteOutcome;
 import io.tenure.spi.WriteOutcome.Applied;
 import io.tenure.spi.WriteOutcome.HolderGone;
 import io.tenure.spi.WriteOutcome.Mismatch;
+import io.tenure.testkit.Eventually;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -40,15 +42,15 @@ class CellsTest extends StoreTest {
   void aVersionIsTheRevisionOfTheLastWriteAndNeverComesBack() throws Exception {
     StoreConnection backend = connect();
     String k = key();
-    long first = version(Await.get(backend.write(List.of(create(k, "one", false)))));
+    long first = version(Eventually.answer(backend.write(List.of(create(k, "one", false)))));
     assertThat(first).isEqualTo(etcd.revision());
-    Await.get(
+    Eventually.answer(
         backend.write(List.of(new Mutation(k, Expected.version(first), Optional.empty(), false))));
-    assertThat(Await.get(backend.get(k))).isEmpty();
-    long second = version(Await.get(backend.write(List.of(create(k, "one", false)))));
+    assertThat(Eventually.answer(backend.get(k))).isEmpty();
+    long second = version(Eventually.answer(backend.write(List.of(create(k, "one", false)))));
 
     assertThat(second).isGreaterThan(first);
-    assertThat(Await.get(backend.write(List.of(put(k, Expected.version(first), "two")))))
+    assertThat(Eventually.answer(backend.write(List.of(put(k, Expected.version(first), "two")))))
         .isEqualTo(new Mismatch(0, Optional.of(new Versioned("one".getBytes(UTF_8), second))));
   }
 
@@ -62,45 +64,46 @@ class CellsTest extends StoreTest {
             Expected.version(-1),
             Expected.version(Long.MAX_VALUE),
             Expected.value(new byte[0]))) {
-      assertThat(Await.get(backend.write(List.of(put(k, expected, "v")))))
+      assertThat(Eventually.answer(backend.write(List.of(put(k, expected, "v")))))
           .isEqualTo(new Mismatch(0, Optional.empty()));
     }
-    assertThat(Await.get(backend.get(k))).isEmpty();
+    assertThat(Eventually.answer(backend.get(k))).isEmpty();
   }
 
   @Test
   void asManyCellsAsThePromisedNumberAreWrittenAtOnceUnderAGuard() throws Exception {
     StoreSession session = session();
-    Entry guard = Await.get(session.enqueue(queue(), entry())).self();
+    Entry guard = Eventually.answer(session.enqueue(queue(), entry())).self();
     int most = EtcdBackend.connect(server.url()).traits().maxWritesAtOnce();
     List<String> keys = IntStream.range(0, most).mapToObj(i -> key()).toList();
     long before = etcd.revision();
     WriteOutcome outcome =
-        Await.get(
+        Eventually.answer(
             session.write(
                 Optional.of(guard), keys.stream().map(k -> create(k, "v", true)).toList()));
     assertThat(((Applied) outcome).versions()).hasSize(most).allMatch(v -> v.isPresent());
     assertThat(etcd.revision()).isEqualTo(before + 1);
     assertThat(
-            Await.get(
+            Eventually.answer(
                 session.write(
                     Optional.of(guard), keys.stream().map(k -> create(k, "v", true)).toList())))
         .isInstanceOf(Mismatch.class);
 
     List<Mutation> tooMany =
         IntStream.rangeClosed(0, most).mapToObj(i -> create(key(), "v", false)).toList();
-    assertThat(Await.outcome(session.write(Optional.empty(), tooMany))).isEqualTo(Outcome.REFUSED);
+    assertThat(StoreAnswers.outcome(session.write(Optional.empty(), tooMany)))
+        .isEqualTo(Outcome.REFUSED);
   }
 
   @Test
   void aMissingGuardIsReportedBeforeAnyMismatch() throws Exception {
     StoreSession session = session();
     QueueName queue = queue();
-    Entry guard = Await.get(session.enqueue(queue, entry())).self();
-    Await.get(session.remove(guard));
+    Entry guard = Eventually.answer(session.enqueue(queue, entry())).self();
+    Eventually.answer(session.remove(guard));
     String k = key();
-    Await.get(connect().write(List.of(create(k, "there", false))));
-    assertThat(Await.get(session.write(Optional.of(guard), List.of(create(k, "v", false)))))
+    Eventually.answer(connect().write(List.of(create(k, "there", false))));
+    assertThat(Eventually.answer(session.write(Optional.of(guard), List.of(create(k, "v", false)))))
         .isEqualTo(new HolderGone());
   }
 
@@ -109,12 +112,12 @@ class CellsTest extends StoreTest {
     StoreConnection backend = connect();
     String there = key();
     String empty = key();
-    long version = version(Await.get(backend.write(List.of(create(there, "v", false)))));
+    long version = version(Eventually.answer(backend.write(List.of(create(there, "v", false)))));
     assertThat(
-            Await.get(
+            Eventually.answer(
                 backend.write(List.of(create(empty, "new", false), create(there, "again", false)))))
         .isEqualTo(new Mismatch(1, Optional.of(new Versioned("v".getBytes(UTF_8), version))));
-    assertThat(Await.get(backend.get(empty))).isEmpty();
+    assertThat(Eventually.answer(backend.get(empty))).isEmpty();
   }
 
   @Test
@@ -122,12 +125,12 @@ class CellsTest extends StoreTest {
     StoreSession session = session();
     String bound = key();
     String free = key();
-    Await.get(
+    Eventually.answer(
         session.write(
             Optional.empty(), List.of(create(bound, "1", true), create(free, "1", false))));
     StoreConnection other = connect();
-    Await.get(other.write(List.of(put(bound, Expected.value("1".getBytes(UTF_8)), "2"))));
-    Await.get(
+    Eventually.answer(other.write(List.of(put(bound, Expected.value("1".getBytes(UTF_8)), "2"))));
+    Eventually.answer(
         session.write(
             Optional.empty(),
             List.of(
@@ -136,14 +139,14 @@ class CellsTest extends StoreTest {
                     Expected.value("1".getBytes(UTF_8)),
                     Optional.of("2".getBytes(UTF_8)),
                     true))));
-    Await.get(session.close());
-    assertThat(Await.get(other.get(bound))).isEmpty();
-    assertThat(Await.get(other.get(free))).map(Versioned::text).contains("2");
+    Eventually.answer(session.close());
+    assertThat(Eventually.answer(other.get(bound))).isEmpty();
+    assertThat(Eventually.answer(other.get(free))).map(Versioned::text).contains("2");
   }
 
   @Test
   void anEphemeralCellTakesASession() throws Exception {
-    assertThat(Await.outcome(connect().write(List.of(create(key(), "v", true)))))
+    assertThat(StoreAnswers.outcome(connect().write(List.of(create(key(), "v", true)))))
         .isEqualTo(Outcome.REFUSED);
   }
 
@@ -151,7 +154,7 @@ class CellsTest extends StoreTest {
   void aWriteThatIsTooLongForTheServerIsRefused() throws Exception {
     StoreConnection backend = connect();
     Expected expected = Expected.value(new byte[3 * 1024 * 1024]);
-    assertThat(Await.outcome(backend.write(List.of(put(key(), expected, "v")))))
+    assertThat(StoreAnswers.outcome(backend.write(List.of(put(key(), expected, "v")))))
         .isEqualTo(Outcome.REFUSED);
   }
 }

@@ -2,6 +2,7 @@ package io.tenure.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.EntrySpec;
@@ -10,6 +11,7 @@ import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreCluster;
@@ -49,7 +51,7 @@ class ClusterTest {
   /** The validities that heartbeats prove, without failed ones, until one proves the whole TTL. */
   private static List<Duration> heartbeatsUntilProved(StoreSession session) throws Exception {
     List<Duration> proved = new ArrayList<>();
-    Await.until(
+    Eventually.until(
         "a heartbeat proves the TTL",
         () -> {
           heartbeat(session, proved);
@@ -70,10 +72,10 @@ class ClusterTest {
   void aSessionOutlivesItsLeaderHoweverThatEnds() throws Exception {
     try (StoreCluster cluster = Servers.etcd().unsafeNoFsync().startCluster(3);
         StoreConnection backend = connect(cluster)) {
-      StoreSession session = Await.answered(backend::openSession);
+      StoreSession session = StoreAnswers.answered(backend::openSession);
       QueueName queue = StoreTest.queue();
       EntrySpec spec = StoreTest.entry();
-      Enqueued own = Await.answered(() -> session.enqueue(queue, spec));
+      Enqueued own = StoreAnswers.answered(() -> session.enqueue(queue, spec));
       assertThat(heartbeatsUntilProved(session)).containsExactly(TTL);
 
       StoreServer frozen = cluster.leader();
@@ -85,7 +87,7 @@ class ClusterTest {
 
       cluster.leader().kill();
       assertThat(heartbeatsUntilProved(session)).startsWith(Duration.ZERO);
-      assertThat(Await.answered(() -> backend.read(queue, Detail.NAMES)).entries())
+      assertThat(StoreAnswers.answered(() -> backend.read(queue, Detail.NAMES)).entries())
           .singleElement()
           .matches(entry -> entry.order() == own.self().order());
     }
@@ -95,16 +97,16 @@ class ClusterTest {
   void withoutAMajorityNothingIsProvedAndNothingWritten() throws Exception {
     try (StoreCluster cluster = Servers.etcd().unsafeNoFsync().startCluster(3);
         StoreConnection backend = connect(cluster)) {
-      StoreSession session = Await.answered(backend::openSession);
+      StoreSession session = StoreAnswers.answered(backend::openSession);
       cluster.followers().forEach(StoreServer::kill);
       // The leader may still answer earlier requests.
-      Await.until("the first heartbeat fails", () -> !StoreTest.succeeds(session));
+      Eventually.until("the first heartbeat fails", () -> !StoreTest.succeeds(session));
       for (int i = 0; i < 5; i++) {
         CompletionStage<Duration> heartbeat = session.heartbeat();
         CompletionStage<Enqueued> enqueue = session.enqueue(StoreTest.queue(), StoreTest.entry());
-        assertThat(Await.outcome(heartbeat)).isEqualTo(Outcome.NOT_DONE);
+        assertThat(StoreAnswers.outcome(heartbeat)).isEqualTo(Outcome.NOT_DONE);
         // A member detects only after a while that it has no leader.
-        assertThat(Await.outcome(enqueue)).isIn(Outcome.UNKNOWN, Outcome.NOT_DONE);
+        assertThat(StoreAnswers.outcome(enqueue)).isIn(Outcome.UNKNOWN, Outcome.NOT_DONE);
       }
       cluster.nodes().stream().filter(node -> !node.isRunning()).forEach(StoreServer::start);
       cluster.awaitReady();
@@ -116,7 +118,7 @@ class ClusterTest {
   void requestsInTheBuffersOfAPausedMemberCreateNoEntriesWhenItResumes() throws Exception {
     try (StoreCluster cluster = Servers.etcd().unsafeNoFsync().startCluster(3);
         StoreConnection backend = connectToLast(cluster)) {
-      StoreSession session = Await.answered(backend::openSession);
+      StoreSession session = StoreAnswers.answered(backend::openSession);
       QueueName queue = StoreTest.queue();
       StoreServer frozen = cluster.nodes().get(2);
       frozen.pause();
@@ -129,8 +131,9 @@ class ClusterTest {
       }
       assertThat(unknown).isPositive();
       Set<EntrySpec> left = new HashSet<>(specs);
-      Await.until("all are withdrawn", () -> withdraw(session, queue, left).isEmpty());
-      assertThat(Await.answered(() -> backend.read(queue, Detail.NAMES)).entries()).isEmpty();
+      Eventually.until("all are withdrawn", () -> withdraw(session, queue, left).isEmpty());
+      assertThat(StoreAnswers.answered(() -> backend.read(queue, Detail.NAMES)).entries())
+          .isEmpty();
 
       frozen.resume();
       frozen.awaitReady();
@@ -138,7 +141,8 @@ class ClusterTest {
           EtcdBackend.connect(frozen.url()).open(StoreTest.spec(TTL, LIMIT))) {
         long start = System.nanoTime();
         while (System.nanoTime() - start < Duration.ofSeconds(2).toNanos()) {
-          assertThat(Await.answered(() -> thawed.read(queue, Detail.NAMES)).entries()).isEmpty();
+          assertThat(StoreAnswers.answered(() -> thawed.read(queue, Detail.NAMES)).entries())
+              .isEmpty();
         }
       }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.etcd.jetcd.Client;
 import io.grpc.Status;
 import io.tenure.etcd.Connection.Source;
+import io.tenure.testkit.Eventually;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -57,17 +58,17 @@ class ConnectionTest {
   @Test
   void aMemberThatFailsIsLeftAtOnceAndTheNextOnesGetTheirTurnsInIntervals() throws Exception {
     try (Connection connection = own()) {
-      GrpcChannel first = Await.get(connection.channel());
+      GrpcChannel first = Eventually.answer(connection.channel());
       connection.failed(first, SILENT);
       assertThat(made).hasSize(2);
       connection.failed(first, SILENT);
       now.addAndGet(Connection.PAUSE.toNanos());
       connection.failed(first, SILENT);
       assertThat(made).as("the first one has been left already").hasSize(2);
-      GrpcChannel second = Await.get(connection.channel());
+      GrpcChannel second = Eventually.answer(connection.channel());
       connection.failed(second, SILENT);
       assertThat(made).hasSize(3);
-      connection.failed(Await.get(connection.channel()), SILENT);
+      connection.failed(Eventually.answer(connection.channel()), SILENT);
       assertThat(made).hasSize(3);
     }
   }
@@ -76,19 +77,19 @@ class ConnectionTest {
   @Test
   void aClientThatFailsSoonAfterItWasMadeIsReplacedWithoutAnotherFailure() throws Exception {
     try (Connection connection = own()) {
-      connection.failed(Await.get(connection.channel()), SILENT);
-      connection.failed(Await.get(connection.channel()), SILENT);
+      connection.failed(Eventually.answer(connection.channel()), SILENT);
+      connection.failed(Eventually.answer(connection.channel()), SILENT);
       assertThat(made).hasSize(2);
       now.addAndGet(Connection.PAUSE.toNanos());
-      Await.until("the client is replaced", () -> made.size() == 3);
+      Eventually.until("the client is replaced", () -> made.size() == 3);
     }
   }
 
   @Test
   void aClientThatWasReachedAfterItsFailureStays() throws Exception {
     try (Connection connection = own()) {
-      connection.failed(Await.get(connection.channel()), SILENT);
-      GrpcChannel second = Await.get(connection.channel());
+      connection.failed(Eventually.answer(connection.channel()), SILENT);
+      GrpcChannel second = Eventually.answer(connection.channel());
       connection.failed(second, SILENT);
       connection.reached(second);
       now.addAndGet(Connection.PAUSE.toNanos());
@@ -101,7 +102,7 @@ class ConnectionTest {
   void aRequestThatEtcdRefusesIsNotTheMembersFault() throws Exception {
     try (Connection connection = own()) {
       connection.failed(
-          Await.get(connection.channel()),
+          Eventually.answer(connection.channel()),
           Status.PERMISSION_DENIED.withDescription("etcdserver: permission denied").asException());
       assertThat(made).hasSize(1);
     }
@@ -110,7 +111,7 @@ class ConnectionTest {
   @Test
   void aClientOfTheApplicationIsNeverReplaced() throws Exception {
     try (Connection connection = Connection.lent(client(), "tenure", TIMEOUT, now::get)) {
-      connection.failed(Await.get(connection.channel()), SILENT);
+      connection.failed(Eventually.answer(connection.channel()), SILENT);
       assertThat(made).hasSize(1);
     }
   }
@@ -118,7 +119,7 @@ class ConnectionTest {
   @Test
   void aClosedConnectionMakesNoMoreClients() throws Exception {
     Connection connection = own();
-    GrpcChannel channel = Await.get(connection.channel());
+    GrpcChannel channel = Eventually.answer(connection.channel());
     connection.close();
     connection.failed(channel, SILENT);
     assertThat(made).hasSize(1);

@@ -3,6 +3,7 @@ package io.tenure.etcd;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
@@ -12,6 +13,7 @@ import io.tenure.spi.QueueView;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.TcpProxy;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -23,9 +25,9 @@ class EntriesTest extends StoreTest {
     StoreSession session = session();
     QueueName queue = queue();
     long before = etcd.revision();
-    Enqueued enqueued = Await.get(session.enqueue(queue, entry()));
+    Enqueued enqueued = Eventually.answer(session.enqueue(queue, entry()));
     assertThat(etcd.revision()).isEqualTo(before + 1);
-    assertThat(Await.get(session.remove(enqueued.self()))).isTrue();
+    assertThat(Eventually.answer(session.remove(enqueued.self()))).isTrue();
     assertThat(etcd.revision()).isEqualTo(before + 2);
   }
 
@@ -33,11 +35,11 @@ class EntriesTest extends StoreTest {
   void aRepeatedEnqueueAnswersTheSameEntryAndWritesNothing() throws Exception {
     StoreSession session = session();
     QueueName queue = queue();
-    Enqueued other = Await.get(session.enqueue(queue, entry()));
+    Enqueued other = Eventually.answer(session.enqueue(queue, entry()));
     EntrySpec spec = entry();
-    Enqueued first = Await.get(session.enqueue(queue, spec));
+    Enqueued first = Eventually.answer(session.enqueue(queue, spec));
     long before = etcd.revision();
-    Enqueued again = Await.get(session.enqueue(queue, spec));
+    Enqueued again = Eventually.answer(session.enqueue(queue, spec));
 
     assertThat(etcd.revision()).isEqualTo(before);
     assertThat(again.self().order()).isEqualTo(first.self().order());
@@ -49,13 +51,13 @@ class EntriesTest extends StoreTest {
   @Test
   void aWaiterThatReadsAgainGetsNothingBehindItself() throws Exception {
     StoreConnection backend = connect();
-    StoreSession session = Await.get(backend.openSession());
+    StoreSession session = Eventually.answer(backend.openSession());
     QueueName queue = queue();
-    Entry first = Await.get(session.enqueue(queue, entry())).self();
-    Entry second = Await.get(session.enqueue(queue, entry())).self();
-    Await.get(session.enqueue(queue, entry()));
+    Entry first = Eventually.answer(session.enqueue(queue, entry())).self();
+    Entry second = Eventually.answer(session.enqueue(queue, entry())).self();
+    Eventually.answer(session.enqueue(queue, entry()));
 
-    QueueView view = Await.get(session.readAgain(second, first, backend));
+    QueueView view = Eventually.answer(session.readAgain(second, first, backend));
     assertThat(view.entries()).extracting(Entry::id).containsExactly(first.id(), second.id());
   }
 
@@ -63,10 +65,10 @@ class EntriesTest extends StoreTest {
   void anEntryOfAnotherSessionIsNotReused() throws Exception {
     QueueName queue = queue();
     EntrySpec spec = entry();
-    Await.get(session().enqueue(queue, spec));
+    Eventually.answer(session().enqueue(queue, spec));
     StoreSession foreign = session();
-    assertThat(Await.outcome(foreign.enqueue(queue, spec))).isEqualTo(Outcome.REFUSED);
-    assertThat(Await.get(foreign.withdraw(queue, spec.id()))).isFalse();
+    assertThat(StoreAnswers.outcome(foreign.enqueue(queue, spec))).isEqualTo(Outcome.REFUSED);
+    assertThat(Eventually.answer(foreign.withdraw(queue, spec.id()))).isFalse();
     assertThat(keys(queue)).hasSize(1);
   }
 
@@ -74,13 +76,13 @@ class EntriesTest extends StoreTest {
   void theOrderIsThatOfCreationAndTheTokenIsTheCreateRevision() throws Exception {
     StoreSession session = session();
     QueueName queue = queue();
-    Entry a = Await.get(session.enqueue(queue, entry())).self();
-    Entry b = Await.get(session.enqueue(queue, entry())).self();
-    Enqueued c = Await.get(session.enqueue(queue, entry()));
-    Await.get(session.update(a, "changed".getBytes(UTF_8)));
+    Entry a = Eventually.answer(session.enqueue(queue, entry())).self();
+    Entry b = Eventually.answer(session.enqueue(queue, entry())).self();
+    Enqueued c = Eventually.answer(session.enqueue(queue, entry()));
+    Eventually.answer(session.update(a, "changed".getBytes(UTF_8)));
 
     assertThat(c.ahead()).extracting(Entry::id).containsExactly(a.id(), b.id());
-    QueueView view = Await.get(connect().read(queue, Detail.PAYLOADS));
+    QueueView view = Eventually.answer(connect().read(queue, Detail.PAYLOADS));
     assertThat(view.entries()).extracting(Entry::id).containsExactly(a.id(), b.id(), c.self().id());
     Entry first = view.entries().get(0);
     assertThat(first.revision()).isEqualTo(a.revision());
@@ -98,18 +100,18 @@ class EntriesTest extends StoreTest {
     etcd.put(path + "w.short", new byte[] {1});
     etcd.put(path + "inner/w." + "0".repeat(32), new byte[] {1});
     etcd.put(path + "\u00ff.\u0000", new byte[] {1});
-    Enqueued enqueued = Await.get(session.enqueue(queue, entry()));
+    Enqueued enqueued = Eventually.answer(session.enqueue(queue, entry()));
     assertThat(enqueued.ahead()).isEmpty();
-    assertThat(Await.get(connect().read(queue, Detail.NAMES)).entries()).hasSize(1);
+    assertThat(Eventually.answer(connect().read(queue, Detail.NAMES)).entries()).hasSize(1);
   }
 
   @Test
   void aQueueIsNotMistakenForOneWhoseNameBeginsAlike() throws Exception {
     StoreSession session = session();
     QueueName queue = queue();
-    Await.get(session.enqueue(new QueueName(queue.path() + "0"), entry()));
-    Await.get(session.enqueue(new QueueName(queue.path() + "-"), entry()));
-    assertThat(Await.get(session.enqueue(queue, entry())).ahead()).isEmpty();
+    Eventually.answer(session.enqueue(new QueueName(queue.path() + "0"), entry()));
+    Eventually.answer(session.enqueue(new QueueName(queue.path() + "-"), entry()));
+    assertThat(Eventually.answer(session.enqueue(queue, entry())).ahead()).isEmpty();
   }
 
   @Test
@@ -117,13 +119,14 @@ class EntriesTest extends StoreTest {
     StoreSession session = session();
     QueueName queue = queue();
     EntrySpec spec = entry();
-    Entry first = Await.get(session.enqueue(queue, spec)).self();
-    assertThat(Await.get(session.remove(first))).isTrue();
-    Entry second = Await.get(session.enqueue(queue, spec)).self();
+    Entry first = Eventually.answer(session.enqueue(queue, spec)).self();
+    assertThat(Eventually.answer(session.remove(first))).isTrue();
+    Entry second = Eventually.answer(session.enqueue(queue, spec)).self();
 
-    assertThat(Await.get(session.remove(first))).isFalse();
-    assertThat(Await.outcome(session.update(first, new byte[0]))).isEqualTo(Outcome.NOT_DONE);
-    assertThat(Await.get(session.remove(second))).isTrue();
+    assertThat(Eventually.answer(session.remove(first))).isFalse();
+    assertThat(StoreAnswers.outcome(session.update(first, new byte[0])))
+        .isEqualTo(Outcome.NOT_DONE);
+    assertThat(Eventually.answer(session.remove(second))).isTrue();
   }
 
   @Test
@@ -131,11 +134,11 @@ class EntriesTest extends StoreTest {
     StoreSession session = session();
     QueueName queue = queue();
     EntrySpec spec = entry();
-    assertThat(Await.get(session.withdraw(queue, spec.id()))).isFalse();
+    assertThat(Eventually.answer(session.withdraw(queue, spec.id()))).isFalse();
     // The same request again, as a server may still have it in its buffer.
-    assertThat(Await.outcome(session.enqueue(queue, spec))).isEqualTo(Outcome.REFUSED);
+    assertThat(StoreAnswers.outcome(session.enqueue(queue, spec))).isEqualTo(Outcome.REFUSED);
     assertThat(keys(queue)).isEmpty();
-    Await.get(session.close());
+    Eventually.answer(session.close());
     assertThat(etcd.keys("tenure/.withdrawn/" + queue + "/" + spec.id())).isEmpty();
   }
 
@@ -144,10 +147,10 @@ class EntriesTest extends StoreTest {
     StoreSession session = session();
     QueueName queue = queue();
     EntrySpec spec = entry();
-    Await.get(session.enqueue(queue, spec));
-    Await.get(session.enqueue(queue, entry()));
-    assertThat(Await.get(session.withdraw(queue, spec.id()))).isTrue();
-    assertThat(Await.get(session.withdraw(queue, spec.id()))).isFalse();
+    Eventually.answer(session.enqueue(queue, spec));
+    Eventually.answer(session.enqueue(queue, entry()));
+    assertThat(Eventually.answer(session.withdraw(queue, spec.id()))).isTrue();
+    assertThat(Eventually.answer(session.withdraw(queue, spec.id()))).isFalse();
     assertThat(keys(queue)).hasSize(1);
   }
 
@@ -159,18 +162,18 @@ class EntriesTest extends StoreTest {
             EtcdBackend.connect("http://" + proxy.address()),
             Duration.ofSeconds(30),
             Duration.ofSeconds(1));
-    StoreSession session = Await.answered(backend::openSession);
+    StoreSession session = StoreAnswers.answered(backend::openSession);
     QueueName queue = queue();
     EntrySpec spec = entry();
     proxy.cut();
     CompletionStage<Enqueued> lost = session.enqueue(queue, spec);
-    assertThat(Await.outcome(lost)).isEqualTo(Outcome.UNKNOWN);
+    assertThat(StoreAnswers.outcome(lost)).isEqualTo(Outcome.UNKNOWN);
     proxy.heal();
-    Entry own = Await.answered(() -> session.enqueue(queue, spec)).self();
-    Await.answered(() -> session.withdraw(queue, own.id()));
+    Entry own = StoreAnswers.answered(() -> session.enqueue(queue, spec)).self();
+    StoreAnswers.answered(() -> session.withdraw(queue, own.id()));
 
     assertThat(etcd.keys("tenure/.withdrawn/" + queue + "/" + spec.id())).hasSize(1);
-    assertThat(Await.outcome(session.enqueue(queue, spec))).isEqualTo(Outcome.REFUSED);
+    assertThat(StoreAnswers.outcome(session.enqueue(queue, spec))).isEqualTo(Outcome.REFUSED);
     assertThat(keys(queue)).isEmpty();
   }
 }

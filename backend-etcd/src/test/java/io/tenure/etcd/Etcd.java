@@ -9,6 +9,7 @@ import io.etcd.jetcd.options.CompactOption;
 import io.etcd.jetcd.options.DeleteOption;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.LeaseOption;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.server.StoreServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,16 +18,11 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** An operator's view of a server: its keys and counters. */
 final class Etcd implements AutoCloseable {
-  private static final long BOUND_SECONDS = 20;
   private static final Pattern LEASE = Pattern.compile("\"ID\":\"(-?\\d+)\"");
 
   private final StoreServer server;
@@ -51,63 +47,55 @@ final class Etcd implements AutoCloseable {
     return ByteSequence.from(text, UTF_8);
   }
 
-  static <T> T get(CompletableFuture<T> answer) {
-    try {
-      return answer.get(BOUND_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new AssertionError("interrupted while waiting for etcd", e);
-    } catch (ExecutionException | TimeoutException e) {
-      throw new AssertionError("etcd did not answer", e);
-    }
-  }
-
   Client client() {
     return client;
   }
 
   /** The number of writes so far, by etcd's own counter. */
   long revision() {
-    return get(client.getKVClient().get(bytes("\0"))).getHeader().getRevision();
+    return Eventually.answer(client.getKVClient().get(bytes("\0"))).getHeader().getRevision();
   }
 
   List<KeyValue> under(String prefix) {
-    return get(client.getKVClient().get(bytes(prefix), GetOption.builder().isPrefix(true).build()))
+    return Eventually.answer(
+            client.getKVClient().get(bytes(prefix), GetOption.builder().isPrefix(true).build()))
         .getKvs();
   }
 
   List<String> keys(String prefix) {
     GetOption keysOnly = GetOption.builder().isPrefix(true).withKeysOnly(true).build();
-    return get(client.getKVClient().get(bytes(prefix), keysOnly)).getKvs().stream()
+    return Eventually.answer(client.getKVClient().get(bytes(prefix), keysOnly)).getKvs().stream()
         .map(kv -> kv.getKey().toString(UTF_8))
         .toList();
   }
 
   void put(String key, byte[] value) {
-    get(client.getKVClient().put(bytes(key), ByteSequence.from(value)));
+    Eventually.answer(client.getKVClient().put(bytes(key), ByteSequence.from(value)));
   }
 
   void delete(String key) {
-    get(client.getKVClient().delete(bytes(key)));
+    Eventually.answer(client.getKVClient().delete(bytes(key)));
   }
 
   void deleteUnder(String prefix) {
-    get(client.getKVClient().delete(bytes(prefix), DeleteOption.builder().isPrefix(true).build()));
+    Eventually.answer(
+        client.getKVClient().delete(bytes(prefix), DeleteOption.builder().isPrefix(true).build()));
   }
 
   /** Returns when the old revisions are deleted, so that a defragmentation frees their space. */
   void compact() {
     CompactOption physical = CompactOption.builder().withCompactPhysical(true).build();
-    get(client.getKVClient().compact(revision(), physical));
+    Eventually.answer(client.getKVClient().compact(revision(), physical));
   }
 
   void revoke(String leaseId) {
-    get(client.getLeaseClient().revoke(Long.parseLong(leaseId, 16)));
+    Eventually.answer(client.getLeaseClient().revoke(Long.parseLong(leaseId, 16)));
   }
 
   /** The remaining TTL of a session's lease in seconds; not positive if it is gone. */
   long remainingSeconds(String leaseId) {
-    return get(client.getLeaseClient().timeToLive(Long.parseLong(leaseId, 16), LeaseOption.DEFAULT))
+    return Eventually.answer(
+            client.getLeaseClient().timeToLive(Long.parseLong(leaseId, 16), LeaseOption.DEFAULT))
         .getTTL();
   }
 

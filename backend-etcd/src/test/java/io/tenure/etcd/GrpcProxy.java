@@ -1,5 +1,6 @@
 package io.tenure.etcd;
 
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.server.StoreServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -36,7 +37,7 @@ final class GrpcProxy implements AutoCloseable {
             .redirectOutput(Path.of("target", "grpc-proxy-" + port + ".log").toFile())
             .start();
     GrpcProxy proxy = new GrpcProxy(process, address);
-    Await.until("the proxy listens", () -> listens(port));
+    Eventually.until("the proxy listens", () -> listens(port));
     return proxy;
   }
 

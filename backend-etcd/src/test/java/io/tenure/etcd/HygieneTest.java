@@ -3,6 +3,7 @@ package io.tenure.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
@@ -27,7 +28,7 @@ class HygieneTest {
   @Test
   void aClosedBackendLeavesNoThreadAndAnOpenOneOnlyDaemons() throws Exception {
     try (StoreServer server = Servers.etcd().unsafeNoFsync().start()) {
-      Await.until("threads of other tests are gone", () -> clientThreads().isEmpty());
+      Eventually.until("threads of other tests are gone", () -> clientThreads().isEmpty());
       try (CoordinationClient client =
           CoordinationClient.create(EtcdBackend.connect(server.url()))) {
         client.lock("x").acquire();
@@ -35,7 +36,7 @@ class HygieneTest {
         assertThat(clientThreads()).isNotEmpty().allMatch(Thread::isDaemon);
       }
       // gRPC keeps shared resources for a second after the last connection.
-      Await.until("the threads are gone", () -> clientThreads().isEmpty());
+      Eventually.until("the threads are gone", () -> clientThreads().isEmpty());
       try (Etcd etcd = Etcd.at(server)) {
         assertThat(etcd.leases()).isEmpty();
         assertThat(etcd.keys("tenure/")).isEmpty();

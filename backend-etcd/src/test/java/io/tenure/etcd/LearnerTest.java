@@ -13,7 +13,9 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.StoreConnection;
+import io.tenure.testkit.Eventually;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -92,7 +94,7 @@ class LearnerTest extends StoreTest {
   @Test
   void everyClientOpensItsSessionAtOnce() throws Exception {
     for (int i = 0; needsMore(i); i++) {
-      Await.get(started(EtcdBackend.connect(both())).openSession());
+      Eventually.answer(started(EtcdBackend.connect(both())).openSession());
     }
     assertThat(refusals).hasPositiveValue();
   }
@@ -103,9 +105,9 @@ class LearnerTest extends StoreTest {
         closeLater(
             Client.builder().endpoints(both()).interceptor(EtcdBackend.interceptor()).build());
     StoreConnection connection = started(EtcdBackend.using(jetcd));
-    Await.answered(() -> connection.get("k"));
+    StoreAnswers.answered(() -> connection.get("k"));
     for (int i = 0; needsMore(i); i++) {
-      Await.get(connection.openSession());
+      Eventually.answer(connection.openSession());
     }
     assertThat(refusals).hasPositiveValue();
   }

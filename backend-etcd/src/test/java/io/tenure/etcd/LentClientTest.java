@@ -10,12 +10,14 @@ import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Detail;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -39,12 +41,12 @@ class LentClientTest extends StoreTest {
     QueueName queue = queue();
     try (StoreConnection a = started(EtcdBackend.using(lent));
         StoreConnection b = started(EtcdBackend.using(lent))) {
-      StoreSession session = Await.get(a.openSession());
-      Await.get(session.enqueue(queue, entry()));
-      assertThat(Await.get(session.heartbeat())).isEqualTo(TTL);
-      assertThat(Await.get(b.read(queue, Detail.NAMES)).entries()).hasSize(1);
+      StoreSession session = Eventually.answer(a.openSession());
+      Eventually.answer(session.enqueue(queue, entry()));
+      assertThat(Eventually.answer(session.heartbeat())).isEqualTo(TTL);
+      assertThat(Eventually.answer(b.read(queue, Detail.NAMES)).entries()).hasSize(1);
     }
-    assertThat(Await.get(lent.getKVClient().get(Etcd.bytes("k"))).getKvs()).isEmpty();
+    assertThat(Eventually.answer(lent.getKVClient().get(Etcd.bytes("k"))).getKvs()).isEmpty();
     assertThat(etcd.leases()).isEmpty();
     assertThat(etcd.metric("etcd_debugging_mvcc_watch_stream_total")).isZero();
   }
@@ -61,7 +63,8 @@ class LentClientTest extends StoreTest {
       assertThat(etcd.keys("team/locks/")).isNotEmpty();
       assertThat(etcd.keys("locks/")).isEmpty();
       assertThat(
-              Await.get(lent.getKVClient().get(ByteSequence.from("team/locks/", UTF_8))).getKvs())
+              Eventually.answer(lent.getKVClient().get(ByteSequence.from("team/locks/", UTF_8)))
+                  .getKvs())
           .isEmpty();
     }
     assertThat(etcd.keys("team/")).isEmpty();
@@ -81,7 +84,7 @@ class LentClientTest extends StoreTest {
   @Test
   void aClientWithoutOurInterceptorIsRefusedWithASentenceThatNamesIt() throws Exception {
     StoreConnection backend = started(EtcdBackend.using(closeLater(jetcd().build())));
-    StoreException refusal = Await.failure(backend.openSession());
+    StoreException refusal = StoreAnswers.failure(backend.openSession());
     assertThat(refusal.outcome()).isEqualTo(Outcome.REFUSED);
     assertThat(refusal).hasMessageContaining("EtcdBackend.interceptor()");
   }
@@ -99,7 +102,7 @@ class LentClientTest extends StoreTest {
       CompletableFuture<Lease> next = other.lock("x").acquireAsync();
       lent.close();
       // Much earlier than its deadline, until which the store keeps the entry.
-      Await.get(lease.lost());
+      Eventually.answer(lease.lost());
       assertThat(lease.isHeld()).isFalse();
       assertThat(next).isNotDone();
       assertThatThrownBy(() -> client.lock("y").acquire())
@@ -111,19 +114,19 @@ class LentClientTest extends StoreTest {
   @Test
   void aSessionWithoutEntriesEndsImmediatelyWhenTheApplicationClosesItsClient() throws Exception {
     Client lent = prepared();
-    StoreSession session = Await.get(started(EtcdBackend.using(lent)).openSession());
+    StoreSession session = Eventually.answer(started(EtcdBackend.using(lent)).openSession());
     lent.close();
-    assertThat(Await.get(session.ended()).outcome()).isEqualTo(Outcome.SESSION_GONE);
+    assertThat(Eventually.answer(session.ended()).outcome()).isEqualTo(Outcome.SESSION_GONE);
   }
 
   @Test
   void theEndOfAClientIsNoticedThoughTheServerWasRestarted() throws Exception {
     Client lent = prepared();
-    StoreSession session = Await.get(started(EtcdBackend.using(lent)).openSession());
+    StoreSession session = Eventually.answer(started(EtcdBackend.using(lent)).openSession());
     server.restart();
-    assertThat(Await.answered(session::heartbeat)).isNotNull();
+    assertThat(StoreAnswers.answered(session::heartbeat)).isNotNull();
     lent.close();
-    assertThat(Await.get(session.ended()).outcome()).isEqualTo(Outcome.SESSION_GONE);
+    assertThat(Eventually.answer(session.ended()).outcome()).isEqualTo(Outcome.SESSION_GONE);
   }
 
   @Test
@@ -131,7 +134,7 @@ class LentClientTest extends StoreTest {
     Client lent = prepared();
     lent.close();
     StoreConnection backend = started(EtcdBackend.using(lent));
-    assertThat(Await.failure(backend.openSession()))
+    assertThat(StoreAnswers.failure(backend.openSession()))
         .hasMessageContaining("the jetcd client sends no requests");
   }
 

@@ -3,9 +3,11 @@ package io.tenure.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.etcd.jetcd.Client;
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.TcpProxy;
 import io.tenure.testkit.WatchedEntry;
 import io.tenure.testkit.server.NeedsStore;
@@ -35,7 +37,7 @@ class MemberFailureTest {
   /** Opens a session and returns the number of failed attempts. */
   private static int failuresToOpen(StoreConnection backend) throws Exception {
     int[] attempts = {0};
-    Await.answered(
+    StoreAnswers.answered(
         () -> {
           attempts[0]++;
           return backend.openSession();
@@ -63,7 +65,7 @@ class MemberFailureTest {
       StoreServer alone = others.leader();
       others.followers().forEach(StoreServer::kill);
       try (Etcd operator = Etcd.at(alone)) {
-        Await.until("it has no leader", () -> operator.metric("etcd_server_has_leader") == 0);
+        Eventually.until("it has no leader", () -> operator.metric("etcd_server_has_leader") == 0);
       }
       for (int i = 0; i < CLIENTS; i++) {
         try (StoreConnection backend =
@@ -77,7 +79,7 @@ class MemberFailureTest {
                   .interceptor(EtcdBackend.interceptor())
                   .build();
           StoreConnection backend = EtcdBackend.using(jetcd).open(StoreTest.spec(TTL, TIMEOUT))) {
-        Await.answered(() -> backend.get("k"));
+        StoreAnswers.answered(() -> backend.get("k"));
         for (int i = 0; i < CLIENTS; i++) {
           assertThat(failuresToOpen(backend)).isZero();
         }
@@ -95,8 +97,8 @@ class MemberFailureTest {
       String[] urls =
           links.stream().map(proxy -> "http://" + proxy.address()).toArray(String[]::new);
       try (StoreConnection backend = EtcdBackend.connect(urls).open(StoreTest.spec(TTL, TIMEOUT))) {
-        StoreSession session = Await.answered(backend::openSession);
-        Enqueued own = Await.get(session.enqueue(StoreTest.queue(), StoreTest.entry()));
+        StoreSession session = StoreAnswers.answered(backend::openSession);
+        Enqueued own = Eventually.answer(session.enqueue(StoreTest.queue(), StoreTest.entry()));
         for (TcpProxy proxy : links) {
           WatchedEntry wait = WatchedEntry.of(session, own.self(), own.version());
           proxy.cut();
@@ -108,7 +110,7 @@ class MemberFailureTest {
           // Its connection fails if it was to this member, and stays open otherwise.
           boolean affected = failures > 0;
           if (affected) {
-            Await.failure(wait.deleted());
+            StoreAnswers.failure(wait.deleted());
           }
           wait.close();
           proxy.heal();

@@ -3,6 +3,7 @@ package io.tenure.etcd;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException;
 import io.tenure.testkit.TcpProxy;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class MessagesTest extends StoreTest {
   private StoreException failure(String address, Duration limit) throws Exception {
     StoreConnection backend = started(EtcdBackend.connect("http://" + address), TTL, limit);
-    return Await.failure(backend.openSession());
+    return StoreAnswers.failure(backend.openSession());
   }
 
   @Test

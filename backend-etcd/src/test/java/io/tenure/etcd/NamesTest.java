@@ -2,9 +2,11 @@ package io.tenure.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
@@ -66,13 +68,13 @@ class NamesTest {
       try (StoreConnection backend =
           EtcdBackend.connect(args[1], args[2])
               .open(StoreTest.spec(StoreTest.TTL, Duration.ofSeconds(2)))) {
-        assertThat(Await.outcome(backend.get("k"))).isEqualTo(Outcome.NOT_DONE);
+        assertThat(StoreAnswers.outcome(backend.get("k"))).isEqualTo(Outcome.NOT_DONE);
         Files.writeString(hosts, KNOWN);
-        StoreSession session = Await.answered(backend::openSession);
+        StoreSession session = StoreAnswers.answered(backend::openSession);
         Files.writeString(hosts, UNKNOWN);
         long start = System.nanoTime();
         while (System.nanoTime() - start < WITHOUT_NAMES.toNanos()) {
-          Await.get(session.heartbeat());
+          Eventually.answer(session.heartbeat());
         }
       }
     }

@@ -15,6 +15,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.tenure.etcd.ErrorMapper.Effect;
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntrySpec;
@@ -22,6 +23,7 @@ import io.tenure.spi.QueueName;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.TcpProxy;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
@@ -72,10 +74,10 @@ class NoSpaceTest extends StoreTest {
   private void makeRoom() {
     etcd.deleteUnder(FILLER);
     etcd.compact();
-    Etcd.get(etcd.client().getMaintenanceClient().defragmentMember(server.url()));
+    Eventually.answer(etcd.client().getMaintenanceClient().defragmentMember(server.url()));
     for (AlarmMember alarm :
-        Etcd.get(etcd.client().getMaintenanceClient().listAlarms()).getAlarms()) {
-      Etcd.get(etcd.client().getMaintenanceClient().alarmDisarm(alarm));
+        Eventually.answer(etcd.client().getMaintenanceClient().listAlarms()).getAlarms()) {
+      Eventually.answer(etcd.client().getMaintenanceClient().alarmDisarm(alarm));
     }
   }
 
@@ -85,11 +87,11 @@ class NoSpaceTest extends StoreTest {
     QueueName queue = queue();
     EntrySpec spec = entry();
     fill();
-    assertThat(Await.outcome(session.enqueue(queue, spec))).isEqualTo(Outcome.NOT_DONE);
+    assertThat(StoreAnswers.outcome(session.enqueue(queue, spec))).isEqualTo(Outcome.NOT_DONE);
     makeRoom();
     assertThat(keys(queue)).isEmpty();
-    Enqueued enqueued = Await.get(session.enqueue(queue, spec));
-    assertThat(Await.get(session.remove(enqueued.self()))).isTrue();
+    Enqueued enqueued = Eventually.answer(session.enqueue(queue, spec));
+    assertThat(Eventually.answer(session.remove(enqueued.self()))).isTrue();
     assertThat(etcd.keys("tenure/.withdrawn/")).isEmpty();
   }
 
@@ -98,23 +100,23 @@ class NoSpaceTest extends StoreTest {
     TcpProxy proxy = proxy();
     StoreConnection backend =
         started(EtcdBackend.connect("http://" + proxy.address()), TTL, Duration.ofSeconds(1));
-    StoreSession session = Await.answered(backend::openSession);
+    StoreSession session = StoreAnswers.answered(backend::openSession);
     QueueName queue = queue();
     EntrySpec spec = entry();
     proxy.cut();
-    assertThat(Await.outcome(session.enqueue(queue, spec))).isEqualTo(Outcome.UNKNOWN);
+    assertThat(StoreAnswers.outcome(session.enqueue(queue, spec))).isEqualTo(Outcome.UNKNOWN);
     proxy.heal();
-    Entry own = Await.answered(() -> session.enqueue(queue, spec)).self();
+    Entry own = StoreAnswers.answered(() -> session.enqueue(queue, spec)).self();
     fill();
-    assertThat(Await.outcome(session.withdraw(queue, own.id()))).isEqualTo(Outcome.UNKNOWN);
+    assertThat(StoreAnswers.outcome(session.withdraw(queue, own.id()))).isEqualTo(Outcome.UNKNOWN);
     assertThat(keys(queue)).isEmpty();
 
     makeRoom();
     // The same request again, as a server may still have it in its buffer.
-    Await.get(session.enqueue(queue, spec));
-    Await.get(session.withdraw(queue, own.id()));
+    Eventually.answer(session.enqueue(queue, spec));
+    Eventually.answer(session.withdraw(queue, own.id()));
     assertThat(keys(queue)).isEmpty();
-    assertThat(Await.outcome(session.enqueue(queue, spec))).isEqualTo(Outcome.REFUSED);
+    assertThat(StoreAnswers.outcome(session.enqueue(queue, spec))).isEqualTo(Outcome.REFUSED);
   }
 
   @Test
@@ -122,15 +124,15 @@ class NoSpaceTest extends StoreTest {
     StoreSession session = session();
     QueueName queue = queue();
     EntrySpec spec = entry();
-    Await.get(session.enqueue(queue, entry()));
-    Await.get(session.enqueue(queue, spec));
+    Eventually.answer(session.enqueue(queue, entry()));
+    Eventually.answer(session.enqueue(queue, spec));
     fill();
-    assertThat(Await.outcome(session.withdraw(queue, spec.id()))).isEqualTo(Outcome.UNKNOWN);
+    assertThat(StoreAnswers.outcome(session.withdraw(queue, spec.id()))).isEqualTo(Outcome.UNKNOWN);
     assertThat(keys(queue)).hasSize(1);
 
     makeRoom();
-    assertThat(Await.get(session.withdraw(queue, spec.id()))).isFalse();
-    assertThat(Await.outcome(session.enqueue(queue, spec))).isEqualTo(Outcome.REFUSED);
+    assertThat(Eventually.answer(session.withdraw(queue, spec.id()))).isFalse();
+    assertThat(StoreAnswers.outcome(session.enqueue(queue, spec))).isEqualTo(Outcome.REFUSED);
   }
 
   @Test
@@ -166,20 +168,20 @@ class NoSpaceTest extends StoreTest {
             .client(jetcd -> jetcd.interceptor(new LastOfTheSpace()))
             .build();
     StoreConnection connection = started(backend);
-    StoreSession session = Await.get(connection.openSession());
+    StoreSession session = Eventually.answer(connection.openSession());
     QueueName queue = queue();
-    Entry first = Await.get(session.enqueue(queue, entry())).self();
+    Entry first = Eventually.answer(session.enqueue(queue, entry())).self();
 
     takesTheLast.set(true);
     EntrySpec spec = entry();
-    Enqueued enqueued = Await.get(session.enqueue(queue, spec));
+    Enqueued enqueued = Eventually.answer(session.enqueue(queue, spec));
     assertThat(enqueued.self().id()).isEqualTo(spec.id());
     assertThat(enqueued.ahead()).extracting(Entry::id).containsExactly(first.id());
 
     takesTheLast.set(true);
-    assertThat(Await.outcome(connection.write(List.of(create("last", "1", false)))))
+    assertThat(StoreAnswers.outcome(connection.write(List.of(create("last", "1", false)))))
         .isEqualTo(Outcome.UNKNOWN);
-    assertThat(Await.get(connection.get("last"))).isPresent();
+    assertThat(Eventually.answer(connection.get("last"))).isPresent();
   }
 
   /**

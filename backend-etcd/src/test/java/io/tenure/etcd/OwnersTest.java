@@ -12,6 +12,7 @@ import io.tenure.spi.EntrySpec;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -58,19 +59,19 @@ class OwnersTest extends StoreTest {
   void everyoneAheadIsKnown() throws Exception {
     StoreConnection connection =
         started(withoutLeases(), LONGER_THAN_THE_TEST, Duration.ofMinutes(1));
-    StoreSession others = Await.get(connection.openSession());
+    StoreSession others = Eventually.answer(connection.openSession());
     QueueName queue = queue();
     List<CompletionStage<Enqueued>> requests =
         Stream.generate(() -> others.enqueue(queue, entry())).limit(MANY).toList();
     List<Entry> ahead = new ArrayList<>();
     for (CompletionStage<Enqueued> request : requests) {
-      ahead.add(Await.get(request).self());
+      ahead.add(Eventually.answer(request).self());
     }
-    StoreSession session = Await.get(connection.openSession());
-    Enqueued last = Await.get(session.enqueue(queue, entry()));
+    StoreSession session = Eventually.answer(connection.openSession());
+    Enqueued last = Eventually.answer(session.enqueue(queue, entry()));
     assertThat(last.ahead()).extracting(Entry::order).containsExactlyElementsOf(sorted(ahead));
-    assertThat(Await.get(connection.read(queue, Detail.NAMES)).entries()).hasSize(MANY + 1);
-    assertThat(Await.get(session.withdraw(queue, last.self().id()))).isTrue();
+    assertThat(Eventually.answer(connection.read(queue, Detail.NAMES)).entries()).hasSize(MANY + 1);
+    assertThat(Eventually.answer(session.withdraw(queue, last.self().id()))).isTrue();
     assertThat(keys(queue)).hasSize(MANY);
   }
 
@@ -80,13 +81,14 @@ class OwnersTest extends StoreTest {
         started(withoutLeases(), LONGER_THAN_THE_TEST, Duration.ofMinutes(1));
     Map<QueueName, EntrySpec> specs = new LinkedHashMap<>();
     List<Entry> first = new ArrayList<>();
-    StoreSession others = Await.get(connection.openSession());
+    StoreSession others = Eventually.answer(connection.openSession());
     for (int i = 0; i < 3; i++) {
       QueueName queue = queue();
-      first.add(Await.get(others.enqueue(queue, entry())).self());
+      first.add(Eventually.answer(others.enqueue(queue, entry())).self());
       specs.put(queue, entry());
     }
-    List<Enqueued> all = Await.get(Await.get(connection.openSession()).enqueueAll(specs));
+    List<Enqueued> all =
+        Eventually.answer(Eventually.answer(connection.openSession()).enqueueAll(specs));
     assertThat(all)
         .flatExtracting(Enqueued::ahead)
         .extracting(Entry::order)

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.spi.QueueName;
+import io.tenure.testkit.Eventually;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,6 @@ class PagesTest extends StoreTest {
       etcd.put(
           "tenure/" + queue.path() + "/w." + entry().id(), "%04d".formatted(value).getBytes(UTF_8));
     }
-    assertThat(Await.get(connect().queues(directory))).isEqualTo(names);
+    assertThat(Eventually.answer(connect().queues(directory))).isEqualTo(names);
   }
 }

@@ -2,12 +2,14 @@ package io.tenure.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Detail;
 import io.tenure.spi.QueueView;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +32,7 @@ class ProofTest {
   void open() throws Exception {
     etcd = new FakeEtcd();
     backend = EtcdBackend.connect(etcd.url()).open(StoreTest.spec(TTL, LIMIT));
-    session = Await.answered(backend::openSession);
+    session = StoreAnswers.answered(backend::openSession);
   }
 
   @AfterEach
@@ -40,7 +42,7 @@ class ProofTest {
   }
 
   private Duration heartbeat() throws Exception {
-    return Await.get(session.heartbeat());
+    return Eventually.answer(session.heartbeat());
   }
 
   @Test
@@ -79,7 +81,7 @@ class ProofTest {
     etcd.staleReads.set(1);
     assertThat(heartbeat()).isEqualTo(TTL);
     etcd.revision = 5;
-    assertThat(Await.outcome(session.heartbeat())).isEqualTo(Outcome.STORE_REGRESSED);
+    assertThat(StoreAnswers.outcome(session.heartbeat())).isEqualTo(Outcome.STORE_REGRESSED);
   }
 
   @Test
@@ -94,14 +96,14 @@ class ProofTest {
   void aLeaseThatCannotBeRenewedAndWhoseKeyIsGoneIsGone() throws Exception {
     etcd.renewedSeconds = 0;
     etcd.sessionKeyIsThere = false;
-    assertThat(Await.outcome(session.heartbeat())).isEqualTo(Outcome.SESSION_GONE);
+    assertThat(StoreAnswers.outcome(session.heartbeat())).isEqualTo(Outcome.SESSION_GONE);
   }
 
   /** A member that was just elected may not have applied the grant of the lease yet. */
   @Test
   void aLeaseThatCannotBeRenewedButWhoseKeyExistsIsNotGone() throws Exception {
     etcd.renewedSeconds = 0;
-    assertThat(Await.outcome(session.heartbeat())).isEqualTo(Outcome.NOT_DONE);
+    assertThat(StoreAnswers.outcome(session.heartbeat())).isEqualTo(Outcome.NOT_DONE);
     etcd.renewedSeconds = 10;
     assertThat(heartbeat()).isEqualTo(TTL);
   }
@@ -109,7 +111,7 @@ class ProofTest {
   @Test
   void aRenewedLeaseWhoseKeyIsGoneIsGone() throws Exception {
     etcd.sessionKeyIsThere = false;
-    assertThat(Await.outcome(session.heartbeat())).isEqualTo(Outcome.SESSION_GONE);
+    assertThat(StoreAnswers.outcome(session.heartbeat())).isEqualTo(Outcome.SESSION_GONE);
   }
 
   @Test
@@ -117,7 +119,7 @@ class ProofTest {
     etcd.answersRenewals = false;
     etcd.sessionKeyIsThere = false;
     long start = System.nanoTime();
-    assertThat(Await.outcome(session.heartbeat())).isEqualTo(Outcome.SESSION_GONE);
+    assertThat(StoreAnswers.outcome(session.heartbeat())).isEqualTo(Outcome.SESSION_GONE);
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(LIMIT);
   }
 
@@ -125,24 +127,24 @@ class ProofTest {
   void aLateAnswerIsNotMatchedToAnotherRenewal() throws Exception {
     etcd.answersRenewals = false;
     CompletionStage<Duration> overdue = session.heartbeat();
-    Await.until("it has arrived", () -> etcd.renewalRequests() == 1);
+    Eventually.until("it has arrived", () -> etcd.renewalRequests() == 1);
     CompletionStage<Duration> second = session.heartbeat();
-    Await.until("it has arrived", () -> etcd.renewalRequests() == 2);
+    Eventually.until("it has arrived", () -> etcd.renewalRequests() == 2);
     etcd.answerRenewal(1);
-    assertThat(Await.get(second)).isEqualTo(TTL);
+    assertThat(Eventually.answer(second)).isEqualTo(TTL);
     assertThat(overdue.toCompletableFuture()).isNotDone();
     etcd.answerRenewal(0);
-    assertThat(Await.get(overdue)).isEqualTo(TTL);
-    Await.until("no stream is left", () -> etcd.renewalStreams() == 0);
+    assertThat(Eventually.answer(overdue)).isEqualTo(TTL);
+    Eventually.until("no stream is left", () -> etcd.renewalStreams() == 0);
   }
 
   @Test
   void aRenewalWhoseStreamBreaksProvesNothingAndTheNextOneDoes() throws Exception {
     etcd.answersRenewals = false;
     CompletionStage<Duration> broken = session.heartbeat();
-    Await.until("it has arrived", () -> etcd.renewalRequests() == 1);
+    Eventually.until("it has arrived", () -> etcd.renewalRequests() == 1);
     etcd.breakRenewals();
-    assertThat(Await.outcome(broken)).isEqualTo(Outcome.NOT_DONE);
+    assertThat(StoreAnswers.outcome(broken)).isEqualTo(Outcome.NOT_DONE);
     etcd.answersRenewals = true;
     assertThat(heartbeat()).isEqualTo(TTL);
   }
@@ -152,19 +154,19 @@ class ProofTest {
     etcd.revision = 100;
     heartbeat();
     etcd.revision = 99;
-    StoreException end = Await.failure(session.heartbeat());
+    StoreException end = StoreAnswers.failure(session.heartbeat());
     assertThat(end.outcome()).isEqualTo(Outcome.STORE_REGRESSED);
     assertThat(end).hasMessageContaining("from revision 100 to 99");
-    assertThat(Await.outcome(session.heartbeat())).isEqualTo(Outcome.STORE_REGRESSED);
+    assertThat(StoreAnswers.outcome(session.heartbeat())).isEqualTo(Outcome.STORE_REGRESSED);
 
-    StoreSession next = Await.get(backend.openSession());
-    assertThat(Await.get(next.heartbeat())).isEqualTo(TTL);
+    StoreSession next = Eventually.answer(backend.openSession());
+    assertThat(Eventually.answer(next.heartbeat())).isEqualTo(TTL);
   }
 
   @Test
   void anotherClusterInTheStoresPlaceEndsTheSession() throws Exception {
     etcd.cluster = 2;
-    assertThat(Await.outcome(session.heartbeat())).isEqualTo(Outcome.STORE_REGRESSED);
+    assertThat(StoreAnswers.outcome(session.heartbeat())).isEqualTo(Outcome.STORE_REGRESSED);
   }
 
   @Test
@@ -174,17 +176,17 @@ class ProofTest {
     etcd.revision = 99;
     etcd.renewedSeconds = 0;
     etcd.sessionKeyIsThere = false;
-    assertThat(Await.outcome(session.heartbeat())).isEqualTo(Outcome.STORE_REGRESSED);
+    assertThat(StoreAnswers.outcome(session.heartbeat())).isEqualTo(Outcome.STORE_REGRESSED);
   }
 
   @Test
   void aViewAfterAStoreRegressionIsNotShownBeforeEveryOlderSessionHasEnded() throws Exception {
     etcd.revision = 100;
-    StoreSession second = Await.get(backend.openSession());
+    StoreSession second = Eventually.answer(backend.openSession());
     List<Outcome> ends = new CopyOnWriteArrayList<>();
     List.of(session, second).forEach(it -> it.ended().thenAccept(e -> ends.add(e.outcome())));
     etcd.revision = 99;
-    List<Outcome> endsBeforeView = Await.get(view().thenApply(view -> List.copyOf(ends)));
+    List<Outcome> endsBeforeView = Eventually.answer(view().thenApply(view -> List.copyOf(ends)));
     assertThat(endsBeforeView).containsExactly(Outcome.STORE_REGRESSED, Outcome.STORE_REGRESSED);
   }
 
@@ -192,7 +194,7 @@ class ProofTest {
   @Test
   void aRequestThatFindsAStoreRegressionEndsTheSessionAlsoIfItsFailureIsIgnored() throws Exception {
     goBack();
-    Await.failure(session.heartbeat());
+    StoreAnswers.failure(session.heartbeat());
     assertThat(session.ended().toCompletableFuture())
         .isCompletedWithValueMatching(end -> end.outcome() == Outcome.STORE_REGRESSED);
   }
@@ -210,18 +212,18 @@ class ProofTest {
             });
     goBack();
     // Without a session, so that it is found and not yet reported.
-    Await.get(backend.queues("locks"));
+    Eventually.answer(backend.queues("locks"));
     new Thread(session::heartbeat).start();
     CompletionStage<Boolean> shownAfterwards;
     try {
-      Await.get(reporting);
+      Eventually.answer(reporting);
       shownAfterwards = view().thenApply(view -> resumed.isDone());
       // A later request, so that etcd has answered the view.
-      Await.get(backend.queues("locks"));
+      Eventually.answer(backend.queues("locks"));
     } finally {
       resumed.complete(null);
     }
-    assertThat(Await.get(shownAfterwards)).isTrue();
+    assertThat(Eventually.answer(shownAfterwards)).isTrue();
   }
 
   private void goBack() throws Exception {

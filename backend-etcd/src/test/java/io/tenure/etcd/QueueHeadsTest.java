@@ -8,6 +8,7 @@ import io.tenure.spi.QueueName;
 import io.tenure.spi.QueueView;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,22 +18,22 @@ class QueueHeadsTest extends StoreTest {
   @Test
   void aWaiterBehindTheHeadIsTheNextHead() throws Exception {
     StoreConnection connection = connect();
-    StoreSession others = Await.get(connection.openSession());
-    StoreSession waiters = Await.get(connection.openSession());
+    StoreSession others = Eventually.answer(connection.openSession());
+    StoreSession waiters = Eventually.answer(connection.openSession());
     QueueName queue = queue();
     List<Entry> ahead = new ArrayList<>();
     for (int i = 0; i <= QueueHeads.LONG; i++) {
-      ahead.add(Await.get(others.enqueue(queue, entry())).self());
+      ahead.add(Eventually.answer(others.enqueue(queue, entry())).self());
     }
-    Enqueued waiter = Await.get(waiters.enqueue(queue, entry()));
+    Enqueued waiter = Eventually.answer(waiters.enqueue(queue, entry()));
     long before = etcd.revision();
     for (Entry each : ahead) {
-      assertThat(Await.get(others.removeHead(each))).isTrue();
+      assertThat(Eventually.answer(others.removeHead(each))).isTrue();
     }
     assertThat(etcd.revision() - before).isEqualTo(ahead.size());
 
     Entry predecessor = waiter.ahead().get(QueueHeads.LONG);
-    QueueView view = Await.get(waiters.readAgain(waiter.self(), predecessor, connection));
+    QueueView view = Eventually.answer(waiters.readAgain(waiter.self(), predecessor, connection));
 
     assertThat(view.version()).isGreaterThanOrEqualTo(waiter.self().order());
     // Only this way the entry is the one that was passed.

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException.Outcome;
+import io.tenure.testkit.Eventually;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,14 +21,14 @@ class ReconnectTest extends StoreTest {
   void aRestartedServerIsReached() throws Exception {
     StoreConnection backend =
         started(EtcdBackend.connect(server.url()), TTL, Duration.ofSeconds(1));
-    assertThat(Await.answered(() -> backend.get("k"))).isEmpty();
+    assertThat(StoreAnswers.answered(() -> backend.get("k"))).isEmpty();
     server.stop();
     long start = System.nanoTime();
     while (System.nanoTime() - start < OUTAGE.toNanos()) {
-      assertThat(Await.outcome(backend.get("k"))).isEqualTo(Outcome.NOT_DONE);
+      assertThat(StoreAnswers.outcome(backend.get("k"))).isEqualTo(Outcome.NOT_DONE);
     }
     server.restart();
-    assertThat(Await.answered(() -> backend.get("k"))).isEmpty();
+    assertThat(StoreAnswers.answered(() -> backend.get("k"))).isEmpty();
   }
 
   @Test
@@ -35,7 +37,7 @@ class ReconnectTest extends StoreTest {
         CoordinationClient.builder(EtcdBackend.connect(server.url())).leaseTtl(SHORTEST).build()) {
       Lease first = client.lock("x").acquire();
       server.stop();
-      Await.until("the lease is lost", () -> first.lost().toCompletableFuture().isDone());
+      Eventually.until("the lease is lost", () -> first.lost().toCompletableFuture().isDone());
       server.restart();
       try (Lease second = client.lock("x").acquire()) {
         assertThat(second.token().isNewerThan(first.token())).isTrue();

@@ -7,6 +7,7 @@ import io.etcd.jetcd.api.ResponseHeader;
 import io.tenure.etcd.RegressionDetector.Mark;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
+import io.tenure.testkit.Eventually;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.util.concurrent.CompletableFuture;
@@ -46,7 +47,7 @@ class RegressionDetectorTest {
     try {
       answered(7, 10);
       answered(7, 9);
-      Await.get(CompletableFuture.runAsync(regressionDetector::logIfUnreported));
+      Eventually.answer(CompletableFuture.runAsync(regressionDetector::logIfUnreported));
     } finally {
       System.setErr(before);
       unblocked.complete(null);

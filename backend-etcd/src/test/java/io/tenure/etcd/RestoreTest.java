@@ -9,10 +9,12 @@ import io.tenure.CoordinationEvent.SessionLost;
 import io.tenure.FencingToken;
 import io.tenure.Lease;
 import io.tenure.LossReason;
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.WatchedEntry;
 import io.tenure.testkit.server.EtcdFiles;
 import io.tenure.testkit.server.NeedsStore;
@@ -63,9 +65,9 @@ class RestoreTest {
   }
 
   private void assertRegressed(Lease lease, String what) throws Exception {
-    assertThat(Await.get(lease.lost())).isEqualTo(LossReason.STORE_REGRESSED);
+    assertThat(Eventually.answer(lease.lost())).isEqualTo(LossReason.STORE_REGRESSED);
     assertThat(lease.isHeld()).isFalse();
-    Await.until("the event", () -> sessionsLost().size() == 1);
+    Eventually.until("the event", () -> sessionsLost().size() == 1);
     SessionLost end = sessionsLost().get(0);
     assertThat(end.reason()).isEqualTo(LossReason.STORE_REGRESSED);
     assertThat(end.cause().orElseThrow())
@@ -81,7 +83,7 @@ class RestoreTest {
   }
 
   private FencingToken nextToken() throws Exception {
-    try (Lease lease = Await.get(client.lock("x").acquireAsync())) {
+    try (Lease lease = Eventually.answer(client.lock("x").acquireAsync())) {
       return lease.token();
     }
   }
@@ -91,7 +93,7 @@ class RestoreTest {
     Lease lease = client.lock("x").acquire();
     write();
     files.server().restart();
-    try (Lease other = Await.get(client.lock("y").acquireAsync())) {
+    try (Lease other = Eventually.answer(client.lock("y").acquireAsync())) {
       assertThat(other.token().isNewerThan(lease.token())).isTrue();
     }
     assertThat(lease.isHeld()).isTrue();
@@ -114,7 +116,7 @@ class RestoreTest {
     files.replaceBy(directory.resolve("nothing"));
     assertRegressed(lease, "went back in time");
     // The operator has to make sure that tokens grow.
-    Await.get(client.lock("x").acquireAsync());
+    Eventually.answer(client.lock("x").acquireAsync());
   }
 
   @Test
@@ -149,7 +151,7 @@ class RestoreTest {
     write();
     files.replaceBy(files.restored(snapshot, "--bump-revision=1000000", "--mark-compacted"));
     // Either the end of the session or that of its entry is detected first.
-    assertThat(Await.get(lease.lost())).isIn(LossReason.SESSION_LOST, LossReason.REVOKED);
+    assertThat(Eventually.answer(lease.lost())).isIn(LossReason.SESSION_LOST, LossReason.REVOKED);
     assertThat(nextToken().isNewerThan(lease.token())).isTrue();
   }
 
@@ -157,12 +159,12 @@ class RestoreTest {
   void anEntryThatAnOlderStoreDoesNotKnowHasNotDeparted() throws Exception {
     try (StoreConnection backend =
         EtcdBackend.connect(files.server().url()).open(StoreTest.spec(TTL, StoreTest.TIMEOUT))) {
-      StoreSession session = Await.get(backend.openSession());
-      Enqueued own = Await.get(session.enqueue(StoreTest.queue(), StoreTest.entry()));
+      StoreSession session = Eventually.answer(backend.openSession());
+      Enqueued own = Eventually.answer(session.enqueue(StoreTest.queue(), StoreTest.entry()));
       files.replaceBy(directory.resolve("nothing"));
       Outcome end;
       do {
-        end = Await.outcome(WatchedEntry.of(session, own.self(), own.version()).deleted());
+        end = StoreAnswers.outcome(WatchedEntry.of(session, own.self(), own.version()).deleted());
       } while (end == Outcome.NOT_DONE);
       assertThat(end).isEqualTo(Outcome.STORE_REGRESSED);
     }

@@ -3,6 +3,7 @@ package io.tenure.etcd;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
@@ -12,6 +13,7 @@ import io.tenure.spi.QueueView;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
 import io.tenure.spi.WriteOutcome;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.WatchedEntry;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +36,7 @@ class ReusedIdTest extends StoreTest {
 
   private static Entry enqueue(StoreSession session, QueueName queue, EntrySpec spec)
       throws Exception {
-    return Await.get(session.enqueue(queue, spec)).self();
+    return Eventually.answer(session.enqueue(queue, spec)).self();
   }
 
   /** An entry that was removed, and the one that has its id now. */
@@ -43,7 +45,7 @@ class ReusedIdTest extends StoreTest {
   private Pair pair() throws Exception {
     StoreSession session = session();
     Entry former = enqueue(session, queue, spec);
-    assertThat(Await.get(session.remove(former))).isTrue();
+    assertThat(Eventually.answer(session.remove(former))).isTrue();
     Entry present = enqueue(session, queue, new EntrySpec(spec.id(), "w", "new".getBytes(UTF_8)));
     assertThat(present.order()).isGreaterThan(former.order());
     assertThat(present.id()).isEqualTo(former.id());
@@ -55,10 +57,10 @@ class ReusedIdTest extends StoreTest {
     StoreSession session = session();
     Entry former = enqueue(session, queue, spec);
     Entry other = enqueue(session(), queue, entry());
-    Await.get(session.remove(former));
-    Enqueued again = Await.get(session.enqueue(queue, spec));
+    Eventually.answer(session.remove(former));
+    Enqueued again = Eventually.answer(session.enqueue(queue, spec));
     assertThat(again.ahead()).extracting(Entry::id).containsExactly(other.id());
-    assertThat(Await.get(connect().read(queue, Detail.NAMES)).entries())
+    assertThat(Eventually.answer(connect().read(queue, Detail.NAMES)).entries())
         .extracting(Entry::order)
         .containsExactly(other.order(), again.self().order());
   }
@@ -67,16 +69,16 @@ class ReusedIdTest extends StoreTest {
   void nothingThatNamesTheFormerEntryTouchesTheNewOne() throws Exception {
     Pair pair = pair();
     StoreSession session = pair.session();
-    assertThat(Await.get(session.remove(pair.former()))).isFalse();
-    assertThat(Await.outcome(session.update(pair.former(), new byte[0])))
+    assertThat(Eventually.answer(session.remove(pair.former()))).isFalse();
+    assertThat(StoreAnswers.outcome(session.update(pair.former(), new byte[0])))
         .isEqualTo(Outcome.NOT_DONE);
     assertThat(
-            Await.get(
+            Eventually.answer(
                 session.write(
                     Optional.of(pair.former()), List.of(create("cell/reused", "x", false)))))
         .isInstanceOf(WriteOutcome.HolderGone.class);
     assertThat(keys(queue)).hasSize(1);
-    assertThat(Await.get(session.remove(pair.present()))).isTrue();
+    assertThat(Eventually.answer(session.remove(pair.present()))).isTrue();
   }
 
   @Test
@@ -85,10 +87,10 @@ class ReusedIdTest extends StoreTest {
     StoreSession waiter = session();
     WatchedEntry former = WatchedEntry.of(waiter, pair.former(), pair.former().order());
     WatchedEntry present = WatchedEntry.of(waiter, pair.present(), pair.present().order());
-    Await.get(former.deleted());
+    Eventually.answer(former.deleted());
     assertThat(present.deleted()).isNotDone();
-    Await.get(pair.session().remove(pair.present()));
-    Await.get(present.deleted());
+    Eventually.answer(pair.session().remove(pair.present()));
+    Eventually.answer(present.deleted());
   }
 
   /** For every order of waits, deletions and new entries. */
@@ -100,21 +102,21 @@ class ReusedIdTest extends StoreTest {
       Entry entry = enqueue(holder, queue, spec);
       WatchedEntry early = WatchedEntry.of(waiter, entry, entry.order());
       if (i % 2 == 0) {
-        Await.get(waiter.heartbeat());
+        Eventually.answer(waiter.heartbeat());
         assertThat(early.deleted()).isNotDone();
       }
-      Await.get(holder.remove(entry));
+      Eventually.answer(holder.remove(entry));
       WatchedEntry late = WatchedEntry.of(waiter, entry, entry.order());
       if (i % 3 == 0) {
-        Await.get(early.deleted());
+        Eventually.answer(early.deleted());
       }
       Entry next = enqueue(holder, queue, spec);
       WatchedEntry wait = WatchedEntry.of(waiter, next, next.order());
-      Await.get(early.deleted());
-      Await.get(late.deleted());
+      Eventually.answer(early.deleted());
+      Eventually.answer(late.deleted());
       assertThat(wait.deleted()).isNotDone();
       wait.close();
-      Await.get(holder.remove(next));
+      Eventually.answer(holder.remove(next));
     }
   }
 
@@ -122,9 +124,9 @@ class ReusedIdTest extends StoreTest {
   void aWithdrawalEndsTheIdForGood() throws Exception {
     Pair pair = pair();
     StoreSession session = pair.session();
-    assertThat(Await.get(session.withdraw(queue, spec.id()))).isTrue();
-    assertThat(Await.get(session.remove(pair.present()))).isFalse();
-    assertThat(Await.outcome(session.enqueue(queue, spec))).isEqualTo(Outcome.REFUSED);
+    assertThat(Eventually.answer(session.withdraw(queue, spec.id()))).isTrue();
+    assertThat(Eventually.answer(session.remove(pair.present()))).isFalse();
+    assertThat(StoreAnswers.outcome(session.enqueue(queue, spec))).isEqualTo(Outcome.REFUSED);
     assertThat(keys(queue)).isEmpty();
   }
 
@@ -134,10 +136,10 @@ class ReusedIdTest extends StoreTest {
     Entry former = enqueue(session, queue, spec);
     List<QueueView> views = new CopyOnWriteArrayList<>();
     closeLater(connect().watch(queue, Detail.NAMES, views::add, error -> views.clear())::close);
-    Await.until("the former entry", () -> shows(views, former));
-    Await.get(session.remove(former));
+    Eventually.until("the former entry", () -> shows(views, former));
+    Eventually.answer(session.remove(former));
     Entry present = enqueue(session, queue, spec);
-    Await.until("the new entry", () -> shows(views, present));
+    Eventually.until("the new entry", () -> shows(views, present));
   }
 
   private static boolean shows(List<QueueView> views, Entry entry) {

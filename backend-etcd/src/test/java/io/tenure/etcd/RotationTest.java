@@ -9,8 +9,11 @@ import io.netty.handler.ssl.SslContext;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.etcd.PemFiles.Identity;
+import io.tenure.internal.testkit.Certificates;
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException.Outcome;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
@@ -37,8 +40,8 @@ class RotationTest {
 
   @BeforeAll
   static void certify() throws Exception {
-    certificates = Certificates.in(directory);
-    certificates.generate("expired", "-signer", "authority", "-startdate", "-3d");
+    certificates = Certificates.in(directory, "ip:127.0.0.1");
+    certificates.generate("expired", "-signer", "authority", "-startdate", "-3d", "-validity", "2");
   }
 
   @BeforeEach
@@ -61,9 +64,9 @@ class RotationTest {
                 .identity(certificate, key)
                 .build()
                 .open(StoreTest.spec(StoreTest.TTL, StoreTest.TIMEOUT))) {
-      assertThat(Await.outcome(backend.get("k"))).isEqualTo(Outcome.NOT_DONE);
+      assertThat(StoreAnswers.outcome(backend.get("k"))).isEqualTo(Outcome.NOT_DONE);
       install("client");
-      assertThat(Await.answered(() -> backend.get("k"))).isEmpty();
+      assertThat(StoreAnswers.answered(() -> backend.get("k"))).isEmpty();
     }
   }
 
@@ -97,7 +100,7 @@ class RotationTest {
       server.stop();
       long deadline = lease.remaining().toNanos() + System.nanoTime();
       server.restart();
-      Await.until(
+      Eventually.until(
           "the lease is renewed", () -> System.nanoTime() + lease.remaining().toNanos() > deadline);
       assertThat(lease.isHeld()).isTrue();
     }

@@ -3,11 +3,13 @@ package io.tenure.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.TcpProxy;
 import io.tenure.testkit.WatchedEntry;
 import java.time.Duration;
@@ -36,18 +38,18 @@ class SessionTest extends StoreTest {
   void closingASessionDropsItsLeaseAndItsKeys() throws Exception {
     StoreSession session = session();
     QueueName queue = queue();
-    Await.get(session.enqueue(queue, entry()));
-    Await.get(session.close());
+    Eventually.answer(session.enqueue(queue, entry()));
+    Eventually.answer(session.close());
     assertThat(etcd.leases()).doesNotContain(session.id());
     assertThat(keys(queue)).isEmpty();
-    Await.get(session.close());
+    Eventually.answer(session.close());
   }
 
   @Test
   void closingASessionThatIsGoneAlreadyIsNoFailure() throws Exception {
     StoreSession session = session();
     etcd.revoke(session.id());
-    Await.get(session.close());
+    Eventually.answer(session.close());
   }
 
   @Test
@@ -55,21 +57,21 @@ class SessionTest extends StoreTest {
     TcpProxy proxy = proxy();
     StoreConnection backend =
         started(EtcdBackend.connect("http://" + proxy.address()), TTL, Duration.ofSeconds(1));
-    StoreSession session = Await.answered(backend::openSession);
+    StoreSession session = StoreAnswers.answered(backend::openSession);
     proxy.cut();
-    assertThat(Await.outcome(session.close())).isEqualTo(Outcome.UNKNOWN);
-    assertThat(Await.outcome(session.close())).isEqualTo(Outcome.UNKNOWN);
+    assertThat(StoreAnswers.outcome(session.close())).isEqualTo(Outcome.UNKNOWN);
+    assertThat(StoreAnswers.outcome(session.close())).isEqualTo(Outcome.UNKNOWN);
     proxy.heal();
-    Await.answered(() -> session.close().thenApply(done -> true));
+    StoreAnswers.answered(() -> session.close().thenApply(done -> true));
     assertThat(etcd.leases()).doesNotContain(session.id());
-    Await.get(session.close());
+    Eventually.answer(session.close());
   }
 
   @Test
   void aTtlIsRoundedUpToWholeSeconds() throws Exception {
     StoreConnection backend =
         started(EtcdBackend.connect(server.url()), Duration.ofMillis(2_300), TIMEOUT);
-    assertThat(Await.get(backend.openSession()).ttl()).isEqualTo(Duration.ofSeconds(3));
+    assertThat(Eventually.answer(backend.openSession()).ttl()).isEqualTo(Duration.ofSeconds(3));
   }
 
   @Test
@@ -87,7 +89,7 @@ class SessionTest extends StoreTest {
     StoreSession session = session();
     long revision = etcd.revision();
     for (int i = 0; i < 10; i++) {
-      assertThat(Await.get(session.heartbeat())).isEqualTo(TTL);
+      assertThat(Eventually.answer(session.heartbeat())).isEqualTo(TTL);
     }
     assertThat(etcd.revision()).isEqualTo(revision);
     assertThat(etcd.metric("etcd_server_proposals_pending")).isZero();
@@ -97,10 +99,10 @@ class SessionTest extends StoreTest {
   @Tag("full")
   void heartbeatsKeepASessionAliveBeyondItsTimeToLive() throws Exception {
     StoreConnection backend = started(EtcdBackend.connect(server.url()), SHORTEST, TIMEOUT);
-    StoreSession session = Await.get(backend.openSession());
+    StoreSession session = Eventually.answer(backend.openSession());
     long start = System.nanoTime();
     while (System.nanoTime() - start < SHORTEST.multipliedBy(2).toNanos()) {
-      assertThat(Await.get(session.heartbeat())).isEqualTo(SHORTEST);
+      assertThat(Eventually.answer(session.heartbeat())).isEqualTo(SHORTEST);
     }
     assertThat(etcd.leases()).contains(session.id());
   }
@@ -108,10 +110,10 @@ class SessionTest extends StoreTest {
   @Test
   void aSessionWithoutHeartbeatsEndsWithWhatItOwns() throws Exception {
     StoreConnection backend = started(EtcdBackend.connect(server.url()), SHORTEST, TIMEOUT);
-    StoreSession session = Await.get(backend.openSession());
-    Enqueued own = Await.get(session.enqueue(queue(), entry()));
-    Await.get(WatchedEntry.of(session(), own.self(), own.version()).deleted());
-    assertThat(Await.outcome(session.heartbeat())).isEqualTo(Outcome.SESSION_GONE);
+    StoreSession session = Eventually.answer(backend.openSession());
+    Enqueued own = Eventually.answer(session.enqueue(queue(), entry()));
+    Eventually.answer(WatchedEntry.of(session(), own.self(), own.version()).deleted());
+    assertThat(StoreAnswers.outcome(session.heartbeat())).isEqualTo(Outcome.SESSION_GONE);
   }
 
   @Test
@@ -120,49 +122,55 @@ class SessionTest extends StoreTest {
     var first = session.heartbeat();
     var second = session.heartbeat();
     var third = session.heartbeat();
-    assertThat(Await.get(third)).isEqualTo(TTL);
-    assertThat(Await.get(second)).isEqualTo(TTL);
-    assertThat(Await.get(first)).isEqualTo(TTL);
+    assertThat(Eventually.answer(third)).isEqualTo(TTL);
+    assertThat(Eventually.answer(second)).isEqualTo(TTL);
+    assertThat(Eventually.answer(first)).isEqualTo(TTL);
   }
 
   @Test
   void aHeartbeatFailsIfTheLeasesKeyIsGone() throws Exception {
     StoreSession session = session();
     etcd.delete("tenure/.session/" + session.id());
-    assertThat(Await.outcome(session.heartbeat())).isEqualTo(Outcome.SESSION_GONE);
+    assertThat(StoreAnswers.outcome(session.heartbeat())).isEqualTo(Outcome.SESSION_GONE);
   }
 
   @Test
   void everythingThatASessionDoesFailsWhenItsLeaseIsGone() throws Exception {
     StoreSession session = session();
     QueueName queue = queue();
-    Enqueued own = Await.get(session.enqueue(queue, entry()));
+    Enqueued own = Eventually.answer(session.enqueue(queue, entry()));
     etcd.revoke(session.id());
 
-    assertThat(Await.outcome(session.heartbeat())).isEqualTo(Outcome.SESSION_GONE);
-    assertThat(Await.outcome(session.enqueue(queue, entry()))).isEqualTo(Outcome.SESSION_GONE);
-    assertThat(Await.outcome(session.write(Optional.empty(), List.of(create("c", "v", true)))))
+    assertThat(StoreAnswers.outcome(session.heartbeat())).isEqualTo(Outcome.SESSION_GONE);
+    assertThat(StoreAnswers.outcome(session.enqueue(queue, entry())))
         .isEqualTo(Outcome.SESSION_GONE);
-    assertThat(Await.outcome(session.write(Optional.empty(), List.of(create("c", "v", false)))))
+    assertThat(
+            StoreAnswers.outcome(session.write(Optional.empty(), List.of(create("c", "v", true)))))
         .isEqualTo(Outcome.SESSION_GONE);
-    assertThat(Await.outcome(session.withdraw(queue, own.self().id())))
+    assertThat(
+            StoreAnswers.outcome(session.write(Optional.empty(), List.of(create("c", "v", false)))))
         .isEqualTo(Outcome.SESSION_GONE);
-    assertThat(Await.get(session.remove(own.self()))).isFalse();
-    assertThat(Await.outcome(session.update(own.self(), new byte[0]))).isEqualTo(Outcome.NOT_DONE);
+    assertThat(StoreAnswers.outcome(session.withdraw(queue, own.self().id())))
+        .isEqualTo(Outcome.SESSION_GONE);
+    assertThat(Eventually.answer(session.remove(own.self()))).isFalse();
+    assertThat(StoreAnswers.outcome(session.update(own.self(), new byte[0])))
+        .isEqualTo(Outcome.NOT_DONE);
   }
 
   @Test
   void aClosedSessionTakesNoRequestsAndItsWaitsAreOver() throws Exception {
     StoreSession session = session();
     QueueName queue = queue();
-    Enqueued other = Await.get(session().enqueue(queue, entry()));
+    Enqueued other = Eventually.answer(session().enqueue(queue, entry()));
     WatchedEntry wait = WatchedEntry.of(session, other.self(), other.version());
-    Await.get(session.close());
+    Eventually.answer(session.close());
 
-    assertThat(Await.outcome(wait.deleted())).isEqualTo(Outcome.SESSION_GONE);
-    assertThat(Await.outcome(session.heartbeat())).isEqualTo(Outcome.SESSION_GONE);
-    assertThat(Await.outcome(session.enqueue(queue, entry()))).isEqualTo(Outcome.SESSION_GONE);
-    assertThat(Await.outcome(WatchedEntry.of(session, other.self(), other.version()).deleted()))
+    assertThat(StoreAnswers.outcome(wait.deleted())).isEqualTo(Outcome.SESSION_GONE);
+    assertThat(StoreAnswers.outcome(session.heartbeat())).isEqualTo(Outcome.SESSION_GONE);
+    assertThat(StoreAnswers.outcome(session.enqueue(queue, entry())))
+        .isEqualTo(Outcome.SESSION_GONE);
+    assertThat(
+            StoreAnswers.outcome(WatchedEntry.of(session, other.self(), other.version()).deleted()))
         .isEqualTo(Outcome.SESSION_GONE);
   }
 
@@ -171,7 +179,7 @@ class SessionTest extends StoreTest {
     TcpProxy proxy = proxy();
     Duration limit = Duration.ofSeconds(1);
     StoreConnection backend = started(EtcdBackend.connect("http://" + proxy.address()), TTL, limit);
-    StoreSession session = Await.answered(backend::openSession);
+    StoreSession session = StoreAnswers.answered(backend::openSession);
     proxy.cut();
     long start = System.nanoTime();
     var read = backend.get("k");
@@ -179,23 +187,23 @@ class SessionTest extends StoreTest {
     var enqueue = session.enqueue(queue(), entry());
     var write = backend.write(List.of(create("unknown", "v", false)));
 
-    assertThat(Await.outcome(read)).isEqualTo(Outcome.NOT_DONE);
-    assertThat(Await.outcome(heartbeat)).isEqualTo(Outcome.NOT_DONE);
-    assertThat(Await.outcome(enqueue)).isEqualTo(Outcome.UNKNOWN);
-    assertThat(Await.outcome(write)).isEqualTo(Outcome.UNKNOWN);
+    assertThat(StoreAnswers.outcome(read)).isEqualTo(Outcome.NOT_DONE);
+    assertThat(StoreAnswers.outcome(heartbeat)).isEqualTo(Outcome.NOT_DONE);
+    assertThat(StoreAnswers.outcome(enqueue)).isEqualTo(Outcome.UNKNOWN);
+    assertThat(StoreAnswers.outcome(write)).isEqualTo(Outcome.UNKNOWN);
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(limit.multipliedBy(10));
     proxy.heal();
-    Await.until("a heartbeat gets through", () -> succeeds(session));
+    Eventually.until("a heartbeat gets through", () -> succeeds(session));
   }
 
   @Test
   void closingTheBackendEndsTheSessionsThatAreLeft() throws Exception {
     StoreConnection backend = connect();
-    StoreSession session = Await.get(backend.openSession());
+    StoreSession session = Eventually.answer(backend.openSession());
     backend.close();
     assertThat(etcd.leases()).doesNotContain(session.id());
-    assertThat(Await.outcome(backend.get("k"))).isEqualTo(Outcome.REFUSED);
-    assertThat(Await.outcome(backend.openSession())).isEqualTo(Outcome.REFUSED);
+    assertThat(StoreAnswers.outcome(backend.get("k"))).isEqualTo(Outcome.REFUSED);
+    assertThat(StoreAnswers.outcome(backend.openSession())).isEqualTo(Outcome.REFUSED);
     backend.close();
   }
 
@@ -204,7 +212,7 @@ class SessionTest extends StoreTest {
     TcpProxy proxy = proxy();
     StoreConnection backend =
         started(EtcdBackend.connect("http://" + proxy.address()), TTL, Duration.ofSeconds(1));
-    Await.answered(backend::openSession);
+    StoreAnswers.answered(backend::openSession);
     proxy.cut();
     long start = System.nanoTime();
     backend.close();

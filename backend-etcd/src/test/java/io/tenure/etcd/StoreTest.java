@@ -9,6 +9,7 @@ import io.tenure.spi.Mutation;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.TcpProxy;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
@@ -89,7 +90,7 @@ abstract class StoreTest {
   }
 
   final StoreSession session() throws Exception {
-    return Await.get(connect().openSession());
+    return Eventually.answer(connect().openSession());
   }
 
   /** A queue for one test. */

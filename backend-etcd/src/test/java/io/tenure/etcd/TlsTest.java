@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.etcd.jetcd.Client;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.internal.testkit.Certificates;
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException.Outcome;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
@@ -25,7 +28,8 @@ class TlsTest {
 
   @BeforeAll
   static void certify() throws Exception {
-    certificates = Certificates.in(directory);
+    certificates = Certificates.in(directory, "ip:127.0.0.1");
+    certificates.generate("untrusted");
   }
 
   @Test
@@ -43,7 +47,7 @@ class TlsTest {
       assertThat(server.url()).startsWith("https://");
       Lease lease = client.lock("x").acquire();
       long start = System.nanoTime();
-      Await.until(
+      Eventually.until(
           "twice the TTL is over",
           () -> {
             assertThat(lease.isHeld()).isTrue();
@@ -90,14 +94,14 @@ class TlsTest {
         elsewhere.client(jetcd -> jetcd.authority(server.address())).build();
     try (StoreConnection connection =
         withAuthority.open(StoreTest.spec(StoreTest.TTL, StoreTest.TIMEOUT))) {
-      assertThat(Await.get(connection.get("k"))).isEmpty();
+      assertThat(Eventually.answer(connection.get("k"))).isEmpty();
     }
   }
 
   private static Outcome outcome(EtcdBackend backend) throws Exception {
     try (StoreConnection connection =
         backend.open(StoreTest.spec(StoreTest.TTL, StoreTest.TIMEOUT))) {
-      return Await.outcome(connection.get("k"));
+      return StoreAnswers.outcome(connection.get("k"));
     }
   }
 

@@ -3,12 +3,14 @@ package io.tenure.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.etcd.ErrorMapper.Effect;
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.TcpProxy;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +39,8 @@ class TransactionGroupsTest extends StoreTest {
   private void connectTo(String host, int port) throws Exception {
     proxy = closeLater(TcpProxy.to(host, port));
     session =
-        Await.answered(started(EtcdBackend.connect("http://" + proxy.address()))::openSession);
+        StoreAnswers.answered(
+            started(EtcdBackend.connect("http://" + proxy.address()))::openSession);
   }
 
   /** Sends requests while none is delivered, so that some have to wait. */
@@ -48,7 +51,7 @@ class TransactionGroupsTest extends StoreTest {
     proxy.heal();
     List<A> found = new ArrayList<>();
     for (CompletionStage<A> answer : answers) {
-      found.add(Await.get(answer));
+      found.add(Eventually.answer(answer));
     }
     return found;
   }
@@ -59,7 +62,7 @@ class TransactionGroupsTest extends StoreTest {
 
   private void enqueueAndRemoveTogether() throws Exception {
     List<QueueName> queues = queues();
-    Entry other = Await.get(session().enqueue(queues.get(MANY / 2), entry())).self();
+    Entry other = Eventually.answer(session().enqueue(queues.get(MANY / 2), entry())).self();
     long before = etcd.revision();
     List<Enqueued> enqueued = together(queues, queue -> session.enqueue(queue, entry()));
     assertThat(etcd.revision() - before).isLessThan(MANY / 2);
@@ -112,7 +115,7 @@ class TransactionGroupsTest extends StoreTest {
     EntrySpec withdrawn = entry();
     List<EntrySpec> specs = List.of(entry(), entry(), tooLong, entry(), withdrawn, entry());
     List<QueueName> queues = queues();
-    Await.get(session.withdraw(queues.get(specs.indexOf(withdrawn)), withdrawn.id()));
+    Eventually.answer(session.withdraw(queues.get(specs.indexOf(withdrawn)), withdrawn.id()));
     assertThat(
             together(
                 specs, spec -> outcome(session.enqueue(queues.get(specs.indexOf(spec)), spec))))

@@ -2,11 +2,13 @@ package io.tenure.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Detail;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,8 +25,8 @@ class UntrustedKeysTest extends StoreTest {
     StoreSession session = session();
     StoreConnection reader = connect();
     EntrySpec own = entry();
-    assertThat(Await.get(session.enqueue(queue, own)).ahead()).isEmpty();
-    assertThat(Await.get(reader.read(queue, Detail.PAYLOADS)).entries())
+    assertThat(Eventually.answer(session.enqueue(queue, own)).ahead()).isEmpty();
+    assertThat(Eventually.answer(reader.read(queue, Detail.PAYLOADS)).entries())
         .singleElement()
         .matches(entry -> entry.id().equals(own.id()));
     CompletableFuture<Integer> watched = new CompletableFuture<>();
@@ -34,7 +36,7 @@ class UntrustedKeysTest extends StoreTest {
             Detail.NAMES,
             view -> watched.complete(view.entries().size()),
             watched::completeExceptionally));
-    assertThat(Await.get(watched)).isEqualTo(1);
+    assertThat(Eventually.answer(watched)).isEqualTo(1);
   }
 
   @Test
@@ -45,9 +47,9 @@ class UntrustedKeysTest extends StoreTest {
       etcd.put("tenure/" + queue.path() + "/" + i, new byte[LARGE]);
     }
     StoreConnection reader = connect();
-    assertThat(Await.failure(reader.read(queue, Detail.PAYLOADS)))
+    assertThat(StoreAnswers.failure(reader.read(queue, Detail.PAYLOADS)))
         .hasMessageContaining("exceeds maximum size");
-    assertThat(Await.get(reader.read(queue, Detail.NAMES)).entries()).isEmpty();
-    assertThat(Await.get(session().enqueue(queue, entry())).ahead()).isEmpty();
+    assertThat(Eventually.answer(reader.read(queue, Detail.NAMES)).entries()).isEmpty();
+    assertThat(Eventually.answer(session().enqueue(queue, entry())).ahead()).isEmpty();
   }
 }

@@ -8,11 +8,13 @@ import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.MethodDescriptor;
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.TcpProxy;
 import io.tenure.testkit.WatchedEntry;
 import java.time.Duration;
@@ -49,7 +51,7 @@ class WaitRequestsTest extends StoreTest {
   private StoreSession counted(Duration timeout, String... urls) throws Exception {
     EtcdBackend backend =
         EtcdBackend.builder(urls).client(jetcd -> jetcd.interceptor(counter)).build();
-    return Await.answered(started(backend, TTL, timeout)::openSession);
+    return StoreAnswers.answered(started(backend, TTL, timeout)::openSession);
   }
 
   /** Two sessions, each of which reuses one id for all of its entries. */
@@ -59,7 +61,7 @@ class WaitRequestsTest extends StoreTest {
         List.of(counted(TIMEOUT, server.url()), counted(TIMEOUT, server.url()));
     private final List<EntrySpec> specs = List.of(entry(), entry());
     private int holder;
-    private Entry held = Await.get(sessions.get(0).enqueue(queue, specs.get(0))).self();
+    private Entry held = Eventually.answer(sessions.get(0).enqueue(queue, specs.get(0))).self();
 
     Handovers() throws Exception {}
 
@@ -67,13 +69,13 @@ class WaitRequestsTest extends StoreTest {
     void next() throws Exception {
       int waiter = 1 - holder;
       StoreSession session = sessions.get(waiter);
-      Enqueued enqueued = Await.get(session.enqueue(queue, specs.get(waiter)));
+      Enqueued enqueued = Eventually.answer(session.enqueue(queue, specs.get(waiter)));
       assertThat(enqueued.ahead()).extracting(Entry::order).containsExactly(held.order());
       WatchedEntry own = WatchedEntry.of(session, enqueued.self(), enqueued.version());
       WatchedEntry ahead = WatchedEntry.of(session, enqueued.ahead().get(0), enqueued.version());
       assertThat(ahead.deleted()).isNotDone();
-      Await.get(sessions.get(holder).remove(held));
-      Await.get(ahead.deleted());
+      Eventually.answer(sessions.get(holder).remove(held));
+      Eventually.answer(ahead.deleted());
       assertThat(own.deleted()).isNotDone();
       own.close();
       holder = waiter;
@@ -87,7 +89,7 @@ class WaitRequestsTest extends StoreTest {
     turns.next();
     turns.next();
     // Until each has seen its own key, for which it does not wait.
-    Await.until("every key was read", () -> sent.stream().filter(READ::equals).count() >= 4);
+    Eventually.until("every key was read", () -> sent.stream().filter(READ::equals).count() >= 4);
     sent.clear();
     for (int i = 0; i < CYCLES; i++) {
       turns.next();
@@ -101,17 +103,17 @@ class WaitRequestsTest extends StoreTest {
     List<TcpProxy> links = List.of(proxy(), proxy());
     String[] urls = links.stream().map(it -> "http://" + it.address()).toArray(String[]::new);
     StoreSession session = counted(Duration.ofSeconds(1), urls);
-    Entry own = Await.answered(() -> session.enqueue(queue(), entry())).self();
+    Entry own = StoreAnswers.answered(() -> session.enqueue(queue(), entry())).self();
     int left = 0;
     for (TcpProxy proxy : links) {
       WatchedEntry.of(session, own, 0).close();
       proxy.cut();
       if (!succeeds(session)) {
         left++;
-        Await.until("a heartbeat gets through", () -> succeeds(session));
+        Eventually.until("a heartbeat gets through", () -> succeeds(session));
         sent.clear();
         WatchedEntry.of(session, own, 0).close();
-        Await.until("the entry is watched anew", () -> sent.contains(WATCH));
+        Eventually.until("the entry is watched anew", () -> sent.contains(WATCH));
       }
       proxy.heal();
     }

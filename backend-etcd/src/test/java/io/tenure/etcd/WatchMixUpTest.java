@@ -9,10 +9,12 @@ import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.MethodDescriptor;
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.WatchedEntry;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -48,7 +50,7 @@ class WatchMixUpTest extends StoreTest {
   private static List<Enqueued> enqueue(StoreSession session, int entries) throws Exception {
     List<Enqueued> all = new ArrayList<>();
     for (int i = 0; i < entries; i++) {
-      all.add(Await.get(session.enqueue(queue(), entry())));
+      all.add(Eventually.answer(session.enqueue(queue(), entry())));
     }
     return all;
   }
@@ -60,23 +62,24 @@ class WatchMixUpTest extends StoreTest {
         started(
             EtcdBackend.builder(server.url()).client(jetcd -> jetcd.interceptor(requests)).build());
     StoreSession holder = session();
-    StoreSession waiter = Await.get(backend.openSession());
+    StoreSession waiter = Eventually.answer(backend.openSession());
     List<Enqueued> held = enqueue(holder, 3);
     WatchedEntry before = WatchedEntry.of(waiter, held.get(0).self(), 0);
-    Await.until("a watch is open", () -> etcd.metric("etcd_debugging_mvcc_watcher_total") == 1);
+    Eventually.until(
+        "a watch is open", () -> etcd.metric("etcd_debugging_mvcc_watcher_total") == 1);
 
     requests.fails.set(true);
     WatchedEntry failed = WatchedEntry.of(waiter, held.get(1).self(), 0);
-    assertThat(Await.outcome(failed.deleted())).isEqualTo(Outcome.NOT_DONE);
-    assertThat(Await.outcome(before.deleted())).isEqualTo(Outcome.NOT_DONE);
+    assertThat(StoreAnswers.outcome(failed.deleted())).isEqualTo(Outcome.NOT_DONE);
+    assertThat(StoreAnswers.outcome(before.deleted())).isEqualTo(Outcome.NOT_DONE);
 
     WatchedEntry first = WatchedEntry.of(waiter, held.get(1).self(), 0);
     WatchedEntry second = WatchedEntry.of(waiter, held.get(2).self(), 0);
-    Await.get(holder.remove(held.get(2).self()));
-    Await.get(second.deleted());
+    Eventually.answer(holder.remove(held.get(2).self()));
+    Eventually.answer(second.deleted());
     assertThat(first.deleted()).isNotDone();
-    Await.get(holder.remove(held.get(1).self()));
-    Await.get(first.deleted());
+    Eventually.answer(holder.remove(held.get(1).self()));
+    Eventually.answer(first.deleted());
   }
 
   @Test
@@ -85,8 +88,8 @@ class WatchMixUpTest extends StoreTest {
     try (GrpcProxy proxy = GrpcProxy.to(server)) {
       StoreSession holder = session();
       StoreConnection backend = started(EtcdBackend.connect(proxy.url()));
-      StoreSession waiter = Await.answered(backend::openSession);
-      assertThat(Await.get(waiter.heartbeat())).isEqualTo(TTL);
+      StoreSession waiter = StoreAnswers.answered(backend::openSession);
+      assertThat(Eventually.answer(waiter.heartbeat())).isEqualTo(TTL);
       List<Enqueued> held = enqueue(holder, MANY);
       List<WatchedEntry> waits = new ArrayList<>();
       held.forEach(each -> waits.add(WatchedEntry.of(waiter, each.self(), each.version())));
@@ -97,8 +100,8 @@ class WatchMixUpTest extends StoreTest {
       Collections.shuffle(order, new Random(1));
       for (int i = 0; i < MANY; i++) {
         int next = order.get(i);
-        Await.get(holder.remove(held.get(next).self()));
-        Await.get(waits.get(next).deleted());
+        Eventually.answer(holder.remove(held.get(next).self()));
+        Eventually.answer(waits.get(next).deleted());
         for (int later : order.subList(i + 1, MANY)) {
           assertThat(waits.get(later).deleted()).isNotDone();
         }

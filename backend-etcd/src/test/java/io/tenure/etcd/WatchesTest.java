@@ -3,6 +3,7 @@ package io.tenure.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.Subscription;
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
@@ -10,6 +11,7 @@ import io.tenure.spi.QueueName;
 import io.tenure.spi.QueueView;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.WatchedEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,24 +36,24 @@ class WatchesTest extends StoreTest {
   void aDepartureIsSeen() throws Exception {
     StoreSession session = session();
     QueueName queue = queue();
-    Enqueued own = Await.get(session.enqueue(queue, entry()));
+    Enqueued own = Eventually.answer(session.enqueue(queue, entry()));
     WatchedEntry wait = WatchedEntry.of(session(), own.self(), own.version());
-    Await.until("the watch is open", () -> watchers() == 1);
+    Eventually.until("the watch is open", () -> watchers() == 1);
     assertThat(wait.deleted()).isNotDone();
-    Await.get(session.remove(own.self()));
-    Await.get(wait.deleted());
-    Await.until("the watch is gone", () -> watchers() == 0);
+    Eventually.answer(session.remove(own.self()));
+    Eventually.answer(wait.deleted());
+    Eventually.until("the watch is gone", () -> watchers() == 0);
   }
 
   @Test
   void aDepartureThatLiesBackIsSeenAlthoughItsRevisionIsCompacted() throws Exception {
     StoreSession session = session();
     QueueName queue = queue();
-    Enqueued own = Await.get(session.enqueue(queue, entry()));
-    Await.get(session.remove(own.self()));
+    Enqueued own = Eventually.answer(session.enqueue(queue, entry()));
+    Eventually.answer(session.remove(own.self()));
     etcd.compact();
-    Await.get(WatchedEntry.of(session, own.self(), own.version()).deleted());
-    Await.get(WatchedEntry.of(session, own.self(), 0).deleted());
+    Eventually.answer(WatchedEntry.of(session, own.self(), own.version()).deleted());
+    Eventually.answer(WatchedEntry.of(session, own.self(), 0).deleted());
   }
 
   @Test
@@ -59,21 +61,21 @@ class WatchesTest extends StoreTest {
     StoreSession session = session();
     QueueName queue = queue();
     var spec = entry();
-    Enqueued first = Await.get(session.enqueue(queue, spec));
-    Await.get(session.remove(first.self()));
-    Await.get(session.enqueue(queue, spec));
-    Await.get(WatchedEntry.of(session, first.self(), first.version()).deleted());
+    Enqueued first = Eventually.answer(session.enqueue(queue, spec));
+    Eventually.answer(session.remove(first.self()));
+    Eventually.answer(session.enqueue(queue, spec));
+    Eventually.answer(WatchedEntry.of(session, first.self(), first.version()).deleted());
   }
 
   @Test
   void anUpdateIsNoDeparture() throws Exception {
     StoreSession session = session();
     QueueName queue = queue();
-    Entry own = Await.get(session.enqueue(queue, entry())).self();
+    Entry own = Eventually.answer(session.enqueue(queue, entry())).self();
     WatchedEntry wait = WatchedEntry.of(session, own, 0);
-    Await.until("the watch is open", () -> watchers() == 1);
-    Await.get(session.update(own, new byte[] {1}));
-    Await.get(session.heartbeat());
+    Eventually.until("the watch is open", () -> watchers() == 1);
+    Eventually.answer(session.update(own, new byte[] {1}));
+    Eventually.answer(session.heartbeat());
     assertThat(wait.deleted()).isNotDone();
   }
 
@@ -82,16 +84,16 @@ class WatchesTest extends StoreTest {
   void aCancelledWaitNeverCompletesAndLeavesNoWatch() throws Exception {
     StoreSession session = session();
     QueueName queue = queue();
-    Entry own = Await.get(session.enqueue(queue, entry())).self();
+    Entry own = Eventually.answer(session.enqueue(queue, entry())).self();
     WatchedEntry late = WatchedEntry.of(session, own, 0);
-    Await.until("the watch is open", () -> watchers() == 1);
+    Eventually.until("the watch is open", () -> watchers() == 1);
     late.close();
     WatchedEntry atOnce = WatchedEntry.of(session, own, 0);
     atOnce.close();
     atOnce.close();
-    Await.until("the watches are gone", () -> watchers() == 0);
-    Await.get(session.remove(own));
-    Await.get(WatchedEntry.of(session, own, 0).deleted());
+    Eventually.until("the watches are gone", () -> watchers() == 0);
+    Eventually.answer(session.remove(own));
+    Eventually.answer(WatchedEntry.of(session, own, 0).deleted());
     assertThat(late.deleted()).isNotDone();
     assertThat(atOnce.deleted()).isNotDone();
   }
@@ -107,16 +109,16 @@ class WatchesTest extends StoreTest {
     long streamsBefore = streams();
     List<CompletableFuture<?>> waits = new ArrayList<>();
     for (CompletableFuture<Enqueued> each : enqueued) {
-      Entry own = Await.get(each).self();
+      Entry own = Eventually.answer(each).self();
       waits.add(WatchedEntry.of(session, own, 0).deleted());
       waits.add(WatchedEntry.of(session, own, 0).deleted());
     }
-    Await.until("the watches are open", () -> watchers() == MANY);
+    Eventually.until("the watches are open", () -> watchers() == MANY);
     assertThat(streams() - streamsBefore).isLessThanOrEqualTo(1);
     enqueued.forEach(each -> session.remove(each.join().self()));
-    Await.get(CompletableFuture.allOf(waits.toArray(CompletableFuture[]::new)));
-    Await.until("most watches are gone", () -> watchers() <= EntryWatches.MOST_UNUSED);
-    Await.until("the watches are gone", () -> watchers() == 0);
+    Eventually.answer(CompletableFuture.allOf(waits.toArray(CompletableFuture[]::new)));
+    Eventually.until("most watches are gone", () -> watchers() <= EntryWatches.MOST_UNUSED);
+    Eventually.until("the watches are gone", () -> watchers() == 0);
   }
 
   /** The watches begin together, and so their keys are read together. */
@@ -125,20 +127,20 @@ class WatchesTest extends StoreTest {
     StoreSession session = session();
     List<Entry> entries = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
-      entries.add(Await.get(session.enqueue(queue(), entry())).self());
+      entries.add(Eventually.answer(session.enqueue(queue(), entry())).self());
     }
     List<Entry> gone = entries.subList(0, 50);
     for (Entry each : gone) {
-      Await.get(session.remove(each));
+      Eventually.answer(session.remove(each));
     }
     List<WatchedEntry> watches =
         entries.stream().map(each -> WatchedEntry.of(session, each, 0)).toList();
 
     for (WatchedEntry each : watches.subList(0, gone.size())) {
-      Await.get(each.deleted());
+      Eventually.answer(each.deleted());
     }
-    Await.until("the others are watched", () -> watchers() >= entries.size() - gone.size());
-    Await.get(session.heartbeat());
+    Eventually.until("the others are watched", () -> watchers() >= entries.size() - gone.size());
+    Eventually.answer(session.heartbeat());
     assertThat(watches.subList(gone.size(), entries.size()))
         .noneMatch(each -> each.deleted().toCompletableFuture().isDone());
     watches.forEach(WatchedEntry::close);
@@ -152,17 +154,17 @@ class WatchesTest extends StoreTest {
     StoreSession session = session();
     QueueName queue = queue();
     var spec = entry();
-    Entry own = Await.get(session.enqueue(queue, spec)).self();
+    Entry own = Eventually.answer(session.enqueue(queue, spec)).self();
     WatchedEntry wait = WatchedEntry.of(session(), own, 0);
-    Await.until("the watch is open", () -> watchers() == 1);
+    Eventually.until("the watch is open", () -> watchers() == 1);
     wait.close();
     long before = reports();
     for (int i = 0; i < 50; i++) {
-      Await.get(session.remove(own));
-      own = Await.get(session.enqueue(queue, spec)).self();
+      Eventually.answer(session.remove(own));
+      own = Eventually.answer(session.enqueue(queue, spec)).self();
     }
     assertThat(reports() - before).isBetween(1L, 25L);
-    Await.until("the watch is gone", () -> watchers() == 0);
+    Eventually.until("the watch is gone", () -> watchers() == 0);
   }
 
   private long reports() {
@@ -173,23 +175,23 @@ class WatchesTest extends StoreTest {
   void aWatchShowsThePresentAndEveryLastState() throws Exception {
     StoreSession session = session();
     QueueName queue = queue();
-    Entry a = Await.get(session.enqueue(queue, entry())).self();
+    Entry a = Eventually.answer(session.enqueue(queue, entry())).self();
     List<QueueView> views = new CopyOnWriteArrayList<>();
     Subscription watch =
         connect().watch(queue, Detail.PAYLOADS, views::add, error -> views.clear());
-    Await.until("the first view", () -> views.size() == 1);
+    Eventually.until("the first view", () -> views.size() == 1);
     assertThat(views.get(0).entries()).extracting(Entry::id).containsExactly(a.id());
 
-    Entry b = Await.get(session.enqueue(queue, entry())).self();
-    Await.get(session.update(a, new byte[] {7}));
-    Await.until("the update", () -> payloadOfFirst(views) == 7);
+    Entry b = Eventually.answer(session.enqueue(queue, entry())).self();
+    Eventually.answer(session.update(a, new byte[] {7}));
+    Eventually.until("the update", () -> payloadOfFirst(views) == 7);
     assertThat(last(views).entries()).extracting(Entry::id).containsExactly(a.id(), b.id());
-    Await.get(session.remove(a));
-    Await.get(session.remove(b));
-    Await.until("the end", () -> last(views).entries().isEmpty());
+    Eventually.answer(session.remove(a));
+    Eventually.answer(session.remove(b));
+    Eventually.until("the end", () -> last(views).entries().isEmpty());
     assertThat(views).isSortedAccordingTo((x, y) -> Long.compare(x.version(), y.version()));
     watch.close();
-    Await.until("the watch is gone", () -> watchers() == 0);
+    Eventually.until("the watch is gone", () -> watchers() == 0);
   }
 
   private static QueueView last(List<QueueView> views) {
@@ -204,20 +206,20 @@ class WatchesTest extends StoreTest {
   void aServerThatRestartsEndsEveryWatchWithAReason() throws Exception {
     StoreSession session = session();
     QueueName queue = queue();
-    Enqueued own = Await.get(session.enqueue(queue, entry()));
+    Enqueued own = Eventually.answer(session.enqueue(queue, entry()));
     WatchedEntry wait = WatchedEntry.of(session, own.self(), own.version());
     CompletableFuture<Throwable> ended = new CompletableFuture<>();
     CompletableFuture<QueueView> seen = new CompletableFuture<>();
     connect().watch(queue, Detail.NAMES, seen::complete, ended::complete);
-    Await.get(seen);
-    Await.until("the watches are open", () -> watchers() == 2);
+    Eventually.answer(seen);
+    Eventually.until("the watches are open", () -> watchers() == 2);
     server.restart();
 
-    assertThat(Await.outcome(wait.deleted())).isEqualTo(Outcome.NOT_DONE);
-    assertThat(Await.get(ended)).hasMessageContaining("watch");
-    Await.until("a heartbeat gets through", () -> succeeds(session));
+    assertThat(StoreAnswers.outcome(wait.deleted())).isEqualTo(Outcome.NOT_DONE);
+    assertThat(Eventually.answer(ended)).hasMessageContaining("watch");
+    Eventually.until("a heartbeat gets through", () -> succeeds(session));
     WatchedEntry again = WatchedEntry.of(session, own.self(), own.version());
-    Await.get(session.remove(own.self()));
-    Await.get(again.deleted());
+    Eventually.answer(session.remove(own.self()));
+    Eventually.answer(again.deleted());
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.Expected;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -23,20 +24,20 @@ class AbandonedSessionTest extends StoreTest {
     startServerWithLongTimeout(directory);
     Connections connections = connections(server.connectString());
     StoreConnection store = on(connections);
-    StoreSession session = Await.get(store.openSession());
+    StoreSession session = Eventually.answer(store.openSession());
     enqueue(session, "me");
-    Await.get(
+    Eventually.answer(
         session.write(
             Optional.empty(), List.of(putEphemeral("cells/mine", Expected.absent(), "x"))));
-    ZooKeeper zk = Await.get(connections.newest().handle()).zooKeeper();
+    ZooKeeper zk = Eventually.answer(connections.newest().handle()).zooKeeper();
     server.stop();
     zk.getTestable().injectSessionExpiration();
-    Await.get(session.ended());
+    Eventually.answer(session.ended());
 
     CompletionStage<?> closed = session.close();
     server.restart();
 
-    Await.get(closed);
+    Eventually.answer(closed);
     assertThat(server.children(QUEUE_PATH)).isEmpty();
     assertThat(server.exists("/tenure/cells/mine")).isFalse();
     assertThat(server.hasSession(sessionId(session))).as("ended by the server").isTrue();

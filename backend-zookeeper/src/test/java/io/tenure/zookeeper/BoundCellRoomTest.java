@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.Expected;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import java.util.List;
 import java.util.Optional;
 import org.apache.zookeeper.ZooDefs.OpCode;
@@ -15,7 +16,8 @@ class BoundCellRoomTest extends StoreTest {
   private static final String LONGEST = "cells/" + "%41".repeat(255);
 
   private static void bind(StoreSession session, String key) throws Exception {
-    Await.get(session.write(Optional.empty(), List.of(putEphemeral(key, Expected.absent(), "x"))));
+    Eventually.answer(
+        session.write(Optional.empty(), List.of(putEphemeral(key, Expected.absent(), "x"))));
   }
 
   @Test
@@ -27,7 +29,7 @@ class BoundCellRoomTest extends StoreTest {
 
     for (int i = 0; i <= fit; i++) {
       bind(session, LONGEST);
-      Await.get(other.write(List.of(delete(LONGEST, Expected.value(bytes("x"))))));
+      Eventually.answer(other.write(List.of(delete(LONGEST, Expected.value(bytes("x"))))));
     }
 
     assertThat(enqueue(session, "me").ahead()).isEmpty();
@@ -36,7 +38,7 @@ class BoundCellRoomTest extends StoreTest {
   @Test
   void cellsAreNotLookedAfterWhileThereIsPlentyOfRoom() throws Exception {
     FlakyLink link = closeLater(new FlakyLink(server.port()));
-    StoreSession session = Await.get(connect(link.connectString()).openSession());
+    StoreSession session = Eventually.answer(connect(link.connectString()).openSession());
 
     bind(session, "cells/one");
     bind(session, "cells/two");

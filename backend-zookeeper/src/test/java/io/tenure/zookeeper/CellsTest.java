@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.Expected;
 import io.tenure.Versioned;
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Entry;
 import io.tenure.spi.Mutation;
 import io.tenure.spi.StoreConnection;
@@ -13,6 +14,7 @@ import io.tenure.spi.WriteOutcome;
 import io.tenure.spi.WriteOutcome.Applied;
 import io.tenure.spi.WriteOutcome.HolderGone;
 import io.tenure.spi.WriteOutcome.Mismatch;
+import io.tenure.testkit.Eventually;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,21 +39,21 @@ class CellsTest extends StoreTest {
   }
 
   private long write(Mutation... writes) throws Exception {
-    Applied applied = (Applied) Await.get(backend.write(List.of(writes)));
+    Applied applied = (Applied) Eventually.answer(backend.write(List.of(writes)));
     return applied.versions().get(0).orElse(0);
   }
 
   private Mismatch mismatch(Mutation... writes) throws Exception {
-    return (Mismatch) Await.get(backend.write(List.of(writes)));
+    return (Mismatch) Eventually.answer(backend.write(List.of(writes)));
   }
 
   private Versioned read(String key) throws Exception {
-    return Await.get(backend.get(key)).orElseThrow();
+    return Eventually.answer(backend.get(key)).orElseThrow();
   }
 
   @Test
   void aCellThatWasNeverWrittenIsEmpty() throws Exception {
-    assertThat(Await.get(backend.get(KEY))).isEmpty();
+    assertThat(Eventually.answer(backend.get(KEY))).isEmpty();
   }
 
   @Test
@@ -110,10 +112,10 @@ class CellsTest extends StoreTest {
   void deletingLeavesNothing() throws Exception {
     long one = write(put(KEY, Expected.absent(), "one"));
 
-    assertThat(Await.get(backend.write(List.of(delete(KEY, Expected.version(one))))))
+    assertThat(Eventually.answer(backend.write(List.of(delete(KEY, Expected.version(one))))))
         .isEqualTo(new Applied(List.of(OptionalLong.empty())));
 
-    assertThat(Await.get(backend.get(KEY))).isEmpty();
+    assertThat(Eventually.answer(backend.get(KEY))).isEmpty();
     assertThat(server.children("/tenure/ns/cell")).isEmpty();
   }
 
@@ -134,18 +136,18 @@ class CellsTest extends StoreTest {
     long one = write(put(KEY, Expected.absent(), "old"));
     FlakyLink link = closeLater(new FlakyLink(server.port()));
     StoreConnection slow = connect(link.connectString());
-    Await.get(slow.get(KEY));
+    Eventually.answer(slow.get(KEY));
     link.holdAnswers();
     long reads = link.answered(OpCode.getData);
     CompletionStage<WriteOutcome> late =
         slow.write(List.of(put(KEY, Expected.value(bytes("old")), "late")));
-    Await.until("read", () -> link.answered(OpCode.getData) == reads + 1);
+    Eventually.until("read", () -> link.answered(OpCode.getData) == reads + 1);
 
     write(delete(KEY, Expected.version(one)));
     long two = write(put(KEY, Expected.absent(), "new"));
     link.releaseAnswers();
 
-    assertThat(Await.get(late))
+    assertThat(Eventually.answer(late))
         .isEqualTo(new Mismatch(0, Optional.of(new Versioned(bytes("new"), two))));
     assertThat(read(KEY).text()).isEqualTo("new");
   }
@@ -155,18 +157,18 @@ class CellsTest extends StoreTest {
     long one = write(put(KEY, Expected.absent(), "same"));
     FlakyLink link = closeLater(new FlakyLink(server.port()));
     StoreConnection slow = connect(link.connectString());
-    Await.get(slow.get(KEY));
+    Eventually.answer(slow.get(KEY));
     link.holdAnswers();
     long reads = link.answered(OpCode.getData);
     CompletionStage<WriteOutcome> late =
         slow.write(List.of(put(KEY, Expected.value(bytes("same")), "late")));
-    Await.until("read", () -> link.answered(OpCode.getData) == reads + 1);
+    Eventually.until("read", () -> link.answered(OpCode.getData) == reads + 1);
 
     write(delete(KEY, Expected.version(one)));
     write(put(KEY, Expected.absent(), "same"));
     link.releaseAnswers();
 
-    assertThat(Await.get(late)).isInstanceOf(Applied.class);
+    assertThat(Eventually.answer(late)).isInstanceOf(Applied.class);
     assertThat(read(KEY).text()).isEqualTo("late");
   }
 
@@ -175,14 +177,14 @@ class CellsTest extends StoreTest {
     write(put("ns/cell/first", Expected.absent(), "makes the parents"));
     FlakyLink link = closeLater(new FlakyLink(server.port()));
     StoreConnection cut = connect(link.connectString());
-    Await.get(cut.get(KEY));
+    Eventually.answer(cut.get(KEY));
     link.holdAnswers();
 
     CompletionStage<WriteOutcome> lost = cut.write(List.of(put(KEY, Expected.absent(), "applied")));
-    Await.until("applied", () -> server.exists(PATH));
+    Eventually.until("applied", () -> server.exists(PATH));
     link.cut();
 
-    assertThat(Await.outcome(lost)).isEqualTo(Outcome.UNKNOWN);
+    assertThat(StoreAnswers.outcome(lost)).isEqualTo(Outcome.UNKNOWN);
     assertThat(read(KEY).text()).isEqualTo("applied");
   }
 
@@ -193,11 +195,11 @@ class CellsTest extends StoreTest {
     Mismatch mismatch =
         mismatch(put("ns/b", Expected.absent(), "b"), put("ns/a", Expected.version(a + 1), "x"));
     assertThat(mismatch.index()).isEqualTo(1);
-    assertThat(Await.get(backend.get("ns/b"))).isEmpty();
+    assertThat(Eventually.answer(backend.get("ns/b"))).isEmpty();
 
     Applied applied =
         (Applied)
-            Await.get(
+            Eventually.answer(
                 backend.write(
                     List.of(
                         put("ns/b", Expected.absent(), "b"),
@@ -230,8 +232,8 @@ class CellsTest extends StoreTest {
       writes.add(put("ns/cell/" + i, Expected.absent(), "x".repeat(65_536)));
     }
 
-    assertThat(Await.outcome(backend.write(writes))).isEqualTo(Outcome.REFUSED);
-    assertThat(Await.get(backend.get("ns/cell/0"))).isEmpty();
+    assertThat(StoreAnswers.outcome(backend.write(writes))).isEqualTo(Outcome.REFUSED);
+    assertThat(Eventually.answer(backend.get("ns/cell/0"))).isEmpty();
   }
 
   @Test
@@ -255,10 +257,11 @@ class CellsTest extends StoreTest {
   private static void increment(StoreConnection writer, int times) {
     try {
       for (int done = 0; done < times; ) {
-        Versioned is = Await.get(writer.get(KEY)).orElseThrow();
+        Versioned is = Eventually.answer(writer.get(KEY)).orElseThrow();
         String next = Integer.toString(Integer.parseInt(is.text()) + 1);
         WriteOutcome outcome =
-            Await.get(writer.write(List.of(put(KEY, Expected.version(is.version()), next))));
+            Eventually.answer(
+                writer.write(List.of(put(KEY, Expected.version(is.version()), next))));
         done += outcome instanceof Applied ? 1 : 0;
       }
     } catch (Exception e) {
@@ -272,23 +275,26 @@ class CellsTest extends StoreTest {
     Entry held = enqueue(session, "holder").self();
     Optional<Entry> guard = Optional.of(held);
 
-    assertThat(Await.get(session.write(guard, List.of(put(KEY, Expected.absent(), "one")))))
+    assertThat(Eventually.answer(session.write(guard, List.of(put(KEY, Expected.absent(), "one")))))
         .isInstanceOf(Applied.class);
-    Await.get(session.update(held, bytes("a new payload does not matter")));
+    Eventually.answer(session.update(held, bytes("a new payload does not matter")));
     assertThat(
-            Await.get(session.write(guard, List.of(put(KEY, Expected.value(bytes("one")), "two")))))
+            Eventually.answer(
+                session.write(guard, List.of(put(KEY, Expected.value(bytes("one")), "two")))))
         .isInstanceOf(Applied.class);
-    assertThat(Await.get(session.write(guard, List.of(put(KEY, Expected.absent(), "three")))))
+    assertThat(
+            Eventually.answer(session.write(guard, List.of(put(KEY, Expected.absent(), "three")))))
         .isInstanceOf(Mismatch.class);
 
-    Await.get(session.remove(held));
+    Eventually.answer(session.remove(held));
     long zxid = server.zxid();
     for (Mutation late :
         List.of(
             put(KEY, Expected.value(bytes("two")), "late"),
             put("ns/cell/other", Expected.absent(), "late"),
             delete(KEY, Expected.value(bytes("two"))))) {
-      assertThat(Await.get(session.write(guard, List.of(late)))).isInstanceOf(HolderGone.class);
+      assertThat(Eventually.answer(session.write(guard, List.of(late))))
+          .isInstanceOf(HolderGone.class);
     }
     assertThat(read(KEY).text()).isEqualTo("two");
     assertThat(server.zxid()).as("refused transactions are counted").isGreaterThan(zxid);
@@ -297,13 +303,13 @@ class CellsTest extends StoreTest {
   @Test
   void anEphemeralCellGoesWithItsSession() throws Exception {
     StoreSession session = session();
-    Await.get(
+    Eventually.answer(
         session.write(Optional.empty(), List.of(putEphemeral(KEY, Expected.absent(), "bound"))));
     assertThat(read(KEY).text()).isEqualTo("bound");
 
     server.expire(sessionId(session));
 
-    assertThat(Await.get(backend.get(KEY))).isEmpty();
+    assertThat(Eventually.answer(backend.get(KEY))).isEmpty();
     assertThat(server.children("/tenure/ns/cell")).isEmpty();
   }
 
@@ -311,7 +317,7 @@ class CellsTest extends StoreTest {
   void aCellKeepsTheLifeThatItWasCreatedWith() throws Exception {
     StoreSession session = session();
     write(put("ns/lasting", Expected.absent(), "one"));
-    Await.get(
+    Eventually.answer(
         session.write(
             Optional.empty(),
             List.of(
@@ -319,22 +325,22 @@ class CellsTest extends StoreTest {
                 putEphemeral("ns/bound", Expected.absent(), "one"))));
     write(put("ns/bound", Expected.value(bytes("one")), "two"));
 
-    Await.get(session.close());
+    Eventually.answer(session.close());
 
     assertThat(read("ns/lasting").text()).isEqualTo("two");
-    assertThat(Await.get(backend.get("ns/bound"))).isEmpty();
+    assertThat(Eventually.answer(backend.get("ns/bound"))).isEmpty();
   }
 
   @Test
   void anEphemeralCellThatWasDeletedAndMadeAgainByAnotherIsNotDroppedWithTheSession()
       throws Exception {
     StoreSession session = session();
-    Await.get(
+    Eventually.answer(
         session.write(Optional.empty(), List.of(putEphemeral(KEY, Expected.absent(), "bound"))));
     write(delete(KEY, Expected.value(bytes("bound"))));
     write(put(KEY, Expected.absent(), "another's"));
 
-    Await.get(session.close());
+    Eventually.answer(session.close());
 
     assertThat(read(KEY).text()).isEqualTo("another's");
   }
@@ -353,7 +359,7 @@ class CellsTest extends StoreTest {
     assertThat(mismatch(put(KEY, Expected.version(ours), "x")).current().orElseThrow().value())
         .isEmpty();
     write(delete(KEY, Expected.value(new byte[0])));
-    assertThat(Await.get(backend.get(KEY))).isEmpty();
+    assertThat(Eventually.answer(backend.get(KEY))).isEmpty();
   }
 
   @Test
@@ -389,7 +395,7 @@ class CellsTest extends StoreTest {
     long version = write(put(KEY, Expected.absent(), "one"));
 
     server.restart();
-    Await.until("connected", () -> isDone(backend.get(KEY)));
+    Eventually.until("connected", () -> isDone(backend.get(KEY)));
 
     assertThat(read(KEY)).isEqualTo(new Versioned(bytes("one"), version));
     assertThat(write(put(KEY, Expected.version(version), "two"))).isGreaterThan(version);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tenure.BackendRefusedException;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.testkit.Eventually;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.apache.curator.framework.CuratorFramework;
@@ -30,7 +31,7 @@ class ClosedFrameworkTest extends StoreTest {
     CompletableFuture<Lease> next =
         client(curatorWithLongTimeout(server.connectString())).lock("x").acquireAsync();
     String queue = "/tenure/default/lock/x";
-    Await.until("both are in the queue", () -> server.children(queue).size() == 2);
+    Eventually.until("both are in the queue", () -> server.children(queue).size() == 2);
 
     // It waits until the server has ended the framework's session.
     framework.close();
@@ -41,6 +42,6 @@ class ClosedFrameworkTest extends StoreTest {
     assertThatThrownBy(() -> client.lock("y").acquire())
         .isInstanceOf(BackendRefusedException.class);
     held.close();
-    assertThat(Await.get(next).isHeld()).isTrue();
+    assertThat(Eventually.answer(next).isHeld()).isTrue();
   }
 }

@@ -6,6 +6,7 @@ import io.tenure.Expected;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.StoreSession;
 import io.tenure.spi.WriteOutcome;
+import io.tenure.testkit.Eventually;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +24,7 @@ class CollectedContainersTest extends StoreTest {
   @BeforeEach
   void useOneNameAndBeIdle() throws Exception {
     session = session();
-    Await.get(session.remove(enqueue(session, "me").self()));
+    Eventually.answer(session.remove(enqueue(session, "me").self()));
     for (String container : List.of(QUEUE_PATH, "/tenure/test/lock", "/tenure/test", "/tenure")) {
       server.collect(container);
     }
@@ -31,7 +32,7 @@ class CollectedContainersTest extends StoreTest {
 
   @Test
   void anotherNameCanBeLocked() throws Exception {
-    assertThat(Await.get(session.enqueue(OTHER, entry("me"))).ahead()).isEmpty();
+    assertThat(Eventually.answer(session.enqueue(OTHER, entry("me"))).ahead()).isEmpty();
   }
 
   @Test
@@ -41,7 +42,8 @@ class CollectedContainersTest extends StoreTest {
 
   @Test
   void bothNamesCanBeLockedAtOnce() throws Exception {
-    assertThat(Await.get(session.enqueueAll(Map.of(QUEUE, entry("me"), OTHER, entry("me")))))
+    assertThat(
+            Eventually.answer(session.enqueueAll(Map.of(QUEUE, entry("me"), OTHER, entry("me")))))
         .hasSize(2)
         .allMatch(enqueued -> enqueued.ahead().isEmpty());
   }
@@ -49,7 +51,7 @@ class CollectedContainersTest extends StoreTest {
   @Test
   void aCellCanBeWritten() throws Exception {
     assertThat(
-            Await.get(
+            Eventually.answer(
                 session.write(
                     Optional.empty(), List.of(put("test/cell/x", Expected.absent(), "x")))))
         .isInstanceOf(WriteOutcome.Applied.class);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.spi.Entry;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -33,7 +34,7 @@ class ConnectionsTest extends StoreTest {
                 .open(spec(LONG_TIMEOUT)));
     long start = System.nanoTime();
 
-    StoreSession session = Await.get(store.openSession());
+    StoreSession session = Eventually.answer(store.openSession());
 
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(9));
     assertThat(session.validityFromOpen()).isEqualTo(LONG_TIMEOUT);
@@ -42,16 +43,16 @@ class ConnectionsTest extends StoreTest {
   @Test
   void eachSessionHasAZooKeeperSessionToItself() throws Exception {
     StoreConnection store = connect();
-    StoreSession one = Await.get(store.openSession());
-    StoreSession two = Await.get(store.openSession());
+    StoreSession one = Eventually.answer(store.openSession());
+    StoreSession two = Eventually.answer(store.openSession());
     enqueue(one, "one");
     Entry kept = enqueue(two, "two").self();
 
-    Await.get(one.close());
+    Eventually.answer(one.close());
 
     assertThat(sessionId(one)).isNotEqualTo(sessionId(two));
     assertThat(server.children(QUEUE_PATH)).containsExactly(Paths.nodeOf(kept.locator()));
-    assertThat(Await.get(two.heartbeat())).isPositive();
+    assertThat(Eventually.answer(two.heartbeat())).isPositive();
   }
 
   @Test
@@ -63,12 +64,12 @@ class ConnectionsTest extends StoreTest {
 
     Set<String> ids = new HashSet<>();
     for (CompletionStage<StoreSession> each : all) {
-      ids.add(Await.get(each).id());
+      ids.add(Eventually.answer(each).id());
     }
     assertThat(ids).hasSize(4);
-    Await.until("none is unused", () -> server.sessions() == 4);
+    Eventually.until("none is unused", () -> server.sessions() == 4);
     for (CompletionStage<StoreSession> each : all) {
-      assertThat(Await.get(Await.get(each).heartbeat())).isPositive();
+      assertThat(Eventually.answer(Eventually.answer(each).heartbeat())).isPositive();
     }
   }
 
@@ -78,10 +79,10 @@ class ConnectionsTest extends StoreTest {
     startServerWithLongTimeout(directory);
     Connections connections = connections(server.connectString());
     StoreConnection store = on(connections);
-    long reader = Await.get(connections.newest().handle()).sessionId();
+    long reader = Eventually.answer(connections.newest().handle()).sessionId();
     ahead.set(LONG_TIMEOUT.toNanos());
 
-    StoreSession session = Await.get(store.openSession());
+    StoreSession session = Eventually.answer(store.openSession());
 
     assertThat(sessionId(session)).isNotEqualTo(reader);
     assertThat(session.validityFromOpen()).isEqualTo(LONG_TIMEOUT);
@@ -102,9 +103,9 @@ class ConnectionsTest extends StoreTest {
   void sessionsThatFollowEachOtherLeaveNoConnectionBehind() throws Exception {
     StoreConnection store = on(connections(server.connectString()));
     for (int i = 0; i < 3; i++) {
-      Await.get(Await.get(store.openSession()).close());
+      Eventually.answer(Eventually.answer(store.openSession()).close());
     }
 
-    Await.until("one is left", () -> server.sessions() == 1);
+    Eventually.until("one is left", () -> server.sessions() == 1);
   }
 }

@@ -2,6 +2,7 @@ package io.tenure.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
@@ -12,6 +13,7 @@ import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,23 +31,23 @@ class EntriesTest extends StoreTest {
   @Test
   void theFirstUseOfANameMakesTheQueueInTheSameFlight() throws Exception {
     FlakyLink link = closeLater(new FlakyLink(server.port()));
-    StoreSession session = Await.get(connect(link.connectString()).openSession());
+    StoreSession session = Eventually.answer(connect(link.connectString()).openSession());
     link.holdAnswers();
 
     CompletionStage<Enqueued> answer = session.enqueue(QUEUE, entry("me"));
 
     // Nothing has been answered yet, and every request has been sent.
-    Await.until("enqueued", () -> server.children(QUEUE_PATH).size() == 1);
+    Eventually.until("enqueued", () -> server.children(QUEUE_PATH).size() == 1);
     assertThat(answer.toCompletableFuture()).isNotDone();
     link.releaseAnswers();
-    assertThat(Await.get(answer).ahead()).isEmpty();
+    assertThat(Eventually.answer(answer).ahead()).isEmpty();
   }
 
   @Test
   void acquiringTakesOneRequestAndOneWriteAndReleasingTheSame() throws Exception {
     FlakyLink link = closeLater(new FlakyLink(server.port()));
-    StoreSession session = Await.get(connect(link.connectString()).openSession());
-    Await.get(session.remove(enqueue(session, "the one that made the queue").self()));
+    StoreSession session = Eventually.answer(connect(link.connectString()).openSession());
+    Eventually.answer(session.remove(enqueue(session, "the one that made the queue").self()));
     long zxid = server.zxid();
     long lists = link.answered(OpCode.getChildren2);
 
@@ -54,7 +56,7 @@ class EntriesTest extends StoreTest {
     assertThat(link.answered(OpCode.getChildren2)).isEqualTo(lists);
     assertThat(server.zxid()).isEqualTo(zxid + 1);
 
-    assertThat(Await.get(session.remove(self))).isTrue();
+    assertThat(Eventually.answer(session.remove(self))).isTrue();
     assertThat(server.zxid()).isEqualTo(zxid + 2);
   }
 
@@ -62,7 +64,7 @@ class EntriesTest extends StoreTest {
   @Test
   void acquiringASharedLockTakesOneFlight() throws Exception {
     FlakyLink link = closeLater(new FlakyLink(server.port()));
-    StoreSession session = Await.get(connect(link.connectString()).openSession());
+    StoreSession session = Eventually.answer(connect(link.connectString()).openSession());
     enqueue(session, "the one that made the queue");
     long creates = link.answered(OpCode.create2);
     long lists = link.answered(OpCode.getChildren2);
@@ -71,11 +73,11 @@ class EntriesTest extends StoreTest {
     EntrySpec reader = new EntrySpec(entry("me").id(), "r", bytes("me"));
     CompletionStage<Enqueued> answer = session.enqueue(QUEUE, reader);
 
-    Await.until("listed", () -> link.answered(OpCode.getChildren2) == lists + 1);
+    Eventually.until("listed", () -> link.answered(OpCode.getChildren2) == lists + 1);
     assertThat(link.answered(OpCode.create2)).isEqualTo(creates + 1);
     assertThat(answer.toCompletableFuture()).isNotDone();
     link.releaseAnswers();
-    assertThat(Await.get(answer).ahead()).hasSize(1);
+    assertThat(Eventually.answer(answer).ahead()).hasSize(1);
   }
 
   @Test
@@ -101,7 +103,7 @@ class EntriesTest extends StoreTest {
   void tokensGrowWhenTheQueueWasDeletedAndMadeAgain() throws Exception {
     StoreSession session = session();
     Entry before = enqueue(session, "before").self();
-    Await.get(session.remove(before));
+    Eventually.answer(session.remove(before));
     server.collect(QUEUE_PATH);
 
     Entry after = enqueue(session, "after").self();
@@ -113,7 +115,7 @@ class EntriesTest extends StoreTest {
   @Test
   void aQueueWhoseWholePathWasDeletedIsMadeAgain() throws Exception {
     StoreSession session = session();
-    Await.get(session.remove(enqueue(session, "before").self()));
+    Eventually.answer(session.remove(enqueue(session, "before").self()));
     server.collect(QUEUE_PATH);
     server.collect("/tenure/test/lock");
     server.collect("/tenure/test");
@@ -127,7 +129,7 @@ class EntriesTest extends StoreTest {
   void namesOfTheGreatestLengthAreFine() throws Exception {
     QueueName longest = new QueueName("ns/lock/" + "%F0%9F%94%92".repeat(63) + "%41");
 
-    Entry self = Await.get(session().enqueue(longest, entry("me"))).self();
+    Entry self = Eventually.answer(session().enqueue(longest, entry("me"))).self();
 
     assertThat(server.exists(self.locator())).isTrue();
   }
@@ -137,10 +139,10 @@ class EntriesTest extends StoreTest {
     StoreSession session = session();
     EntrySpec spec = entry("me");
     Entry ahead = enqueue(session, "ahead").self();
-    Entry first = Await.get(session.enqueue(QUEUE, spec)).self();
+    Entry first = Eventually.answer(session.enqueue(QUEUE, spec)).self();
     enqueue(session, "behind");
 
-    Enqueued again = Await.get(session.enqueue(QUEUE, spec));
+    Enqueued again = Eventually.answer(session.enqueue(QUEUE, spec));
 
     assertThat(again.self().locator()).isEqualTo(first.locator());
     assertThat(again.self().revision()).isEqualTo(first.revision());
@@ -156,7 +158,8 @@ class EntriesTest extends StoreTest {
     CompletionStage<Enqueued> one = session.enqueue(QUEUE, spec);
     CompletionStage<Enqueued> two = session.enqueue(QUEUE, spec);
 
-    assertThat(Await.get(two).self().locator()).isEqualTo(Await.get(one).self().locator());
+    assertThat(Eventually.answer(two).self().locator())
+        .isEqualTo(Eventually.answer(one).self().locator());
     assertThat(server.children(QUEUE_PATH)).hasSize(1);
   }
 
@@ -165,15 +168,16 @@ class EntriesTest extends StoreTest {
       throws Exception {
     startServerWithLongTimeout(directory);
     FlakyLink link = closeLater(new FlakyLink(server.port()));
-    StoreSession session = Await.get(connectWithLongTimeout(link.connectString()).openSession());
+    StoreSession session =
+        Eventually.answer(connectWithLongTimeout(link.connectString()).openSession());
     EntrySpec spec = entry("me");
     link.holdAnswers();
     CompletionStage<Enqueued> lost = session.enqueue(QUEUE, spec);
-    Await.until("made", () -> server.children(QUEUE_PATH).size() == 1);
+    Eventually.until("made", () -> server.children(QUEUE_PATH).size() == 1);
     link.cut();
-    assertThat(Await.outcome(lost)).isEqualTo(Outcome.UNKNOWN);
+    assertThat(StoreAnswers.outcome(lost)).isEqualTo(Outcome.UNKNOWN);
 
-    Enqueued found = Await.definite(() -> session.enqueue(QUEUE, spec));
+    Enqueued found = StoreAnswers.definite(() -> session.enqueue(QUEUE, spec));
 
     assertThat(server.children(QUEUE_PATH)).hasSize(1);
     assertThat(found.self().locator()).endsWith(server.children(QUEUE_PATH).get(0));
@@ -184,14 +188,15 @@ class EntriesTest extends StoreTest {
   @Test
   void anEntryThatNeverArrivedIsMadeWhenAskedForAgain(@TempDir Path directory) throws Exception {
     startServerWithLongTimeout(directory);
-    StoreSession session = Await.get(connectWithLongTimeout(server.connectString()).openSession());
+    StoreSession session =
+        Eventually.answer(connectWithLongTimeout(server.connectString()).openSession());
     EntrySpec spec = entry("me");
     server.stop();
-    assertThat(Await.outcome(session.enqueue(QUEUE, spec))).isEqualTo(Outcome.UNKNOWN);
+    assertThat(StoreAnswers.outcome(session.enqueue(QUEUE, spec))).isEqualTo(Outcome.UNKNOWN);
     server.restart();
-    Await.until("connected", () -> isDone(session.heartbeat()));
+    Eventually.until("connected", () -> isDone(session.heartbeat()));
 
-    assertThat(Await.get(session.enqueue(QUEUE, spec)).ahead()).isEmpty();
+    assertThat(Eventually.answer(session.enqueue(QUEUE, spec)).ahead()).isEmpty();
     assertThat(server.children(QUEUE_PATH)).hasSize(1);
   }
 
@@ -199,24 +204,25 @@ class EntriesTest extends StoreTest {
   void anEntryWhoseAnswerWasLostCanBeWithdrawn(@TempDir Path directory) throws Exception {
     startServerWithLongTimeout(directory);
     FlakyLink link = closeLater(new FlakyLink(server.port()));
-    StoreSession session = Await.get(connectWithLongTimeout(link.connectString()).openSession());
+    StoreSession session =
+        Eventually.answer(connectWithLongTimeout(link.connectString()).openSession());
     EntrySpec spec = entry("me");
     link.holdAnswers();
     CompletionStage<Enqueued> lost = session.enqueue(QUEUE, spec);
-    Await.until("made", () -> server.children(QUEUE_PATH).size() == 1);
+    Eventually.until("made", () -> server.children(QUEUE_PATH).size() == 1);
     link.cut();
-    assertThat(Await.outcome(lost)).isEqualTo(Outcome.UNKNOWN);
+    assertThat(StoreAnswers.outcome(lost)).isEqualTo(Outcome.UNKNOWN);
 
     // An answer may be lost once more, and then the next removal finds no entry.
-    Await.definite(() -> session.withdraw(QUEUE, spec.id()));
+    StoreAnswers.definite(() -> session.withdraw(QUEUE, spec.id()));
 
     assertThat(server.children(QUEUE_PATH)).isEmpty();
-    assertThat(Await.get(session.withdraw(QUEUE, spec.id()))).isFalse();
+    assertThat(Eventually.answer(session.withdraw(QUEUE, spec.id()))).isFalse();
   }
 
   @Test
   void withdrawingFromAQueueThatDoesNotExistFindsNothing() throws Exception {
-    assertThat(Await.get(session().withdraw(QUEUE, entry("").id()))).isFalse();
+    assertThat(Eventually.answer(session().withdraw(QUEUE, entry("").id()))).isFalse();
   }
 
   @Test
@@ -225,8 +231,8 @@ class EntriesTest extends StoreTest {
     Entry one = enqueue(session, "one").self();
     Entry two = enqueue(session, "two").self();
 
-    assertThat(Await.get(session.remove(one))).isTrue();
-    assertThat(Await.get(session.remove(one))).isFalse();
+    assertThat(Eventually.answer(session.remove(one))).isTrue();
+    assertThat(Eventually.answer(session.remove(one))).isFalse();
 
     assertThat(server.exists(two.locator())).isTrue();
   }
@@ -236,14 +242,15 @@ class EntriesTest extends StoreTest {
     StoreSession session = session();
     Entry self = enqueue(session, "before").self();
 
-    Await.get(session.update(self, bytes("after")));
+    Eventually.answer(session.update(self, bytes("after")));
 
-    Entry seen = Await.get(connect().read(QUEUE, Detail.PAYLOADS)).entries().get(0);
+    Entry seen = Eventually.answer(connect().read(QUEUE, Detail.PAYLOADS)).entries().get(0);
     assertThat(seen.payload().orElseThrow()).isEqualTo(bytes("after"));
     assertThat(seen.order()).isEqualTo(self.order());
     assertThat(seen.revision()).isEqualTo(self.revision());
-    Await.get(session.remove(self));
-    assertThat(Await.outcome(session.update(self, bytes("late")))).isEqualTo(Outcome.NOT_DONE);
+    Eventually.answer(session.remove(self));
+    assertThat(StoreAnswers.outcome(session.update(self, bytes("late"))))
+        .isEqualTo(Outcome.NOT_DONE);
   }
 
   @Test
@@ -258,7 +265,7 @@ class EntriesTest extends StoreTest {
     Enqueued me = enqueue(session, "me");
 
     assertThat(me.ahead()).isEmpty();
-    QueueView view = Await.get(connect().read(QUEUE, Detail.PAYLOADS));
+    QueueView view = Eventually.answer(connect().read(QUEUE, Detail.PAYLOADS));
     assertThat(ids(view.entries())).containsExactly(me.self().id());
   }
 
@@ -266,8 +273,8 @@ class EntriesTest extends StoreTest {
   void aQueueThatDoesNotExistReadsAsEmpty() throws Exception {
     StoreConnection backend = connect();
 
-    assertThat(Await.get(backend.read(QUEUE, Detail.NAMES)).entries()).isEmpty();
-    assertThat(Await.get(backend.read(QUEUE, Detail.PAYLOADS)).entries()).isEmpty();
+    assertThat(Eventually.answer(backend.read(QUEUE, Detail.NAMES)).entries()).isEmpty();
+    assertThat(Eventually.answer(backend.read(QUEUE, Detail.PAYLOADS)).entries()).isEmpty();
   }
 
   @Test
@@ -277,8 +284,8 @@ class EntriesTest extends StoreTest {
     Entry two = enqueue(session, "two").self();
     StoreConnection reader = connect();
 
-    QueueView names = Await.get(reader.read(QUEUE, Detail.NAMES));
-    QueueView payloads = Await.get(reader.read(QUEUE, Detail.PAYLOADS));
+    QueueView names = Eventually.answer(reader.read(QUEUE, Detail.NAMES));
+    QueueView payloads = Eventually.answer(reader.read(QUEUE, Detail.PAYLOADS));
 
     assertThat(ids(names.entries())).containsExactly(one.id(), two.id());
     assertThat(ids(payloads.entries())).containsExactly(one.id(), two.id());
@@ -291,12 +298,12 @@ class EntriesTest extends StoreTest {
   @Test
   void aWaiterThatReadsAgainGetsNothingBehindItself() throws Exception {
     StoreConnection backend = connect();
-    StoreSession session = Await.get(backend.openSession());
+    StoreSession session = Eventually.answer(backend.openSession());
     Entry first = enqueue(session, "first").self();
     Entry second = enqueue(session, "second").self();
     enqueue(session, "third");
 
-    QueueView view = Await.get(session.readAgain(second, first, backend));
+    QueueView view = Eventually.answer(session.readAgain(second, first, backend));
     assertThat(ids(view.entries())).containsExactly(first.id(), second.id());
   }
 
@@ -306,9 +313,10 @@ class EntriesTest extends StoreTest {
   void aSessionTakesNoMoreNodesThanItsServerCanEnd(int nameLength, @TempDir Path directory)
       throws Exception {
     startServerWithLongTimeout(directory);
-    StoreSession session = Await.get(connectWithLongTimeout(server.connectString()).openSession());
+    StoreSession session =
+        Eventually.answer(connectWithLongTimeout(server.connectString()).openSession());
     String queues = "ns/lock/" + "A".repeat(nameLength) + "-%05d";
-    Entry first = Await.get(session.enqueue(queue(queues, 0), entry("first"))).self();
+    Entry first = Eventually.answer(session.enqueue(queue(queues, 0), entry("first"))).self();
     int fit = SessionNodes.MAX_PATH_BYTES / (Integer.BYTES + first.locator().length());
     List<CompletionStage<Enqueued>> requests = new ArrayList<>();
     for (int i = 1; i < fit; i++) {
@@ -316,24 +324,24 @@ class EntriesTest extends StoreTest {
       // A slow machine may need longer than the request timeout for all of them.
       if (requests.size() == 200 || i == fit - 1) {
         for (CompletionStage<Enqueued> request : requests) {
-          Await.get(request);
+          Eventually.answer(request);
         }
         requests.clear();
       }
     }
 
     StoreException failure =
-        Await.failure(session.enqueue(queue(queues, fit), entry("one too many")));
+        StoreAnswers.failure(session.enqueue(queue(queues, fit), entry("one too many")));
     assertThat(failure.outcome()).isEqualTo(Outcome.REFUSED);
     assertThat(failure).hasMessageContaining("cannot start again");
 
-    Await.get(session.remove(first));
-    Await.get(session.enqueue(queue(queues, fit), entry("has room again")));
+    Eventually.answer(session.remove(first));
+    Eventually.answer(session.enqueue(queue(queues, fit), entry("has room again")));
 
     server.expire(sessionId(session));
     server.restart();
     StoreConnection reader = connectWithLongTimeout(server.connectString());
-    assertThat(Await.get(reader.read(queue(queues, 1), Detail.NAMES)).entries()).isEmpty();
+    assertThat(Eventually.answer(reader.read(queue(queues, 1), Detail.NAMES)).entries()).isEmpty();
   }
 
   private static QueueName queue(String names, int number) {
@@ -343,7 +351,7 @@ class EntriesTest extends StoreTest {
   @Test
   void theEndOfTheServersCounterDoesNotMakeTwoEntriesFirst() throws Exception {
     StoreSession session = session();
-    Await.get(session.remove(enqueue(session, "makes the queue").self()));
+    Eventually.answer(session.remove(enqueue(session, "makes the queue").self()));
     server.tree().getNode(QUEUE_PATH).stat.setCversion(Integer.MAX_VALUE - 1);
 
     // The server then repeats the last number, and gives negative ones to consecutive requests.
@@ -352,8 +360,8 @@ class EntriesTest extends StoreTest {
     CompletionStage<Enqueued> three = session.enqueue(QUEUE, entry("stuck"));
     // One that is too long to be combined does not wait for the other.
     CompletionStage<Enqueued> four = session.enqueue(QUEUE, entry("in a row".repeat(1024)));
-    Enqueued third = Await.get(three);
-    Enqueued fourth = Await.get(four);
+    Enqueued third = Eventually.answer(three);
+    Enqueued fourth = Eventually.answer(four);
     Enqueued fifth = enqueue(session, "stuck");
 
     List<String> arrival =
@@ -365,8 +373,10 @@ class EntriesTest extends StoreTest {
     assertThat(ids(third.ahead())).isEqualTo(arrival.subList(0, 2));
     assertThat(ids(fourth.ahead())).isEqualTo(arrival.subList(0, 3));
     assertThat(ids(fifth.ahead())).isEqualTo(arrival.subList(0, 4));
-    assertThat(ids(Await.get(connect().read(QUEUE, Detail.NAMES)).entries())).isEqualTo(arrival);
-    assertThat(ids(Await.get(connect().read(QUEUE, Detail.PAYLOADS)).entries())).isEqualTo(arrival);
+    assertThat(ids(Eventually.answer(connect().read(QUEUE, Detail.NAMES)).entries()))
+        .isEqualTo(arrival);
+    assertThat(ids(Eventually.answer(connect().read(QUEUE, Detail.PAYLOADS)).entries()))
+        .isEqualTo(arrival);
   }
 
   private static List<String> ids(List<Entry> entries) {

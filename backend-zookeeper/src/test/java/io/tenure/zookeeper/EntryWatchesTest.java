@@ -3,11 +3,13 @@ package io.tenure.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.Subscription;
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Entry;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.WatchedEntry;
 import java.nio.file.Path;
 import java.util.concurrent.CompletionStage;
@@ -23,8 +25,8 @@ class EntryWatchesTest extends StoreTest {
    * not a request's failure.
    */
   private void awaitWatchOf(StoreSession waiter) throws Exception {
-    Await.until("watched", () -> server.watches() == 1);
-    Await.get(waiter.heartbeat());
+    Eventually.until("watched", () -> server.watches() == 1);
+    Eventually.answer(waiter.heartbeat());
   }
 
   @Test
@@ -32,12 +34,12 @@ class EntryWatchesTest extends StoreTest {
     StoreSession owner = session();
     Entry entry = enqueue(owner, "owner").self();
     WatchedEntry wait = WatchedEntry.of(session(), entry, 0);
-    Await.until("watched", () -> server.watches() == 1);
+    Eventually.until("watched", () -> server.watches() == 1);
     assertThat(wait.deleted()).isNotDone();
 
-    Await.get(owner.remove(entry));
+    Eventually.answer(owner.remove(entry));
 
-    Await.get(wait.deleted());
+    Eventually.answer(wait.deleted());
     assertThat(server.watches()).isZero();
   }
 
@@ -45,9 +47,9 @@ class EntryWatchesTest extends StoreTest {
   void anEntryThatIsGoneAlreadyHasDepartedAndLeavesNoWatch() throws Exception {
     StoreSession session = session();
     Entry entry = enqueue(session, "gone").self();
-    Await.get(session.remove(entry));
+    Eventually.answer(session.remove(entry));
 
-    Await.get(WatchedEntry.of(session, entry, 0).deleted());
+    Eventually.answer(WatchedEntry.of(session, entry, 0).deleted());
 
     assertThat(server.watches()).isZero();
   }
@@ -57,25 +59,25 @@ class EntryWatchesTest extends StoreTest {
     StoreSession owner = session();
     Entry entry = enqueue(owner, "before").self();
     WatchedEntry wait = WatchedEntry.of(session(), entry, 0);
-    Await.until("watched", () -> server.watches() == 1);
+    Eventually.until("watched", () -> server.watches() == 1);
 
-    Await.get(owner.update(entry, bytes("after")));
+    Eventually.answer(owner.update(entry, bytes("after")));
 
-    Await.until("watched again", () -> server.watches() == 1);
+    Eventually.until("watched again", () -> server.watches() == 1);
     assertThat(wait.deleted()).isNotDone();
-    Await.get(owner.remove(entry));
-    Await.get(wait.deleted());
+    Eventually.answer(owner.remove(entry));
+    Eventually.answer(wait.deleted());
   }
 
   @Test
   void anEntryDepartsWithItsSession() throws Exception {
     StoreSession owner = session();
     WatchedEntry wait = WatchedEntry.of(session(), enqueue(owner, "owner").self(), 0);
-    Await.until("watched", () -> server.watches() == 1);
+    Eventually.until("watched", () -> server.watches() == 1);
 
     server.expire(sessionId(owner));
 
-    Await.get(wait.deleted());
+    Eventually.answer(wait.deleted());
   }
 
   @Test
@@ -84,14 +86,14 @@ class EntryWatchesTest extends StoreTest {
     Entry entry = enqueue(owner, "owner").self();
     StoreSession waiter = session();
     WatchedEntry wait = WatchedEntry.of(waiter, entry, 0);
-    Await.until("watched", () -> server.watches() == 1);
+    Eventually.until("watched", () -> server.watches() == 1);
 
     wait.close();
     wait.close();
 
-    Await.until("unwatched", () -> server.watches() == 0);
-    Await.get(owner.remove(entry));
-    Await.get(waiter.heartbeat());
+    Eventually.until("unwatched", () -> server.watches() == 0);
+    Eventually.answer(owner.remove(entry));
+    Eventually.answer(waiter.heartbeat());
     assertThat(wait.deleted()).isNotDone();
   }
 
@@ -103,8 +105,8 @@ class EntryWatchesTest extends StoreTest {
 
     WatchedEntry.of(waiter, entry, 0).close();
 
-    Await.get(waiter.heartbeat());
-    Await.get(waiter.heartbeat());
+    Eventually.answer(waiter.heartbeat());
+    Eventually.answer(waiter.heartbeat());
     assertThat(server.watches()).isZero();
   }
 
@@ -115,14 +117,14 @@ class EntryWatchesTest extends StoreTest {
     StoreSession waiter = session();
     WatchedEntry stays = WatchedEntry.of(waiter, entry, 0);
     WatchedEntry goes = WatchedEntry.of(waiter, entry, 0);
-    Await.until("watched", () -> server.watches() == 1);
+    Eventually.until("watched", () -> server.watches() == 1);
 
     goes.close();
-    Await.get(waiter.heartbeat());
+    Eventually.answer(waiter.heartbeat());
     assertThat(server.watches()).isEqualTo(1);
-    Await.get(owner.remove(entry));
+    Eventually.answer(owner.remove(entry));
 
-    Await.get(stays.deleted());
+    Eventually.answer(stays.deleted());
     assertThat(goes.deleted()).isNotDone();
   }
 
@@ -135,17 +137,17 @@ class EntryWatchesTest extends StoreTest {
       WatchedEntry.of(waiter, entry, 0).close();
     }
     WatchedEntry wait = WatchedEntry.of(waiter, entry, 0);
-    Await.get(waiter.heartbeat());
+    Eventually.answer(waiter.heartbeat());
 
-    Await.get(owner.remove(entry));
+    Eventually.answer(owner.remove(entry));
 
-    Await.get(wait.deleted());
+    Eventually.answer(wait.deleted());
   }
 
   @Test
   void closingAWatchOfTheQueueLeavesTheWaitForAnEntry() throws Exception {
     StoreConnection store = connect();
-    StoreSession waiter = Await.get(store.openSession());
+    StoreSession waiter = Eventually.answer(store.openSession());
     StoreSession owner = session();
     Entry entry = enqueue(owner, "owner").self();
     WatchedEntry wait = WatchedEntry.of(waiter, entry, 0);
@@ -154,28 +156,30 @@ class EntryWatchesTest extends StoreTest {
     seen.await();
 
     watch.close();
-    Await.get(waiter.heartbeat());
-    Await.until("watched again", () -> server.watches() == 1);
-    Await.get(owner.remove(entry));
+    Eventually.answer(waiter.heartbeat());
+    Eventually.until("watched again", () -> server.watches() == 1);
+    Eventually.answer(owner.remove(entry));
 
-    Await.get(wait.deleted());
+    Eventually.answer(wait.deleted());
   }
 
   @Test
   void aDepartureWhileTheConnectionIsBrokenIsNotMissed(@TempDir Path directory) throws Exception {
     startServerWithLongTimeout(directory);
     FlakyLink link = closeLater(new FlakyLink(server.port()));
-    StoreSession waiter = Await.get(connectWithLongTimeout(link.connectString()).openSession());
-    StoreSession owner = Await.get(connectWithLongTimeout(server.connectString()).openSession());
+    StoreSession waiter =
+        Eventually.answer(connectWithLongTimeout(link.connectString()).openSession());
+    StoreSession owner =
+        Eventually.answer(connectWithLongTimeout(server.connectString()).openSession());
     Entry entry = enqueue(owner, "owner").self();
     WatchedEntry wait = WatchedEntry.of(waiter, entry, 0);
     awaitWatchOf(waiter);
     // The event of the deletion is delayed, and lost with the connection.
     link.holdAnswers();
-    Await.get(owner.remove(entry));
+    Eventually.answer(owner.remove(entry));
     link.cut();
 
-    Await.get(wait.deleted());
+    Eventually.answer(wait.deleted());
   }
 
   @Test
@@ -187,7 +191,7 @@ class EntryWatchesTest extends StoreTest {
 
     server.expire(sessionId(waiter));
 
-    assertThat(Await.outcome(wait.deleted())).isEqualTo(Outcome.SESSION_GONE);
+    assertThat(StoreAnswers.outcome(wait.deleted())).isEqualTo(Outcome.SESSION_GONE);
   }
 
   /** ZooKeeper's client reports this at each connection, and then continues without SASL. */
@@ -198,7 +202,7 @@ class EntryWatchesTest extends StoreTest {
     ZKClientConfig config = new ZKClientConfig();
     config.setProperty(ZKClientConfig.LOGIN_CONTEXT_NAME_KEY, "NoSuchSection");
     StoreSession session =
-        Await.get(
+        Eventually.answer(
             startedWithLongTimeout(
                     ZooKeeperBackend.builder(link.connectString()).clientConfig(config))
                 .openSession());
@@ -207,11 +211,11 @@ class EntryWatchesTest extends StoreTest {
     awaitWatchOf(session);
 
     link.cut();
-    Await.until("alive", () -> isDone(session.heartbeat()));
+    Eventually.until("alive", () -> isDone(session.heartbeat()));
 
     assertThat(wait.deleted()).isNotDone();
-    Await.get(session.remove(self));
-    Await.get(wait.deleted());
+    Eventually.answer(session.remove(self));
+    Eventually.answer(wait.deleted());
   }
 
   @Test
@@ -219,14 +223,14 @@ class EntryWatchesTest extends StoreTest {
     Entry entry = enqueue(session(), "owner").self();
     StoreSession waiter = session();
     WatchedEntry wait = WatchedEntry.of(waiter, entry, 0);
-    Await.until("watched", () -> server.watches() == 1);
+    Eventually.until("watched", () -> server.watches() == 1);
 
-    Await.get(waiter.close());
+    Eventually.answer(waiter.close());
 
-    assertThat(Await.outcome(wait.deleted())).isEqualTo(Outcome.SESSION_GONE);
-    assertThat(Await.outcome(WatchedEntry.of(waiter, entry, 0).deleted()))
+    assertThat(StoreAnswers.outcome(wait.deleted())).isEqualTo(Outcome.SESSION_GONE);
+    assertThat(StoreAnswers.outcome(WatchedEntry.of(waiter, entry, 0).deleted()))
         .isEqualTo(Outcome.SESSION_GONE);
-    Await.until("unwatched", () -> server.watches() == 0);
+    Eventually.until("unwatched", () -> server.watches() == 0);
   }
 
   @Test
@@ -243,10 +247,10 @@ class EntryWatchesTest extends StoreTest {
         last = wait.deleted();
       }
     }
-    Await.get(owner.remove(entry));
+    Eventually.answer(owner.remove(entry));
 
-    Await.get(last);
-    Await.get(waiter.heartbeat());
+    Eventually.answer(last);
+    Eventually.answer(waiter.heartbeat());
     assertThat(server.watches()).isZero();
   }
 }

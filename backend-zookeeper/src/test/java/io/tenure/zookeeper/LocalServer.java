@@ -1,5 +1,6 @@
 package io.tenure.zookeeper;
 
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.server.Stores;
 import java.io.File;
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.StreamSupport;
 import org.apache.zookeeper.DeleteContainerRequest;
 import org.apache.zookeeper.Version;
@@ -156,9 +156,9 @@ final class LocalServer implements AutoCloseable {
   }
 
   /** Expires a session immediately. */
-  void expire(long sessionId) throws TimeoutException {
+  void expire(long sessionId) {
     server.closeSession(sessionId);
-    Await.until("expired", () -> !hasSession(sessionId));
+    Eventually.until("expired", () -> !hasSession(sessionId));
   }
 
   boolean hasSession(long sessionId) {
@@ -184,7 +184,7 @@ final class LocalServer implements AutoCloseable {
             OpCode.deleteContainer,
             RequestRecord.fromRecord(new DeleteContainerRequest(container)),
             null));
-    Await.until("collected " + container, () -> !exists(container));
+    Eventually.until("collected " + container, () -> !exists(container));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.tenure.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Entry;
 import io.tenure.spi.QueueName;
@@ -9,6 +10,7 @@ import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.UUID;
@@ -43,8 +45,8 @@ class LongQueueTest extends StoreTest {
   void holdALockBesideTheQueue(@TempDir Path directory) throws Exception {
     startServerWithLongTimeout(directory);
     store = connectWithLongTimeout(server.connectString());
-    session = Await.get(store.openSession());
-    held = Await.get(session.enqueue(new QueueName("test/lock/held"), entry("me"))).self();
+    session = Eventually.answer(store.openSession());
+    held = Eventually.answer(session.enqueue(new QueueName("test/lock/held"), entry("me"))).self();
     connection = server.connectionOf(sessionId(session));
     CuratorFramework others = curatorWithLongTimeout(server.connectString());
     others.create().creatingParentContainersIfNeeded().forPath(QUEUE_PATH, new byte[0]);
@@ -82,16 +84,17 @@ class LongQueueTest extends StoreTest {
 
   @Test
   void refusesEntriesAndLeavesTheClientsOtherLeasesAlone() throws Exception {
-    assertRefused(Await.failure(session.enqueue(QUEUE, entry("me"))));
+    assertRefused(StoreAnswers.failure(session.enqueue(QUEUE, entry("me"))));
 
     QueueName free = new QueueName("test/lock/free");
-    assertRefused(Await.failure(session.enqueueAll(Map.of(free, entry("me"), QUEUE, entry("me")))));
+    assertRefused(
+        StoreAnswers.failure(session.enqueueAll(Map.of(free, entry("me"), QUEUE, entry("me")))));
     assertThat(server.children("/tenure/" + free)).isEmpty();
   }
 
   @Test
   void canStillBeRead() throws Exception {
-    assertThat(Await.get(store.read(QUEUE, Detail.NAMES)).entries()).hasSize(length);
+    assertThat(Eventually.answer(store.read(QUEUE, Detail.NAMES)).entries()).hasSize(length);
     assertThat(server.connectionOf(sessionId(session))).isSameAs(connection);
   }
 }

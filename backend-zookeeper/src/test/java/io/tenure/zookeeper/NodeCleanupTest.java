@@ -3,6 +3,7 @@ package io.tenure.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import java.util.List;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooDefs.Perms;
@@ -17,7 +18,7 @@ class NodeCleanupTest extends StoreTest {
     ACL noDelete = new ACL(Perms.READ, Ids.ANYONE_ID_UNSAFE);
     curator().setACL().withACL(List.of(noDelete)).forPath(QUEUE_PATH);
 
-    Await.get(session.close());
+    Eventually.answer(session.close());
 
     assertThat(server.children(QUEUE_PATH)).isEmpty();
     assertThat(server.hasSession(sessionId(session))).isFalse();

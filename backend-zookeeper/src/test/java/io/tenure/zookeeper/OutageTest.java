@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.CoordinationClient;
 import io.tenure.LeaderLatch;
 import io.tenure.Lease;
+import io.tenure.testkit.Eventually;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,8 +33,8 @@ class OutageTest extends StoreTest {
     LeaderLatch second = candidate();
     server.stop();
     long start = System.nanoTime();
-    Await.get(before.lost());
-    Await.until(
+    Eventually.answer(before.lost());
+    Eventually.until(
         "also ZooKeeper's clients have given their sessions up",
         () -> System.nanoTime() - start > TTL.multipliedBy(2).toNanos());
     server.keepSessions();
@@ -41,7 +42,7 @@ class OutageTest extends StoreTest {
 
     server.restart();
 
-    Await.until("led again", () -> first.isLeader() || second.isLeader());
+    Eventually.until("led again", () -> first.isLeader() || second.isLeader());
     System.out.printf(
         "ZooKeeper: led again %d ms after the store began to return%n",
         Duration.ofNanos(System.nanoTime() - returning).toMillis());

@@ -2,10 +2,12 @@ package io.tenure.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,8 +24,8 @@ class OvertakenEnqueueTest extends StoreTest {
   @BeforeEach
   void deleteTheQueueThatTheClientKnows() throws Exception {
     link = closeLater(new FlakyLink(server.port()));
-    session = Await.get(connect(link.connectString()).openSession());
-    Await.get(session.remove(enqueue(session, "makes the queue known").self()));
+    session = Eventually.answer(connect(link.connectString()).openSession());
+    Eventually.answer(session.remove(enqueue(session, "makes the queue known").self()));
     server.collect(QUEUE_PATH);
     link.holdAnswers();
   }
@@ -34,8 +36,8 @@ class OvertakenEnqueueTest extends StoreTest {
     CompletionStage<Boolean> withdrawn = session.withdraw(QUEUE, spec.id());
     link.releaseAnswers();
 
-    assertThat(Await.get(withdrawn)).isFalse();
-    assertThat(Await.outcome(givenUp)).isEqualTo(Outcome.UNKNOWN);
+    assertThat(Eventually.answer(withdrawn)).isFalse();
+    assertThat(StoreAnswers.outcome(givenUp)).isEqualTo(Outcome.UNKNOWN);
     assertThat(server.children(QUEUE_PATH)).isEmpty();
   }
 
@@ -45,8 +47,8 @@ class OvertakenEnqueueTest extends StoreTest {
     CompletionStage<Enqueued> again = session.enqueue(QUEUE, spec);
     link.releaseAnswers();
 
-    assertThat(Await.outcome(givenUp)).isEqualTo(Outcome.UNKNOWN);
-    assertThat(Await.get(session.remove(Await.get(again).self()))).isTrue();
+    assertThat(StoreAnswers.outcome(givenUp)).isEqualTo(Outcome.UNKNOWN);
+    assertThat(Eventually.answer(session.remove(Eventually.answer(again).self()))).isTrue();
     assertThat(server.children(QUEUE_PATH)).isEmpty();
   }
 }

@@ -2,7 +2,9 @@ package io.tenure.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.StoreException.Outcome;
+import io.tenure.testkit.Eventually;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
@@ -29,10 +31,10 @@ class OwnFrameworkTest extends StoreTest {
             TTL,
             System::nanoTime);
     Connection connection = new Connection(source, Duration.ofSeconds(10));
-    closeLater(() -> Await.get(connection.close()));
+    closeLater(() -> Eventually.answer(connection.close()));
 
-    assertThat(Await.outcome(connection.handle())).isEqualTo(Outcome.REFUSED);
-    assertThat(Await.get(connection.handle()).isAlive()).isTrue();
-    Await.until("the first one is closed", () -> server.sessions() == 1);
+    assertThat(StoreAnswers.outcome(connection.handle())).isEqualTo(Outcome.REFUSED);
+    assertThat(Eventually.answer(connection.handle()).isAlive()).isTrue();
+    Eventually.until("the first one is closed", () -> server.sessions() == 1);
   }
 }

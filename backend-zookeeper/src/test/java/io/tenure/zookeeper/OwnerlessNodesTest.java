@@ -8,6 +8,7 @@ import io.tenure.spi.Detail;
 import io.tenure.spi.QueueView;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -38,7 +39,7 @@ class OwnerlessNodesTest extends StoreTest {
 
   @Test
   void doNotBlockWaiters() throws Exception {
-    try (Lease lease = Await.get(client().lock("x").acquireAsync())) {
+    try (Lease lease = Eventually.answer(client().lock("x").acquireAsync())) {
       assertThat(lease.isHeld()).isTrue();
     }
   }
@@ -56,28 +57,29 @@ class OwnerlessNodesTest extends StoreTest {
   @Test
   void areNotShown() throws Exception {
     StoreConnection store = connect();
-    StoreSession session = Await.get(store.openSession());
+    StoreSession session = Eventually.answer(store.openSession());
     String own = enqueue(session, "me").self().id();
 
     AtomicReference<QueueView> seen = new AtomicReference<>();
     closeLater(store.watch(QUEUE, Detail.PAYLOADS, seen::set, error -> {})::close);
 
-    assertThat(Await.get(store.read(QUEUE, Detail.PAYLOADS)).entries())
+    assertThat(Eventually.answer(store.read(QUEUE, Detail.PAYLOADS)).entries())
         .extracting(entry -> entry.id())
         .containsExactly(own);
-    Await.until("shown", () -> seen.get() != null);
+    Eventually.until("shown", () -> seen.get() != null);
     assertThat(seen.get().entries()).hasSize(1);
   }
 
   @Test
   void doNotEndTheHoldersLease() throws Exception {
-    Lease lease = Await.get(client().lock("x").acquireAsync());
+    Lease lease = Eventually.answer(client().lock("x").acquireAsync());
 
     for (int i = 0; i < 3; i++) {
       curator().create().forPath(LOCK + "w.%032x-%010d".formatted(7 + i, 0), bytes("copy"));
     }
 
-    assertThat(Await.get(client().lock("x").tryAcquireAsync(Duration.ofMillis(300)))).isEmpty();
+    assertThat(Eventually.answer(client().lock("x").tryAcquireAsync(Duration.ofMillis(300))))
+        .isEmpty();
     assertThat(lease.isHeld()).isTrue();
   }
 }

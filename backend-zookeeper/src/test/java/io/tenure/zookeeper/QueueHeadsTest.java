@@ -7,6 +7,7 @@ import io.tenure.spi.Entry;
 import io.tenure.spi.QueueView;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.zookeeper.ZooDefs.OpCode;
@@ -28,7 +29,7 @@ class QueueHeadsTest extends StoreTest {
     link = closeLater(new FlakyLink(server.port()));
     connection = connect(link.connectString());
     others = session();
-    waiters = Await.get(connection.openSession());
+    waiters = Eventually.answer(connection.openSession());
     ahead.clear();
     for (int i = 0; i <= QueueHeads.LONG; i++) {
       ahead.add(enqueue(others, "ahead").self());
@@ -40,13 +41,13 @@ class QueueHeadsTest extends StoreTest {
 
   private void removeAllAhead() throws Exception {
     for (Entry each : ahead) {
-      assertThat(Await.get(others.removeHead(each))).isTrue();
+      assertThat(Eventually.answer(others.removeHead(each))).isTrue();
     }
   }
 
   /** Returns what a waiter sees after its predecessor has departed. */
   private List<Entry> read() throws Exception {
-    QueueView view = Await.get(waiters.readAgain(waiter, predecessor, connection));
+    QueueView view = Eventually.answer(waiters.readAgain(waiter, predecessor, connection));
     return view.entries();
   }
 
@@ -77,8 +78,8 @@ class QueueHeadsTest extends StoreTest {
   @Test
   void aHeadThatIsGoneIsReportedAsSuch() throws Exception {
     Entry head = ahead.get(QueueHeads.LONG);
-    Await.get(others.remove(head));
+    Eventually.answer(others.remove(head));
 
-    assertThat(Await.get(others.removeHead(head))).isFalse();
+    assertThat(Eventually.answer(others.removeHead(head))).isFalse();
   }
 }

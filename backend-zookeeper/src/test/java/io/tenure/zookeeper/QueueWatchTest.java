@@ -9,6 +9,7 @@ import io.tenure.spi.QueueView;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -45,20 +46,20 @@ class QueueWatchTest extends StoreTest {
   void theQueueIsFollowedFromNothingToNothing(Detail detail) throws Exception {
     StoreSession session = session();
     watch(connect(), detail);
-    Await.until("empty", () -> lastIds().isEmpty());
+    Eventually.until("empty", () -> lastIds().isEmpty());
 
     Entry one = enqueue(session, "one").self();
-    Await.until("one", () -> lastIds().equals(List.of(one.id())));
+    Eventually.until("one", () -> lastIds().equals(List.of(one.id())));
     Entry two = enqueue(session, "two").self();
-    Await.until("two", () -> lastIds().equals(List.of(one.id(), two.id())));
-    Await.get(session.remove(one));
-    Await.until("two alone", () -> lastIds().equals(List.of(two.id())));
-    Await.get(session.remove(two));
-    Await.until("empty again", () -> lastIds().isEmpty());
+    Eventually.until("two", () -> lastIds().equals(List.of(one.id(), two.id())));
+    Eventually.answer(session.remove(one));
+    Eventually.until("two alone", () -> lastIds().equals(List.of(two.id())));
+    Eventually.answer(session.remove(two));
+    Eventually.until("empty again", () -> lastIds().isEmpty());
 
     server.collect(QUEUE_PATH);
     Entry three = enqueue(session, "three").self();
-    Await.until("three", () -> lastIds().equals(List.of(three.id())));
+    Eventually.until("three", () -> lastIds().equals(List.of(three.id())));
     assertThat(ends).isEmpty();
   }
 
@@ -68,14 +69,14 @@ class QueueWatchTest extends StoreTest {
     Entry one = enqueue(session, "one").self();
     Entry two = enqueue(session, "two").self();
     watch(connect(), Detail.PAYLOADS);
-    Await.until("both", () -> lastPayloads().equals(List.of("one", "two")));
+    Eventually.until("both", () -> lastPayloads().equals(List.of("one", "two")));
 
-    Await.get(session.update(two, bytes("zwei")));
-    Await.until("second", () -> lastPayloads().equals(List.of("one", "zwei")));
-    Await.get(session.update(one, bytes("eins")));
-    Await.until("first", () -> lastPayloads().equals(List.of("eins", "zwei")));
-    Await.get(session.update(one, bytes("uno")));
-    Await.until("again", () -> lastPayloads().equals(List.of("uno", "zwei")));
+    Eventually.answer(session.update(two, bytes("zwei")));
+    Eventually.until("second", () -> lastPayloads().equals(List.of("one", "zwei")));
+    Eventually.answer(session.update(one, bytes("eins")));
+    Eventually.until("first", () -> lastPayloads().equals(List.of("eins", "zwei")));
+    Eventually.answer(session.update(one, bytes("uno")));
+    Eventually.until("again", () -> lastPayloads().equals(List.of("uno", "zwei")));
     assertThat(views.get(views.size() - 1).entries().get(0).revision()).isEqualTo(one.revision());
   }
 
@@ -103,7 +104,7 @@ class QueueWatchTest extends StoreTest {
     }
     String id = last.id();
 
-    Await.until("the last state", () -> lastIds().equals(List.of(id)));
+    Eventually.until("the last state", () -> lastIds().equals(List.of(id)));
     assertThat(most).hasValue(1);
     assertThat(ends).isEmpty();
   }
@@ -112,11 +113,11 @@ class QueueWatchTest extends StoreTest {
   void nothingIsShownTwice() throws Exception {
     StoreSession session = session();
     watch(connect(), Detail.PAYLOADS);
-    Await.until("empty", () -> lastIds().isEmpty());
+    Eventually.until("empty", () -> lastIds().isEmpty());
     Entry one = enqueue(session, "one").self();
-    Await.until("one", () -> lastIds().equals(List.of(one.id())));
-    Await.get(session.remove(one));
-    Await.until("empty again", () -> lastIds().isEmpty());
+    Eventually.until("one", () -> lastIds().equals(List.of(one.id())));
+    Eventually.answer(session.remove(one));
+    Eventually.until("empty again", () -> lastIds().isEmpty());
 
     assertThat(views).hasSizeBetween(3, 4);
   }
@@ -128,14 +129,14 @@ class QueueWatchTest extends StoreTest {
     Entry one = enqueue(session, "one").self();
     StoreConnection backend = connect();
     Subscription watch = watch(backend, detail);
-    Await.until("one", () -> lastIds().equals(List.of(one.id())));
+    Eventually.until("one", () -> lastIds().equals(List.of(one.id())));
 
     watch.close();
     watch.close();
 
-    Await.until("unwatched", () -> server.watches() == 0);
+    Eventually.until("unwatched", () -> server.watches() == 0);
     enqueue(session, "two");
-    Await.get(backend.read(QUEUE, detail));
+    Eventually.answer(backend.read(QUEUE, detail));
     assertThat(lastIds()).containsExactly(one.id());
     assertThat(ends).isEmpty();
   }
@@ -143,11 +144,11 @@ class QueueWatchTest extends StoreTest {
   @Test
   void closingTheWatchOfAQueueThatDoesNotExistLeavesNoWatch() throws Exception {
     Subscription watch = watch(connect(), Detail.NAMES);
-    Await.until("empty", () -> lastIds().isEmpty() && server.watches() == 1);
+    Eventually.until("empty", () -> lastIds().isEmpty() && server.watches() == 1);
 
     watch.close();
 
-    Await.until("unwatched", () -> server.watches() == 0);
+    Eventually.until("unwatched", () -> server.watches() == 0);
   }
 
   @Test
@@ -157,13 +158,13 @@ class QueueWatchTest extends StoreTest {
       enqueue(session, "n" + i);
     }
     StoreConnection backend = connect();
-    Await.get(backend.read(QUEUE, Detail.NAMES));
+    Eventually.answer(backend.read(QUEUE, Detail.NAMES));
 
     for (int i = 0; i < 50; i++) {
       watch(backend, Detail.PAYLOADS).close();
     }
 
-    Await.until(
+    Eventually.until(
         "unwatched", () -> isDone(backend.read(QUEUE, Detail.NAMES)) && server.watches() == 0);
     assertThat(ends).isEmpty();
   }
@@ -173,24 +174,24 @@ class QueueWatchTest extends StoreTest {
     FlakyLink link = closeLater(new FlakyLink(server.port()));
     StoreSession session = session();
     watch(connect(link.connectString()), Detail.PAYLOADS);
-    Await.until("empty", () -> lastIds().isEmpty());
-    Await.until("watched", () -> server.watches() == 1);
+    Eventually.until("empty", () -> lastIds().isEmpty());
+    Eventually.until("watched", () -> server.watches() == 1);
     link.holdAnswers();
     Entry one = enqueue(session, "one").self();
     link.cut();
 
-    Await.until("one, or ended", () -> lastIds().equals(List.of(one.id())) || !ends.isEmpty());
+    Eventually.until("one, or ended", () -> lastIds().equals(List.of(one.id())) || !ends.isEmpty());
   }
 
   @Test
   void anExpiredSessionEndsTheWatchOnce() throws Exception {
     Connections connections = connections(server.connectString());
     watch(on(connections), Detail.NAMES);
-    Await.until("empty", () -> lastIds().isEmpty());
+    Eventually.until("empty", () -> lastIds().isEmpty());
 
-    server.expire(Await.get(connections.newest().handle()).sessionId());
+    server.expire(Eventually.answer(connections.newest().handle()).sessionId());
 
-    Await.until("ended", () -> !ends.isEmpty());
+    Eventually.until("ended", () -> !ends.isEmpty());
     assertThat(ends).hasSize(1);
     assertThat(ends.get(0)).isInstanceOf(StoreException.class);
   }
@@ -198,16 +199,16 @@ class QueueWatchTest extends StoreTest {
   @Test
   void aWatchOutlivesTheConnectionThatItBeganOn() throws Exception {
     StoreConnection store = on(connections(server.connectString()));
-    StoreSession first = Await.get(store.openSession());
+    StoreSession first = Eventually.answer(store.openSession());
     watch(store, Detail.NAMES);
-    Await.until("empty", () -> lastIds().isEmpty());
-    StoreSession second = Await.get(store.openSession());
+    Eventually.until("empty", () -> lastIds().isEmpty());
+    StoreSession second = Eventually.answer(store.openSession());
 
-    Await.get(first.close());
-    Await.until("its connection is closed", () -> !server.hasSession(sessionId(first)));
+    Eventually.answer(first.close());
+    Eventually.until("its connection is closed", () -> !server.hasSession(sessionId(first)));
     Entry one = enqueue(second, "one").self();
 
-    Await.until("shown", () -> lastIds().equals(List.of(one.id())));
+    Eventually.until("shown", () -> lastIds().equals(List.of(one.id())));
     assertThat(ends).isEmpty();
   }
 
@@ -222,7 +223,7 @@ class QueueWatchTest extends StoreTest {
 
     watch(backend, Detail.NAMES);
 
-    Await.until("ended", () -> ends.size() == 1);
+    Eventually.until("ended", () -> ends.size() == 1);
     assertThat(views).isEmpty();
   }
 
@@ -237,20 +238,20 @@ class QueueWatchTest extends StoreTest {
             },
             ends::add);
 
-    Await.until("ended", () -> ends.size() == 1);
+    Eventually.until("ended", () -> ends.size() == 1);
     assertThat(ends.get(0)).hasMessageContaining("from the watcher");
-    Await.until("unwatched", () -> server.watches() == 0);
+    Eventually.until("unwatched", () -> server.watches() == 0);
   }
 
   @Test
   void closingTheBackendClosesItsWatches() throws Exception {
     StoreConnection backend = connect();
     watch(backend, Detail.NAMES);
-    Await.until("watched", () -> server.watches() == 1);
+    Eventually.until("watched", () -> server.watches() == 1);
 
     backend.close();
 
-    Await.until("unwatched", () -> server.watches() == 0);
+    Eventually.until("unwatched", () -> server.watches() == 0);
     assertThat(ends).isEmpty();
   }
 }

@@ -2,10 +2,12 @@ package io.tenure.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.curator.framework.api.ACLProvider;
@@ -36,17 +38,18 @@ class RefusedAclTest extends StoreTest {
   void takesNoRoomFromTheSession() throws Exception {
     Failing provider = new Failing();
     StoreSession session =
-        Await.get(
+        Eventually.answer(
             started(ZooKeeperBackend.builder(server.connectString()).aclProvider(provider))
                 .openSession());
     QueueName queue = new QueueName("test/lock/" + "x".repeat(4_000));
     EntrySpec entry = entry("me");
     for (int sent = 0; sent <= SessionNodes.MAX_PATH_BYTES; sent += 4_000) {
-      assertThat(Await.outcome(session.enqueue(queue, entry("me")))).isEqualTo(Outcome.REFUSED);
+      assertThat(StoreAnswers.outcome(session.enqueue(queue, entry("me"))))
+          .isEqualTo(Outcome.REFUSED);
     }
 
     provider.fails.set(false);
 
-    assertThat(Await.get(session.enqueue(queue, entry)).self().id()).isEqualTo(entry.id());
+    assertThat(Eventually.answer(session.enqueue(queue, entry)).self().id()).isEqualTo(entry.id());
   }
 }

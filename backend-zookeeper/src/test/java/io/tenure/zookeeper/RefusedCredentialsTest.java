@@ -7,12 +7,14 @@ import io.tenure.BackendRefusedException;
 import io.tenure.CoordinationClient;
 import io.tenure.Expected;
 import io.tenure.Lease;
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.Traits;
 import io.tenure.spi.WriteOutcome;
+import io.tenure.testkit.Eventually;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -31,7 +33,7 @@ class RefusedCredentialsTest extends StoreTest {
     // The lock below must use this connection, however slow the machine is.
     startServerWithLongTimeout(directory);
     connections = connections(server.connectString());
-    zk = Await.get(connections.newest().handle()).zooKeeper();
+    zk = Eventually.answer(connections.newest().handle()).zooKeeper();
   }
 
   private void refuse() {
@@ -41,7 +43,8 @@ class RefusedCredentialsTest extends StoreTest {
   @Test
   void aWriteThatWasOnItsWayMayHaveBeenApplied() throws Exception {
     StoreConnection store = on(connections);
-    Await.get(store.write(List.of(put("cells/first", Expected.absent(), "makes the parent"))));
+    Eventually.answer(
+        store.write(List.of(put("cells/first", Expected.absent(), "makes the parent"))));
 
     // The server waits for this lock before it applies the write, but not before it refuses
     // credentials.
@@ -49,10 +52,10 @@ class RefusedCredentialsTest extends StoreTest {
       CompletionStage<WriteOutcome> write =
           store.write(List.of(put("cells/x", Expected.absent(), "x")));
       refuse();
-      assertThat(Await.outcome(write)).isEqualTo(Outcome.UNKNOWN);
+      assertThat(StoreAnswers.outcome(write)).isEqualTo(Outcome.UNKNOWN);
     }
 
-    Await.until("applied", () -> server.exists("/tenure/cells/x"));
+    Eventually.until("applied", () -> server.exists("/tenure/cells/x"));
   }
 
   @Test
@@ -71,14 +74,14 @@ class RefusedCredentialsTest extends StoreTest {
           }
         };
     CoordinationClient client = closeLater(CoordinationClient.create(backend));
-    Lease lease = Await.get(client.lock("x").acquireAsync());
+    Lease lease = Eventually.answer(client.lock("x").acquireAsync());
 
     refuse();
-    Await.until("refused", () -> zk.getState() == ZooKeeper.States.AUTH_FAILED);
+    Eventually.until("refused", () -> zk.getState() == ZooKeeper.States.AUTH_FAILED);
 
-    Await.get(lease.lost());
-    assertThatThrownBy(() -> Await.get(client.lock("x").acquireAsync()))
-        .hasCauseInstanceOf(BackendRefusedException.class)
+    Eventually.answer(lease.lost());
+    assertThatThrownBy(() -> Eventually.answer(client.lock("x").acquireAsync()))
+        .isInstanceOf(BackendRefusedException.class)
         .hasMessageContaining("credentials");
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.testkit.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -58,8 +59,8 @@ class RefusedRemovalTest extends StoreTest {
 
     lease.close();
 
-    assertThat(Await.get(other.lock("x").acquireAsync()).isHeld()).isTrue();
-    Await.until("healthy", () -> holder.health().problems().isEmpty());
+    assertThat(Eventually.answer(other.lock("x").acquireAsync()).isHeld()).isTrue();
+    Eventually.until("healthy", () -> holder.health().problems().isEmpty());
   }
 
   @Test
@@ -70,7 +71,7 @@ class RefusedRemovalTest extends StoreTest {
     lease.close();
     int sessions = server.sessions();
     AtomicReference<Lease> after = new AtomicReference<>(holder.lock("held after").acquire());
-    Await.until(
+    Eventually.until(
         "the session is retired, and new locks get another one",
         () -> {
           if (server.sessions() > sessions) {
@@ -84,7 +85,7 @@ class RefusedRemovalTest extends StoreTest {
     assertThat(before.isHeld()).isTrue();
     before.close();
 
-    assertThat(Await.get(other.lock("x").acquireAsync()).isHeld()).isTrue();
+    assertThat(Eventually.answer(other.lock("x").acquireAsync()).isHeld()).isTrue();
     assertThat(after.get().isHeld()).isTrue();
   }
 }

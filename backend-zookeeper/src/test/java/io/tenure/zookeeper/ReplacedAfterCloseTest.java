@@ -1,5 +1,6 @@
 package io.tenure.zookeeper;
 
+import io.tenure.testkit.Eventually;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,15 +22,15 @@ class ReplacedAfterCloseTest extends StoreTest {
             TTL,
             System::nanoTime);
     CompletableFuture<CuratorFramework> open = source.open();
-    CuratorFramework curator = Await.get(open);
+    CuratorFramework curator = Eventually.answer(open);
     CompletableFuture<@Nullable Void> closed = new CompletableFuture<>();
     source.close(open, closed);
-    Await.get(closed);
+    Eventually.answer(closed);
     Set<Thread> before = Thread.getAllStackTraces().keySet();
 
     curator.getZookeeperClient().reset();
 
-    Await.until(
+    Eventually.until(
         "its threads have ended",
         () ->
             Thread.getAllStackTraces().keySet().stream()

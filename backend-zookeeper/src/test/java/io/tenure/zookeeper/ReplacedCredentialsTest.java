@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.testkit.Eventually;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -68,7 +69,7 @@ class ReplacedCredentialsTest extends StoreTest {
     long before = server.connectionsOf(replaced);
 
     source = () -> bytes(NEW);
-    Await.until("shown to the server", () -> server.connectionsOf(replaced) > before);
+    Eventually.until("shown to the server", () -> server.connectionsOf(replaced) > before);
     grant("/tenure", replaced);
 
     assertThat(held.isHeld()).isTrue();
@@ -76,9 +77,9 @@ class ReplacedCredentialsTest extends StoreTest {
     CoordinationClient started = client();
     CompletableFuture<Lease> next = started.lock("held").acquireAsync();
     held.close();
-    assertThat(Await.get(next).isHeld()).isTrue();
+    assertThat(Eventually.answer(next).isHeld()).isTrue();
     later.close();
-    assertThat(Await.get(started.lock("later").acquireAsync()).isHeld()).isTrue();
+    assertThat(Eventually.answer(started.lock("later").acquireAsync()).isHeld()).isTrue();
   }
 
   @Test
@@ -88,12 +89,12 @@ class ReplacedCredentialsTest extends StoreTest {
     Id replaced = id(NEW);
     long before = server.connectionsOf(replaced);
     source = () -> bytes(NEW);
-    Await.until("shown to the server", () -> server.connectionsOf(replaced) > before);
+    Eventually.until("shown to the server", () -> server.connectionsOf(replaced) > before);
 
     expireSessionOfTheHolder();
-    Await.get(held.lost());
+    Eventually.answer(held.lost());
 
-    assertThat(Await.get(client.lock("held").acquireAsync()).isHeld()).isTrue();
+    assertThat(Eventually.answer(client.lock("held").acquireAsync()).isHeld()).isTrue();
   }
 
   private void expireSessionOfTheHolder() throws Exception {
@@ -117,9 +118,9 @@ class ReplacedCredentialsTest extends StoreTest {
     asked.await();
 
     expireSessionOfTheHolder();
-    Await.get(held.lost());
+    Eventually.answer(held.lost());
 
-    assertThat(Await.get(client.lock("held").acquireAsync()).isHeld()).isTrue();
+    assertThat(Eventually.answer(client.lock("held").acquireAsync()).isHeld()).isTrue();
   }
 
   @Test
@@ -138,7 +139,7 @@ class ReplacedCredentialsTest extends StoreTest {
     failures.await();
     source = () -> bytes(NEW);
 
-    Await.until("shown to the server", () -> server.connectionsOf(replaced) > before);
+    Eventually.until("shown to the server", () -> server.connectionsOf(replaced) > before);
     assertThat(held.isHeld()).isTrue();
   }
 }

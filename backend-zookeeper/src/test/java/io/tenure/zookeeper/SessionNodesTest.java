@@ -3,6 +3,7 @@ package io.tenure.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.spi.QueueName;
+import io.tenure.testkit.Eventually;
 import io.tenure.zookeeper.SessionNodes.EntryId;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +37,7 @@ class SessionNodesTest {
               return reported;
             });
 
-    Await.get(answers);
+    Eventually.answer(answers);
     assertThat(sessionNodes.entries()).isEmpty();
     assertThat(sessionNodes.cellsByMarker()).isEmpty();
   }

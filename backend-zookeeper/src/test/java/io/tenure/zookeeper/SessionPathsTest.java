@@ -7,6 +7,7 @@ import io.tenure.spi.QueueName;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -54,13 +55,13 @@ class SessionPathsTest extends StoreTest {
   }
 
   private void assertTheServerStartsAfterTheEndOf(StoreConnection store) throws Exception {
-    StoreSession session = Await.get(store.openSession());
+    StoreSession session = Eventually.answer(store.openSession());
     boolean refused = fill(session);
     server.expire(sessionId(session));
 
     server.restart();
 
-    assertThat(Await.get(connect().get("anything"))).isEqualTo(Optional.empty());
+    assertThat(Eventually.answer(connect().get("anything"))).isEqualTo(Optional.empty());
     assertThat(refused).isTrue();
   }
 

@@ -3,12 +3,14 @@ package io.tenure.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.Expected;
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Entry;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -44,7 +46,7 @@ class SessionTest extends StoreTest {
                 .build()
                 .open(spec(Duration.ofSeconds(3))));
 
-    assertThat(Await.get(backend.openSession()).ttl()).isEqualTo(Duration.ofSeconds(2));
+    assertThat(Eventually.answer(backend.openSession()).ttl()).isEqualTo(Duration.ofSeconds(2));
   }
 
   @Test
@@ -52,13 +54,13 @@ class SessionTest extends StoreTest {
     StoreSession session = session();
     long zxid = server.zxid();
 
-    Duration first = Await.get(session.heartbeat());
+    Duration first = Eventually.answer(session.heartbeat());
     long start = System.nanoTime();
-    Await.until("later", () -> System.nanoTime() - start > TTL.dividedBy(4).toNanos());
-    Duration second = Await.get(session.heartbeat());
+    Eventually.until("later", () -> System.nanoTime() - start > TTL.dividedBy(4).toNanos());
+    Duration second = Eventually.answer(session.heartbeat());
     long middle = System.nanoTime();
-    Await.until("later", () -> System.nanoTime() - middle > TTL.dividedBy(4).toNanos());
-    Duration third = Await.get(session.heartbeat());
+    Eventually.until("later", () -> System.nanoTime() - middle > TTL.dividedBy(4).toNanos());
+    Duration third = Eventually.answer(session.heartbeat());
 
     for (Duration validity : List.of(first, second, third)) {
       assertThat(validity).isBetween(TTL.dividedBy(4), TTL);
@@ -73,7 +75,7 @@ class SessionTest extends StoreTest {
     List<CompletionStage<Duration>> all = Stream.generate(session::heartbeat).limit(100).toList();
 
     for (CompletionStage<Duration> each : all) {
-      assertThat(Await.get(each)).isLessThanOrEqualTo(TTL);
+      assertThat(Eventually.answer(each)).isLessThanOrEqualTo(TTL);
     }
   }
 
@@ -84,7 +86,7 @@ class SessionTest extends StoreTest {
 
     server.expire(sessionId(session));
 
-    Await.until("noticed", () -> isOutcome(Outcome.SESSION_GONE, session.heartbeat()));
+    Eventually.until("noticed", () -> isOutcome(Outcome.SESSION_GONE, session.heartbeat()));
     assertThat(server.children(QUEUE_PATH)).isEmpty();
     for (CompletionStage<?> request :
         List.of(
@@ -94,20 +96,20 @@ class SessionTest extends StoreTest {
             session.withdraw(QUEUE, entry.id()),
             session.update(entry, bytes("late")),
             session.write(Optional.of(entry), List.of(put("c", Expected.absent(), "late"))))) {
-      assertThat(Await.outcome(request)).isEqualTo(Outcome.SESSION_GONE);
+      assertThat(StoreAnswers.outcome(request)).isEqualTo(Outcome.SESSION_GONE);
     }
-    Await.get(session.close());
+    Eventually.answer(session.close());
   }
 
   @Test
   void anotherSessionCanBeOpenedAfterOneExpired() throws Exception {
     StoreConnection backend = connect();
-    StoreSession first = Await.get(backend.openSession());
+    StoreSession first = Eventually.answer(backend.openSession());
     server.expire(sessionId(first));
-    Await.until("gone", () -> isOutcome(Outcome.SESSION_GONE, first.heartbeat()));
-    Await.until("connected again", () -> isDone(backend.read(QUEUE, Detail.NAMES)));
+    Eventually.until("gone", () -> isOutcome(Outcome.SESSION_GONE, first.heartbeat()));
+    Eventually.until("connected again", () -> isDone(backend.read(QUEUE, Detail.NAMES)));
 
-    StoreSession second = Await.get(backend.openSession());
+    StoreSession second = Eventually.answer(backend.openSession());
 
     assertThat(second.id()).isNotEqualTo(first.id());
     assertThat(enqueue(second, "me").ahead()).isEmpty();
@@ -117,12 +119,12 @@ class SessionTest extends StoreTest {
   void anAbandonedSessionsEntriesGoWithinTheStatedBound() throws Exception {
     FlakyLink link = closeLater(new FlakyLink(server.port()));
     StoreConnection backend = connect(link.connectString());
-    StoreSession session = Await.get(backend.openSession());
+    StoreSession session = Eventually.answer(backend.openSession());
     enqueue(session, "me");
     long start = System.nanoTime();
     link.close();
 
-    Await.until("expired", () -> server.children(QUEUE_PATH).isEmpty());
+    Eventually.until("expired", () -> server.children(QUEUE_PATH).isEmpty());
 
     assertThat(Duration.ofNanos(System.nanoTime() - start))
         .isLessThan(
@@ -136,13 +138,13 @@ class SessionTest extends StoreTest {
   @Test
   void theStoreKeepsAnEntryForAsLongAsTheLastHeartbeatProved() throws Exception {
     FlakyLink link = closeLater(new FlakyLink(server.port()));
-    StoreSession session = Await.get(connect(link.connectString()).openSession());
+    StoreSession session = Eventually.answer(connect(link.connectString()).openSession());
     enqueue(session, "me");
     long sentAt = System.nanoTime();
-    Duration validity = Await.get(session.heartbeat());
+    Duration validity = Eventually.answer(session.heartbeat());
     link.close();
 
-    Await.until("expired", () -> server.children(QUEUE_PATH).isEmpty());
+    Eventually.until("expired", () -> server.children(QUEUE_PATH).isEmpty());
 
     assertThat(Duration.ofNanos(System.nanoTime() - sentAt)).isGreaterThanOrEqualTo(validity);
   }
@@ -150,31 +152,31 @@ class SessionTest extends StoreTest {
   @Test
   void closingDropsEntriesAndEphemeralCellsAndNothingElse() throws Exception {
     StoreConnection backend = connect();
-    StoreSession session = Await.get(backend.openSession());
+    StoreSession session = Eventually.answer(backend.openSession());
     StoreSession other = session();
     enqueue(session, "one");
     enqueue(session, "two");
     Entry kept = enqueue(other, "other's").self();
-    Await.get(
+    Eventually.answer(
         session.write(
             Optional.empty(),
             List.of(
                 putEphemeral("cells/mine", Expected.absent(), "x"),
                 put("cells/lasting", Expected.absent(), "x"))));
-    Await.get(
+    Eventually.answer(
         other.write(
             Optional.empty(), List.of(putEphemeral("cells/other", Expected.absent(), "x"))));
 
-    Await.get(session.close());
-    Await.get(session.close());
+    Eventually.answer(session.close());
+    Eventually.answer(session.close());
 
     assertThat(server.children(QUEUE_PATH)).containsExactly(Paths.nodeOf(kept.locator()));
-    assertThat(Await.get(backend.get("cells/mine"))).isEmpty();
-    assertThat(Await.get(backend.get("cells/lasting"))).isPresent();
-    assertThat(Await.get(backend.get("cells/other"))).isPresent();
+    assertThat(Eventually.answer(backend.get("cells/mine"))).isEmpty();
+    assertThat(Eventually.answer(backend.get("cells/lasting"))).isPresent();
+    assertThat(Eventually.answer(backend.get("cells/other"))).isPresent();
     assertThat(server.children("/tenure/cells")).hasSize(4);
-    assertThat(Await.outcome(session.heartbeat())).isEqualTo(Outcome.SESSION_GONE);
-    assertThat(Await.outcome(session.enqueue(QUEUE, entry("late"))))
+    assertThat(StoreAnswers.outcome(session.heartbeat())).isEqualTo(Outcome.SESSION_GONE);
+    assertThat(StoreAnswers.outcome(session.enqueue(QUEUE, entry("late"))))
         .isEqualTo(Outcome.SESSION_GONE);
   }
 
@@ -183,17 +185,18 @@ class SessionTest extends StoreTest {
       throws Exception {
     startServerWithLongTimeout(directory);
     FlakyLink link = closeLater(new FlakyLink(server.port()));
-    StoreSession session = Await.get(connectWithLongTimeout(link.connectString()).openSession());
+    StoreSession session =
+        Eventually.answer(connectWithLongTimeout(link.connectString()).openSession());
     enqueue(session, "known");
     link.holdAnswers();
     CompletionStage<?> lost = session.enqueue(QUEUE, entry("me"));
-    Await.until("made", () -> server.children(QUEUE_PATH).size() == 2);
+    Eventually.until("made", () -> server.children(QUEUE_PATH).size() == 2);
 
     CompletionStage<Void> closed = session.close();
     link.cut();
 
-    assertThat(Await.failure(lost)).isNotNull();
-    Await.get(closed);
+    assertThat(StoreAnswers.failure(lost)).isNotNull();
+    Eventually.answer(closed);
     assertThat(server.children(QUEUE_PATH)).isEmpty();
     assertThat(server.hasSession(sessionId(session))).isTrue();
   }
@@ -201,8 +204,8 @@ class SessionTest extends StoreTest {
   @Test
   void nothingIsMadeByARequestThatTheEndOfTheSessionOvertook() throws Exception {
     FlakyLink link = closeLater(new FlakyLink(server.port()));
-    StoreSession session = Await.get(connect(link.connectString()).openSession());
-    Await.get(session.remove(enqueue(session, "makes the queue known").self()));
+    StoreSession session = Eventually.answer(connect(link.connectString()).openSession());
+    Eventually.answer(session.remove(enqueue(session, "makes the queue known").self()));
     server.collect(QUEUE_PATH);
     link.holdAnswers();
 
@@ -211,8 +214,8 @@ class SessionTest extends StoreTest {
     CompletionStage<?> closed = session.close();
     link.releaseAnswers();
 
-    Await.get(closed);
-    assertThat(Await.outcome(overtaken)).isEqualTo(Outcome.SESSION_GONE);
+    Eventually.answer(closed);
+    assertThat(StoreAnswers.outcome(overtaken)).isEqualTo(Outcome.SESSION_GONE);
     assertThat(server.children(QUEUE_PATH)).isEmpty();
   }
 
@@ -220,7 +223,7 @@ class SessionTest extends StoreTest {
   void theUsersFrameworkStaysOpen() throws Exception {
     CuratorFramework shared = curator();
     StoreConnection backend = started(ZooKeeperBackend.builder(shared));
-    StoreSession session = Await.get(backend.openSession());
+    StoreSession session = Eventually.answer(backend.openSession());
     enqueue(session, "me");
 
     backend.close();
@@ -228,20 +231,20 @@ class SessionTest extends StoreTest {
 
     assertThat(shared.checkExists().forPath(QUEUE_PATH)).isNotNull();
     assertThat(server.hasSession(sessionId(session))).isFalse();
-    assertThat(Await.outcome(backend.openSession())).isEqualTo(Outcome.REFUSED);
+    assertThat(StoreAnswers.outcome(backend.openSession())).isEqualTo(Outcome.REFUSED);
   }
 
   @Test
   void closingABackendOfItsOwnEndsItsZooKeeperSession() throws Exception {
     StoreConnection backend = connect();
-    StoreSession session = Await.get(backend.openSession());
+    StoreSession session = Eventually.answer(backend.openSession());
     enqueue(session, "me");
 
     backend.close();
 
     assertThat(server.hasSession(sessionId(session))).isFalse();
     assertThat(server.children(QUEUE_PATH)).isEmpty();
-    assertThat(Await.outcome(session.heartbeat())).isEqualTo(Outcome.SESSION_GONE);
+    assertThat(StoreAnswers.outcome(session.heartbeat())).isEqualTo(Outcome.SESSION_GONE);
   }
 
   @Test
@@ -263,23 +266,24 @@ class SessionTest extends StoreTest {
                 .build()
                 .open(spec(TTL, Duration.ofMillis(200))));
 
-    StoreException failure = Await.failure(backend.openSession());
+    StoreException failure = StoreAnswers.failure(backend.openSession());
 
     assertThat(failure.outcome()).isEqualTo(Outcome.NOT_DONE);
     assertThat(failure).hasMessageContaining("no ZooKeeper server of " + server.connectString());
     server.restart();
-    Await.until("connected", () -> isDone(backend.openSession()));
+    Eventually.until("connected", () -> isDone(backend.openSession()));
   }
 
   @Test
   void entriesSurviveARestartOfTheServer(@TempDir Path directory) throws Exception {
     startServerWithLongTimeout(directory);
-    StoreSession session = Await.get(connectWithLongTimeout(server.connectString()).openSession());
+    StoreSession session =
+        Eventually.answer(connectWithLongTimeout(server.connectString()).openSession());
     Entry self = enqueue(session, "me").self();
 
     server.restart();
 
-    Await.until("alive", () -> isDone(session.heartbeat()));
-    assertThat(Await.get(session.remove(self))).isTrue();
+    Eventually.until("alive", () -> isDone(session.heartbeat()));
+    assertThat(Eventually.answer(session.remove(self))).isTrue();
   }
 }

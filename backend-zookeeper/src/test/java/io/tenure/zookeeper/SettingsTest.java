@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.Expected;
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Entry;
@@ -12,6 +13,7 @@ import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
 import io.tenure.spi.Traits;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.WatchedEntry;
 import java.time.Duration;
 import java.util.List;
@@ -52,9 +54,9 @@ class SettingsTest extends StoreTest {
   /** Uses every operation that creates a node. */
   private static Entry useAll(StoreSession session) throws Exception {
     Entry self = enqueue(session, "me").self();
-    Await.get(
+    Eventually.answer(
         session.write(Optional.of(self), List.of(put("ns/cell/a", Expected.absent(), "one"))));
-    Await.get(
+    Eventually.answer(
         session.write(
             Optional.of(self), List.of(put("ns/cell/a", Expected.value(bytes("one")), "two"))));
     return self;
@@ -79,7 +81,7 @@ class SettingsTest extends StoreTest {
 
   @Test
   void everyNodeGetsTheAclOfTheSettings() throws Exception {
-    StoreSession session = Await.get(started(asAlice()).openSession());
+    StoreSession session = Eventually.answer(started(asAlice()).openSession());
 
     useAll(session);
 
@@ -96,16 +98,16 @@ class SettingsTest extends StoreTest {
                 .aclProvider(new CreatorOnly()));
     StoreConnection backend =
         started(ZooKeeperBackend.builder(shared).authorization("digest", ALICE).root("/locks"));
-    StoreSession session = Await.get(backend.openSession());
+    StoreSession session = Eventually.answer(backend.openSession());
 
     Entry self = useAll(session);
 
     assertThat(self.locator()).startsWith("/team/a/locks/test/lock/a%2Fb/w.");
     assertThat(server.exists(self.locator())).isTrue();
     assertThat(server.exists("/team/a/locks/ns/cell/a")).isTrue();
-    assertThat(Await.get(backend.read(QUEUE, Detail.PAYLOADS)).entries()).hasSize(1);
+    assertThat(Eventually.answer(backend.read(QUEUE, Detail.PAYLOADS)).entries()).hasSize(1);
     assertEveryNodeBelongsTo("/team", "alice");
-    Await.get(session.remove(self));
+    Eventually.answer(session.remove(self));
     assertThat(shared.getChildren().forPath("/locks/test/lock")).hasSize(1);
   }
 
@@ -113,7 +115,7 @@ class SettingsTest extends StoreTest {
   void aNamespacedViewOfAFrameworkWillDo() throws Exception {
     CuratorFramework view = curator().usingNamespace("view");
 
-    Entry self = useAll(Await.get(started(ZooKeeperBackend.builder(view)).openSession()));
+    Entry self = useAll(Eventually.answer(started(ZooKeeperBackend.builder(view)).openSession()));
 
     assertThat(self.locator()).startsWith("/view/tenure/test/");
   }
@@ -125,9 +127,10 @@ class SettingsTest extends StoreTest {
             CuratorFrameworkFactory.builder()
                 .authorization("digest", ALICE)
                 .aclProvider(new CreatorOnly()));
-    StoreSession session = Await.get(started(ZooKeeperBackend.builder(shared)).openSession());
+    StoreSession session =
+        Eventually.answer(started(ZooKeeperBackend.builder(shared)).openSession());
 
-    StoreException failure = Await.failure(session.enqueue(QUEUE, entry("me")));
+    StoreException failure = StoreAnswers.failure(session.enqueue(QUEUE, entry("me")));
 
     assertThat(failure.outcome()).isEqualTo(Outcome.REFUSED);
     assertThat(failure).hasMessageContaining("authorization");
@@ -135,36 +138,36 @@ class SettingsTest extends StoreTest {
 
   @Test
   void missingPermissionsAreRefusedWithoutPrintingTheSecret() throws Exception {
-    Entry held = useAll(Await.get(started(asAlice()).openSession()));
+    Entry held = useAll(Eventually.answer(started(asAlice()).openSession()));
     StoreConnection bob =
         started(
             ZooKeeperBackend.builder(server.connectString())
                 .authorization("digest", bytes("bob:canary-secret")));
-    StoreSession session = Await.get(bob.openSession());
+    StoreSession session = Eventually.answer(bob.openSession());
 
-    StoreException enqueue = Await.failure(session.enqueue(QUEUE, entry("bob")));
+    StoreException enqueue = StoreAnswers.failure(session.enqueue(QUEUE, entry("bob")));
     assertThat(enqueue.outcome()).isEqualTo(Outcome.REFUSED);
     assertThat(enqueue).hasStackTraceContaining("NOAUTH").message().doesNotContain("canary");
-    assertThat(Await.outcome(session.remove(held))).isEqualTo(Outcome.REFUSED);
-    assertThat(Await.outcome(bob.read(QUEUE, Detail.NAMES))).isEqualTo(Outcome.REFUSED);
-    assertThat(Await.outcome(bob.get("ns/cell/a"))).isEqualTo(Outcome.REFUSED);
-    assertThat(Await.outcome(bob.write(List.of(put("ns/cell/b", Expected.absent(), "x")))))
+    assertThat(StoreAnswers.outcome(session.remove(held))).isEqualTo(Outcome.REFUSED);
+    assertThat(StoreAnswers.outcome(bob.read(QUEUE, Detail.NAMES))).isEqualTo(Outcome.REFUSED);
+    assertThat(StoreAnswers.outcome(bob.get("ns/cell/a"))).isEqualTo(Outcome.REFUSED);
+    assertThat(StoreAnswers.outcome(bob.write(List.of(put("ns/cell/b", Expected.absent(), "x")))))
         .isEqualTo(Outcome.REFUSED);
-    assertThat(Await.outcome(WatchedEntry.of(session, held, 0).deleted()))
+    assertThat(StoreAnswers.outcome(WatchedEntry.of(session, held, 0).deleted()))
         .isEqualTo(Outcome.REFUSED);
     assertThat(bob.toString()).doesNotContain("canary");
   }
 
   @Test
   void severalCredentialsAllCount() throws Exception {
-    useAll(Await.get(started(asAlice()).openSession()));
+    useAll(Eventually.answer(started(asAlice()).openSession()));
     StoreConnection both =
         started(
             ZooKeeperBackend.builder(server.connectString())
                 .authorization("digest", bytes("bob:x"))
                 .authorization("digest", ALICE));
 
-    assertThat(Await.get(both.get("ns/cell/a"))).isPresent();
+    assertThat(Eventually.answer(both.get("ns/cell/a"))).isPresent();
   }
 
   @Test
@@ -176,23 +179,25 @@ class SettingsTest extends StoreTest {
                 .tickTime(TICK)
                 .build()
                 .open(spec(TTL, Duration.ofSeconds(1))));
-    Await.until("refused", () -> isOutcome(Outcome.REFUSED, backend.read(QUEUE, Detail.NAMES)));
+    Eventually.until(
+        "refused", () -> isOutcome(Outcome.REFUSED, backend.read(QUEUE, Detail.NAMES)));
 
     // Each time with a new client, since Curator would keep the refused one forever.
-    Await.until("again", () -> isOutcome(Outcome.REFUSED, backend.read(QUEUE, Detail.NAMES)));
-    Await.until("and again", () -> isOutcome(Outcome.REFUSED, backend.openSession()));
+    Eventually.until("again", () -> isOutcome(Outcome.REFUSED, backend.read(QUEUE, Detail.NAMES)));
+    Eventually.until("and again", () -> isOutcome(Outcome.REFUSED, backend.openSession()));
   }
 
   @Test
   void aChrootThatExistsIsUsed() throws Exception {
     curator().create().creatingParentsIfNeeded().forPath("/apps/one", new byte[0]);
-    StoreSession session = Await.get(connect(server.connectString() + "/apps/one").openSession());
+    StoreSession session =
+        Eventually.answer(connect(server.connectString() + "/apps/one").openSession());
 
     Entry self = useAll(session);
 
     assertThat(server.exists("/apps/one" + self.locator())).isTrue();
-    Await.get(session.remove(self));
-    Await.get(WatchedEntry.of(session, self, 0).deleted());
+    Eventually.answer(session.remove(self));
+    Eventually.answer(WatchedEntry.of(session, self, 0).deleted());
   }
 
   @Test
@@ -201,7 +206,7 @@ class SettingsTest extends StoreTest {
 
     for (CompletionStage<?> request :
         List.of(store.openSession(), store.read(QUEUE, Detail.NAMES))) {
-      StoreException failure = Await.failure(request);
+      StoreException failure = StoreAnswers.failure(request);
       assertThat(failure.outcome()).isEqualTo(Outcome.REFUSED);
       assertThat(failure).hasMessageContainingAll("chroot", "/missing");
     }
@@ -211,7 +216,7 @@ class SettingsTest extends StoreTest {
   void theRootOfTheStoreCanBeTheRoot() throws Exception {
     ZooKeeperBackend.Builder builder = ZooKeeperBackend.builder(server.connectString()).root("/");
 
-    Entry self = useAll(Await.get(started(builder).openSession()));
+    Entry self = useAll(Eventually.answer(started(builder).openSession()));
 
     assertThat(self.locator()).startsWith("/test/lock/");
   }
@@ -274,7 +279,7 @@ class SettingsTest extends StoreTest {
                 .build()
                 .open(spec(Duration.ofSeconds(15))));
 
-    StoreException failure = Await.failure(backend.openSession());
+    StoreException failure = StoreAnswers.failure(backend.openSession());
 
     assertThat(failure.outcome()).isEqualTo(Outcome.REFUSED);
     assertThat(failure).hasMessageContaining("PT2S (requested: PT15S)");
@@ -287,7 +292,7 @@ class SettingsTest extends StoreTest {
     StoreConnection backend =
         started(ZooKeeperBackend.builder(server.connectString()).clientConfig(config));
 
-    assertThat(Await.outcome(backend.openSession())).isEqualTo(Outcome.REFUSED);
+    assertThat(StoreAnswers.outcome(backend.openSession())).isEqualTo(Outcome.REFUSED);
   }
 
   @Test

@@ -2,10 +2,12 @@ package io.tenure.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Entry;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,26 +32,28 @@ class ShorterTimeoutTest extends StoreTest {
 
   @Test
   void aSessionThatTheServerKeepsForLessThanItPromisedIsOver() throws Exception {
-    StoreSession session = Await.get(connectWithLongTimeout(server.connectString()).openSession());
+    StoreSession session =
+        Eventually.answer(connectWithLongTimeout(server.connectString()).openSession());
     Entry self = enqueue(session, "me").self();
 
     restartWithShorterSessions();
 
-    Await.until("reported", () -> isOutcome(Outcome.SESSION_GONE, session.heartbeat()));
-    assertThat(Await.outcome(session.enqueue(QUEUE, entry("late"))))
+    Eventually.until("reported", () -> isOutcome(Outcome.SESSION_GONE, session.heartbeat()));
+    assertThat(StoreAnswers.outcome(session.enqueue(QUEUE, entry("late"))))
         .isEqualTo(Outcome.SESSION_GONE);
     assertThat(server.exists(self.locator())).isTrue();
   }
 
   @Test
   void itsHolderHasTheSafetyMarginToStop() throws Exception {
-    StoreSession session = Await.get(connectWithLongTimeout(server.connectString()).openSession());
+    StoreSession session =
+        Eventually.answer(connectWithLongTimeout(server.connectString()).openSession());
     enqueue(session, "me");
     restartWithShorterSessions();
-    Await.until("reported", () -> isOutcome(Outcome.SESSION_GONE, session.heartbeat()));
+    Eventually.until("reported", () -> isOutcome(Outcome.SESSION_GONE, session.heartbeat()));
     long reportedNanos = System.nanoTime();
 
-    Await.get(session.close());
+    Eventually.answer(session.close());
 
     assertThat(Duration.ofNanos(System.nanoTime() - reportedNanos))
         .isGreaterThanOrEqualTo(spec(LONG_TIMEOUT).safetyMargin());
@@ -59,11 +63,11 @@ class ShorterTimeoutTest extends StoreTest {
   @Test
   void theNextSessionHasTheShorterTimeout() throws Exception {
     StoreConnection store = connectWithLongTimeout(server.connectString());
-    Await.get(Await.get(store.openSession()).close());
+    Eventually.answer(Eventually.answer(store.openSession()).close());
 
     restartWithShorterSessions();
-    Await.until("connected", () -> isDone(store.get("cells/x")));
+    Eventually.until("connected", () -> isDone(store.get("cells/x")));
 
-    assertThat(Await.get(store.openSession()).ttl()).isEqualTo(SHORTER);
+    assertThat(Eventually.answer(store.openSession()).ttl()).isEqualTo(SHORTER);
   }
 }

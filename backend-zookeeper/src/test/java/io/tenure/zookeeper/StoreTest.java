@@ -1,6 +1,7 @@
 package io.tenure.zookeeper;
 
 import io.tenure.Expected;
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.EntrySpec;
@@ -9,6 +10,7 @@ import io.tenure.spi.QueueName;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.server.NeedsStore;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -170,7 +172,7 @@ abstract class StoreTest {
   }
 
   final StoreSession session() throws Exception {
-    return Await.get(connect().openSession());
+    return Eventually.answer(connect().openSession());
   }
 
   static long sessionId(StoreSession session) {
@@ -182,12 +184,12 @@ abstract class StoreTest {
   }
 
   static Enqueued enqueue(StoreSession session, String payload) throws Exception {
-    return Await.get(session.enqueue(QUEUE, entry(payload)));
+    return Eventually.answer(session.enqueue(QUEUE, entry(payload)));
   }
 
   static boolean isDone(CompletionStage<?> stage) {
     try {
-      Await.get(stage);
+      Eventually.answer(stage);
       return true;
     } catch (Exception e) {
       return false;
@@ -196,7 +198,7 @@ abstract class StoreTest {
 
   static boolean isOutcome(StoreException.Outcome outcome, CompletionStage<?> stage) {
     try {
-      return Await.outcome(stage) == outcome;
+      return StoreAnswers.outcome(stage) == outcome;
     } catch (Exception | AssertionError e) {
       return false;
     }

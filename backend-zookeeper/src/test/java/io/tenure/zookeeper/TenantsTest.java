@@ -7,6 +7,7 @@ import io.tenure.CasResult;
 import io.tenure.CoordinationClient;
 import io.tenure.Expected;
 import io.tenure.Lease;
+import io.tenure.testkit.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -82,7 +83,7 @@ class TenantsTest extends StoreTest {
   @Test
   void eachCanDoEverythingInItsOwnNamespaceAndNothingInTheOthers() throws Exception {
     CoordinationClient billing = client("billing");
-    Lease held = Await.get(billing.lock("x").acquireAsync());
+    Lease held = Eventually.answer(billing.lock("x").acquireAsync());
     assertThat(billing.cells().compareAndSwap("c", Expected.absent(), bytes("v")))
         .isInstanceOf(CasResult.Swapped.class);
     CuratorFramework shipping = as("shipping");
@@ -99,8 +100,8 @@ class TenantsTest extends StoreTest {
 
     assertThat(held.isHeld()).isTrue();
     held.close();
-    Await.get(client("billing").lock("x").acquireAsync()).close();
-    Await.get(client("shipping").lock("x").acquireAsync()).close();
+    Eventually.answer(client("billing").lock("x").acquireAsync()).close();
+    Eventually.answer(client("shipping").lock("x").acquireAsync()).close();
   }
 
   private static void assertRefused(ThrowingCallable attack) {

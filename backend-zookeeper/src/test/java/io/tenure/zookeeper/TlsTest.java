@@ -2,19 +2,17 @@ package io.tenure.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.testkit.Certificates;
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Entry;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.server.NeedsStore;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.server.ServerCnxnFactory;
@@ -29,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The client's own configuration is used: here, TLS on both sides. */
 @NeedsStore("zookeeper")
 class TlsTest {
-  private static final String PASSWORD = "canary-secret";
+  private static final String PASSWORD = Certificates.PASSWORD;
   private static final String AUTH_PROVIDER = "zookeeper.authProvider.x509";
 
   @TempDir private Path directory;
@@ -75,25 +73,10 @@ class TlsTest {
 
   /** Replaces the certificate that both sides present and trust. */
   private void makeCertificate(String names) throws Exception {
-    Path keys = directory.resolve("keys.p12");
-    Files.deleteIfExists(keys);
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
-    command.addAll(List.of("-genkeypair", "-keyalg", "EC", "-dname", "CN=localhost"));
-    command.addAll(List.of("-ext", "SAN=" + names, "-alias", "test", "-storetype", "PKCS12"));
-    command.addAll(List.of("-storepass", PASSWORD, "-keystore", keys.toString()));
-    Process keytool = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(keytool.waitFor()).as(output).isZero();
-
-    char[] password = PASSWORD.toCharArray();
-    KeyStore trusted = KeyStore.getInstance("PKCS12");
-    trusted.load(null, password);
-    trusted.setCertificateEntry(
-        "test", KeyStore.getInstance(keys.toFile(), password).getCertificate("test"));
-    try (OutputStream file = Files.newOutputStream(directory.resolve("trusted.p12"))) {
-      trusted.store(file, password);
-    }
+    Certificates certificates = new Certificates(directory);
+    Files.deleteIfExists(certificates.keyStore());
+    certificates.generate("localhost", "-ext", "SAN=" + names);
+    certificates.trustStore("localhost");
   }
 
   private StoreConnection started(ZKClientConfig config, Duration requestTimeout) {
@@ -119,10 +102,10 @@ class TlsTest {
     ZKClientConfig config = tls();
     stores.forEach(config::setProperty);
     try (StoreConnection backend = started(config, Duration.ofSeconds(15))) {
-      StoreSession session = Await.get(backend.openSession());
+      StoreSession session = Eventually.answer(backend.openSession());
 
       assertThat(StoreTest.enqueue(session, "me").ahead()).isEmpty();
-      Await.get(session.heartbeat());
+      Eventually.answer(session.heartbeat());
     }
   }
 
@@ -133,7 +116,7 @@ class TlsTest {
     stores.forEach(config::setProperty);
     config.setProperty("zookeeper.ssl.keyStore.location", "");
     try (StoreConnection backend = started(config, Duration.ofSeconds(1))) {
-      assertThat(Await.outcome(backend.openSession())).isEqualTo(Outcome.NOT_DONE);
+      assertThat(StoreAnswers.outcome(backend.openSession())).isEqualTo(Outcome.NOT_DONE);
     }
   }
 
@@ -143,7 +126,7 @@ class TlsTest {
     ZKClientConfig config = tls();
     stores.forEach(config::setProperty);
     try (StoreConnection backend = started(config, Duration.ofSeconds(15))) {
-      StoreSession session = Await.get(backend.openSession());
+      StoreSession session = Eventually.answer(backend.openSession());
       Entry held = StoreTest.enqueue(session, "me").self();
 
       makeCertificate("ip:127.0.0.1");
@@ -151,7 +134,7 @@ class TlsTest {
       ProviderRegistry.addOrUpdateProvider(AUTH_PROVIDER);
       server.dropConnections();
 
-      Await.until("renewed", () -> StoreTest.isDone(session.heartbeat()));
+      Eventually.until("renewed", () -> StoreTest.isDone(session.heartbeat()));
       assertThat(server.exists(held.locator())).isTrue();
     }
   }
@@ -168,7 +151,7 @@ class TlsTest {
     stores.forEach(config::setProperty);
 
     try (StoreConnection backend = started(config, Duration.ofSeconds(2))) {
-      assertThat(Await.outcome(backend.openSession())).isEqualTo(Outcome.NOT_DONE);
+      assertThat(StoreAnswers.outcome(backend.openSession())).isEqualTo(Outcome.NOT_DONE);
     }
   }
 }

@@ -2,12 +2,14 @@ package io.tenure.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import io.tenure.testkit.Eventually;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +68,7 @@ class TransactionGroupsTest extends StoreTest {
     startServerWithLongTimeout(directory);
     link = closeLater(new FlakyLink(server.port()));
     session =
-        Await.get(
+        Eventually.answer(
             startedWithLongTimeout(ZooKeeperBackend.builder(link.connectString()).aclProvider(ACLS))
                 .openSession());
   }
@@ -80,7 +82,7 @@ class TransactionGroupsTest extends StoreTest {
     link.releaseAnswers();
     List<A> found = new ArrayList<>();
     for (CompletionStage<A> answer : answers) {
-      found.add(Await.get(answer));
+      found.add(Eventually.answer(answer));
     }
     assertThat(link.answered(OpCode.multi)).isGreaterThan(before);
     return found;
@@ -91,7 +93,7 @@ class TransactionGroupsTest extends StoreTest {
   }
 
   private Enqueued enqueued(QueueName queue) throws Exception {
-    return Await.get(session.enqueue(queue, entry("a")));
+    return Eventually.answer(session.enqueue(queue, entry("a")));
   }
 
   @Test
@@ -101,7 +103,7 @@ class TransactionGroupsTest extends StoreTest {
     together(
         together(queues, queue -> session.enqueue(queue, entry("a"))),
         made -> session.remove(made.self()));
-    Entry other = Await.get(session().enqueue(queues.get(MANY / 2), entry("other"))).self();
+    Entry other = Eventually.answer(session().enqueue(queues.get(MANY / 2), entry("other"))).self();
     long before = server.zxid();
     long lists = link.answered(OpCode.getChildren2);
     List<Enqueued> enqueued = together(queues, queue -> session.enqueue(queue, entry("a")));
@@ -149,7 +151,7 @@ class TransactionGroupsTest extends StoreTest {
   void entriesThatBelongTogetherAreRefusedTogether() throws Exception {
     for (int refused : List.of(3, 9)) {
       Map<QueueName, EntrySpec> specs = Map.of(queue(1), entry("a"), queue(refused), entry("a"));
-      assertThat(Await.outcome(session.enqueueAll(specs))).isEqualTo(Outcome.REFUSED);
+      assertThat(StoreAnswers.outcome(session.enqueueAll(specs))).isEqualTo(Outcome.REFUSED);
       assertThat(nodes(queue(1))).isEmpty();
     }
   }
@@ -174,7 +176,7 @@ class TransactionGroupsTest extends StoreTest {
   void aQueueThatTheServerHasDeletedIsMadeAgain() throws Exception {
     List<Integer> numbers = List.of(4, 5, 6, 7);
     for (int number : numbers) {
-      Await.get(session.remove(enqueued(queue(number)).self()));
+      Eventually.answer(session.remove(enqueued(queue(number)).self()));
     }
     server.collect("/tenure/" + queue(6).path());
     together(numbers, i -> session.enqueue(queue(i), entry("a")));
@@ -184,11 +186,12 @@ class TransactionGroupsTest extends StoreTest {
   @Test
   void closingDeletesTheNodesBelowAChrootToo() throws Exception {
     curator().create().forPath("/apps");
-    session = Await.get(connectWithLongTimeout(link.connectString() + "/apps").openSession());
+    session =
+        Eventually.answer(connectWithLongTimeout(link.connectString() + "/apps").openSession());
     List<Enqueued> made = together(List.of(4, 5, 6, 7), i -> session.enqueue(queue(i), entry("a")));
     assertThat(made).allMatch(own -> server.exists("/apps" + own.self().locator()));
 
-    Await.get(session.close());
+    Eventually.answer(session.close());
 
     assertThat(made).noneMatch(own -> server.exists("/apps" + own.self().locator()));
   }
@@ -199,7 +202,7 @@ class TransactionGroupsTest extends StoreTest {
     for (int i = 4; i < 9; i++) {
       entries.add(enqueued(queue(i)).self());
     }
-    Await.get(session.remove(entries.get(2)));
+    Eventually.answer(session.remove(entries.get(2)));
     assertThat(together(entries, session::remove)).containsExactly(true, true, false, true, true);
   }
 
@@ -212,10 +215,10 @@ class TransactionGroupsTest extends StoreTest {
     CompletionStage<Boolean> withdrawn = session.withdraw(queue(14), specs.get(4).id());
     link.releaseAnswers();
 
-    assertThat(Await.get(withdrawn)).isFalse();
-    assertThat(Await.outcome(answers.get(4))).isEqualTo(Outcome.UNKNOWN);
+    assertThat(Eventually.answer(withdrawn)).isFalse();
+    assertThat(StoreAnswers.outcome(answers.get(4))).isEqualTo(Outcome.UNKNOWN);
     assertThat(nodes(queue(14))).isEmpty();
-    Await.get(answers.get(5));
+    Eventually.answer(answers.get(5));
     assertThat(nodes(queue(15))).hasSize(1);
   }
 
@@ -227,14 +230,14 @@ class TransactionGroupsTest extends StoreTest {
     link.holdAnswers();
     List<CompletionStage<Enqueued>> lost = specs.stream().map(request).toList();
     // The others do not wait forever for the first answer.
-    Await.until("made", () -> nodes(queue(14)).size() == 1);
+    Eventually.until("made", () -> nodes(queue(14)).size() == 1);
     link.cut();
     for (CompletionStage<Enqueued> answer : lost) {
-      assertThat(Await.outcome(answer)).isEqualTo(Outcome.UNKNOWN);
+      assertThat(StoreAnswers.outcome(answer)).isEqualTo(Outcome.UNKNOWN);
     }
 
     for (EntrySpec spec : specs) {
-      Entry found = Await.definite(() -> request.apply(spec)).self();
+      Entry found = StoreAnswers.definite(() -> request.apply(spec)).self();
       assertThat(nodes(found.queue())).containsExactly(Paths.nodeOf(found.locator()));
     }
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.testkit.Eventually;
 import java.nio.file.Path;
 import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,7 @@ class UnconnectedFrameworkTest extends StoreTest {
             CoordinationClient.create(ZooKeeperBackend.builder(framework).tickTime(TICK).build()));
     server.restart();
 
-    Lease lease = Await.get(client.lock("x").acquireAsync());
+    Lease lease = Eventually.answer(client.lock("x").acquireAsync());
 
     assertThat(lease.isHeld()).isTrue();
   }

@@ -8,6 +8,7 @@ import io.tenure.CoordinationClient;
 import io.tenure.CoordinationEvent;
 import io.tenure.Health;
 import io.tenure.LeaderLatch;
+import io.tenure.testkit.Eventually;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -30,7 +31,7 @@ class UnreachableTest extends StoreTest {
     CoordinationClient client = client(server.connectString(), TTL);
     LeaderLatch latch = client.leaderLatch("e").start();
 
-    Await.until(
+    Eventually.until(
         "named", () -> client.health().problems().toString().contains(server.connectString()));
     assertThatThrownBy(() -> client.lock("a").tryAcquire(Duration.ofSeconds(4)))
         .isInstanceOf(BackendUnavailableException.class)
@@ -52,7 +53,7 @@ class UnreachableTest extends StoreTest {
         });
     LeaderLatch latch = client.leaderLatch("e").start();
 
-    Await.until("refused", () -> events.size() > 2);
+    Eventually.until("refused", () -> events.size() > 2);
     assertThat(events)
         .allSatisfy(
             event ->

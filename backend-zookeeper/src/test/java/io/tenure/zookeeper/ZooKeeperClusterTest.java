@@ -7,6 +7,7 @@ import io.tenure.Lease;
 import io.tenure.spi.Backend;
 import io.tenure.testkit.ClusterContract;
 import io.tenure.testkit.ClusterFixture;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreCluster;
@@ -52,9 +53,9 @@ class ZooKeeperClusterTest extends ClusterContract {
   @Test
   void aPausedMemberAffectsNeitherNewNorExistingClients() throws Exception {
     try (CoordinationClient old = client();
-        Lease kept = Await.get(old.lock("kept").acquireAsync())) {
+        Lease kept = Eventually.answer(old.lock("kept").acquireAsync())) {
       for (StoreServer victim : fixture.cluster().nodes()) {
-        Await.get(old.lock("free").acquireAsync()).close();
+        Eventually.answer(old.lock("free").acquireAsync()).close();
         victim.pause();
         long start = System.nanoTime();
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.testkit.server.ChildProgram;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
@@ -127,7 +128,7 @@ class ExecutionTest {
     assertThat(last).isBetween(cutOff.minusSeconds(1), cutOff.plus(TTL));
   }
 
-  private CommandProcess start(String... words) throws IOException {
+  private ChildProgram start(String... words) throws IOException {
     List<String> all = new ArrayList<>(List.of("exec"));
     all.addAll(List.of(words));
     return CommandProcess.start(
@@ -151,32 +152,32 @@ class ExecutionTest {
 
   @Test
   void whoeverAsksTheCommandToEndWaitsForTheProgram() throws Exception {
-    try (CommandProcess process = start("slow", "--", "sh", "-c", slow(directory))) {
+    try (ChildProgram process = start("slow", "--", "sh", "-c", slow(directory))) {
       awaitStart();
-      process.terminate();
-      process.end();
+      process.handle().destroy();
+      process.exitCode();
     }
     assertThat(directory.resolve("saved")).exists();
   }
 
   @Test
   void whatTheProgramHasStartedMaySaveItsWorkToo() throws Exception {
-    try (CommandProcess process =
+    try (ChildProgram process =
         start("slow", "--", "sh", "-c", "sh -c \"$1\" & wait", "sh", slow(directory))) {
       awaitStart();
-      process.terminate();
-      process.end();
+      process.handle().destroy();
+      process.exitCode();
     }
     assertThat(directory.resolve("saved")).exists();
   }
 
   @Test
   void theUserCanLimitThatTime() throws Exception {
-    try (CommandProcess process =
+    try (ChildProgram process =
         start("slow", "--kill-after", "100ms", "--", "sh", "-c", slow(directory))) {
       awaitStart();
-      process.terminate();
-      process.end();
+      process.handle().destroy();
+      process.exitCode();
     }
     assertThat(directory.resolve("saved")).doesNotExist();
   }
@@ -212,7 +213,7 @@ class ExecutionTest {
   @Test
   void withoutALocaleTheSameLockIsHeldAndTheProgramGetsWhatWasTyped() throws Exception {
     String script = "printf '%s|' \"$TENURE_LOCK\" \"$@\"";
-    try (CommandProcess process =
+    try (ChildProgram process =
         start(
             "lager-\\0303\\0274",
             "--",
@@ -223,7 +224,7 @@ class ExecutionTest {
             "\\0303\\0274",
             "\\0374",
             "a b")) {
-      assertThat(process.end()).as(process.err()).isZero();
+      assertThat(process.exitCode()).as(CommandProcess.err(directory)).isZero();
     }
     assertThat(Files.readAllBytes(directory.resolve("output")))
         .isEqualTo("lager-\u00c3\u00bc|\u00c3\u00bc|\u00fc|a b|".getBytes(ISO_8859_1));

@@ -3,6 +3,7 @@ package io.tenure.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.spi.Printable;
+import io.tenure.testkit.server.ChildProgram;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
@@ -209,10 +210,14 @@ class TenureCommandTest {
   private String process(String... words) throws Exception {
     List<String> all = new ArrayList<>(List.of("generation"));
     all.addAll(List.of(words));
-    try (CommandProcess process = CommandProcess.start(directory, Map.of(), all)) {
-      int code = process.end();
+    try (ChildProgram process = CommandProcess.start(directory, Map.of(), all)) {
+      int code = process.exitCode();
       // Newer JVMs also print warnings about the libraries.
-      return code + " " + (code == TenureCommand.DONE ? process.out() : process.err());
+      return code
+          + " "
+          + (code == TenureCommand.DONE
+              ? CommandProcess.out(directory)
+              : CommandProcess.err(directory));
     }
   }
 }

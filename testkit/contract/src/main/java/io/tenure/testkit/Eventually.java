@@ -7,6 +7,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,22 @@ public final class Eventually {
       }
       pause();
     }
+  }
+
+  /**
+   * Waits until a condition is true, within {@link #BOUND}.
+   *
+   * @param what describes the condition in the error
+   * @param condition checked repeatedly
+   * @throws AssertionError if the condition does not become true
+   */
+  public static void until(String what, BooleanSupplier condition) {
+    eventually(
+        () -> {
+          if (!condition.getAsBoolean()) {
+            throw new AssertionError("this did not happen within " + BOUND + ": " + what);
+          }
+        });
   }
 
   /**

@@ -1,14 +1,13 @@
 package io.tenure.drills;
 
 import io.tenure.drills.Report.What;
+import io.tenure.testkit.server.ChildProgram;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -35,18 +34,7 @@ final class ReplicaProcess implements AutoCloseable {
   static ReplicaProcess create(ReplicaSettings settings, String password, History history)
       throws IOException {
     List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                // Options for three more JVMs on one machine: they start sooner and use less
-                // memory.
-                "-Xmx64m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Replica.class.getName()));
-    command.addAll(settings.arguments());
+        ChildProgram.command(List.of("-Xmx64m"), Replica.class, settings.arguments());
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().put(ReplicaSettings.PASSWORD_VARIABLE, password);
     return new ReplicaProcess(settings.name(), builder.start(), history);

@@ -3,6 +3,7 @@ package io.tenure.drills;
 import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.testkit.server.ChildProgram;
 import io.tenure.testkit.server.NeedsStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ final class DrillTest {
 
   @Test
   void everyCheckPassesAndNothingIsLeftBehind() throws IOException, InterruptedException {
-    try (ChildJvm drill = start("--ttl", "3s")) {
+    try (ChildProgram drill = start("--ttl", "3s")) {
       assertThat(drill.exitCode()).as(drill.output()).isZero();
       assertThat(drill.output())
           .contains("REFUSED it")
@@ -36,7 +37,7 @@ final class DrillTest {
   @Test
   void withoutTheGuardTheLateWriteIsAcceptedAndTheChecksFail()
       throws IOException, InterruptedException {
-    try (ChildJvm drill = start("--ttl", "3s", "--unguarded")) {
+    try (ChildProgram drill = start("--ttl", "3s", "--unguarded")) {
       assertThat(drill.exitCode()).as(drill.output()).isEqualTo(1);
       assertThat(drill.output())
           .contains("LATE WRITE WAS ACCEPTED")
@@ -48,8 +49,8 @@ final class DrillTest {
 
   @Test
   void anInterruptedDrillStopsItsReplicas() throws IOException, InterruptedException {
-    try (ChildJvm drill = start("--ttl", "3s")) {
-      drill.awaitOutput("FROZEN");
+    try (ChildProgram drill = start("--ttl", "3s")) {
+      eventually(Programs.BOUND, () -> assertThat(drill.output()).contains("FROZEN"));
       drill.handle().destroy();
       assertThat(drill.exitCode()).as(drill.output()).isEqualTo(SIGTERM_EXIT_CODE);
       assertThat(replicas(drill)).hasSize(4).noneMatch(DrillTest::isRunning);
@@ -59,16 +60,16 @@ final class DrillTest {
 
   @Test
   void theReplicasOfAKilledDrillEndEvenAPausedOne() throws IOException {
-    try (ChildJvm drill = start("--ttl", "3s")) {
-      drill.awaitOutput("FROZEN");
+    try (ChildProgram drill = start("--ttl", "3s")) {
+      eventually(Programs.BOUND, () -> assertThat(drill.output()).contains("FROZEN"));
       drill.handle().destroyForcibly();
-      eventually(ChildJvm.BOUND, () -> assertThat(replicas(drill)).noneMatch(DrillTest::isRunning));
+      eventually(Programs.BOUND, () -> assertThat(replicas(drill)).noneMatch(DrillTest::isRunning));
     }
   }
 
   @Test
   void credentialsInTheUriAreRefusedAndNotRepeated() throws IOException, InterruptedException {
-    try (ChildJvm drill = start("--store", "etcd://root:canary@127.0.0.1:2379")) {
+    try (ChildProgram drill = start("--store", "etcd://root:canary@127.0.0.1:2379")) {
       assertThat(drill.exitCode()).isEqualTo(2);
       assertThat(drill.output())
           .contains("drill: the store must not contain credentials")
@@ -79,7 +80,7 @@ final class DrillTest {
 
   @Test
   void anUnknownOptionIsRefusedWithAMessage() throws IOException, InterruptedException {
-    try (ChildJvm drill = start("--tll", "3s")) {
+    try (ChildProgram drill = start("--tll", "3s")) {
       assertThat(drill.exitCode()).isEqualTo(2);
       assertThat(drill.output()).isEqualTo("drill: there is no option '--tll'; see --help");
     }
@@ -88,7 +89,7 @@ final class DrillTest {
   @Test
   void aTtlThatTheStoreDoesNotAllowIsRefusedWithItsRange()
       throws IOException, InterruptedException {
-    try (ChildJvm drill = start("--ttl", "1ms")) {
+    try (ChildProgram drill = start("--ttl", "1ms")) {
       assertThat(drill.exitCode()).as(drill.output()).isEqualTo(2);
       assertThat(drill.output()).contains("drill: a TTL on ZooKeeper is");
       assertThat(temporary).isEmptyDirectory();
@@ -97,17 +98,17 @@ final class DrillTest {
 
   @Test
   void aStoreThatDoesNotAnswerIsAFailureAndNotAWait() throws IOException, InterruptedException {
-    try (ChildJvm drill = start("--store", "zookeeper://127.0.0.1:1")) {
+    try (ChildProgram drill = start("--store", "zookeeper://127.0.0.1:1")) {
       assertThat(drill.exitCode()).isEqualTo(1);
       assertThat(drill.output()).contains("FAIL  ").contains("127.0.0.1:1 (Connection refused)");
     }
   }
 
-  private ChildJvm start(String... args) throws IOException {
-    return ChildJvm.start(temporary, Drill.class, args);
+  private ChildProgram start(String... args) throws IOException {
+    return Programs.start(temporary, Drill.class, args);
   }
 
-  private static List<Long> replicas(ChildJvm drill) {
+  private static List<Long> replicas(ChildProgram drill) {
     return PROCESS
         .matcher(drill.output())
         .results()

@@ -8,6 +8,7 @@ import io.tenure.LeadershipListener;
 import io.tenure.Lease;
 import io.tenure.SingletonTask;
 import io.tenure.inmemory.InMemoryBackend;
+import io.tenure.testkit.server.ChildProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +32,7 @@ final class ExitInACallbackTest {
   @ValueSource(strings = {"elected", "resigning", "released", "task", "resigning in the hook"})
   void aShutdownHookThatClosesTheClientDoesNotWaitForTheCallbackThatExits(String where)
       throws IOException, InterruptedException {
-    try (ChildJvm process = ChildJvm.start(temporary, Exiting.class, where)) {
+    try (ChildProgram process = Programs.start(temporary, Exiting.class, where)) {
       assertThat(process.exitCode()).as(process.output()).isEqualTo(EXIT_CODE);
       assertThat(process.output()).contains("closed");
     }

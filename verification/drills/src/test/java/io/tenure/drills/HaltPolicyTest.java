@@ -10,6 +10,7 @@ import io.tenure.inmemory.InMemoryStore;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.testkit.FaultyBackend;
 import io.tenure.testkit.StoreCall;
+import io.tenure.testkit.server.ChildProgram;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -30,7 +31,7 @@ final class HaltPolicyTest {
   @Test
   void aLossEndsTheProcessWithItsExitCodeAndMessageAndWithoutShutdownHooks()
       throws IOException, InterruptedException {
-    try (ChildJvm holder = ChildJvm.start(temporary, Holder.class)) {
+    try (ChildProgram holder = Programs.start(temporary, Holder.class)) {
       assertThat(holder.exitCode()).as(holder.output()).isEqualTo(EXIT_CODE);
       assertThat(holder.output())
           .contains("holding")
@@ -42,7 +43,7 @@ final class HaltPolicyTest {
   @Test
   void aLossEndsTheProcessAlthoughItsStandardErrorIsNotRead()
       throws IOException, InterruptedException {
-    try (ChildJvm holder = ChildJvm.start(temporary, Holder.class, "silenced")) {
+    try (ChildProgram holder = Programs.start(temporary, Holder.class, "silenced")) {
       assertThat(holder.exitCode()).as(holder.output()).isEqualTo(EXIT_CODE);
       assertThat(holder.output()).contains("holding").doesNotContain(MESSAGE);
     }
@@ -52,7 +53,7 @@ final class HaltPolicyTest {
   @Tag("full")
   void aLossEndsTheProcessThoughFailuresOfTheStoreHaveBlockedItsLog()
       throws IOException, InterruptedException {
-    try (ChildJvm holder = ChildJvm.start(temporary, Holder.class, "silenced", "unreachable")) {
+    try (ChildProgram holder = Programs.start(temporary, Holder.class, "silenced", "unreachable")) {
       assertThat(holder.exitCode()).as(holder.output()).isEqualTo(EXIT_CODE);
       assertThat(holder.output()).contains("holding").doesNotContain(MESSAGE);
     }

@@ -3,6 +3,7 @@ package io.tenure.drills;
 import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.testkit.server.ChildProgram;
 import io.tenure.testkit.server.NeedsStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,17 +24,17 @@ final class ShardedProcessesTest {
 
   @TempDir private Path temporary;
 
-  private final List<ChildJvm> members = new ArrayList<>();
+  private final List<ChildProgram> members = new ArrayList<>();
 
   /** When each killed process ended. */
-  private final Map<ChildJvm, Long> killedAtNanos = new HashMap<>();
+  private final Map<ChildProgram, Long> killedAtNanos = new HashMap<>();
 
   /** The time in which a process worked on a shard. */
   private record Work(int shard, long beganNanos, long endedNanos) {}
 
   @AfterEach
   void end() {
-    members.forEach(ChildJvm::close);
+    members.forEach(ChildProgram::close);
   }
 
   @Test
@@ -57,10 +58,10 @@ final class ShardedProcessesTest {
   private void theOthersTakeOver(Stores kind) throws IOException {
     try (StartedStore store = kind.start(1)) {
       for (int i = 0; i < MEMBERS; i++) {
-        members.add(ChildJvm.start(temporary, ShardMember.class, store.uri()));
+        members.add(Programs.start(temporary, ShardMember.class, store.uri()));
       }
       awaitShares(40, 40, 40, 40, 40);
-      for (ChildJvm member : members.subList(0, 2)) {
+      for (ChildProgram member : members.subList(0, 2)) {
         // It may work until it has ended.
         member.handle().destroyForcibly();
         member.handle().onExit().join();
@@ -73,7 +74,7 @@ final class ShardedProcessesTest {
 
   private void awaitShares(Integer... sizes) {
     eventually(
-        ChildJvm.BOUND,
+        Programs.BOUND,
         () ->
             assertThat(
                     members.stream()
@@ -87,7 +88,7 @@ final class ShardedProcessesTest {
     return work.endedNanos == Long.MAX_VALUE;
   }
 
-  private List<Work> work(ChildJvm member) {
+  private List<Work> work(ChildProgram member) {
     List<Work> done = new ArrayList<>();
     Map<Integer, Long> begun = new HashMap<>();
     for (String line : member.output().lines().toList()) {

@@ -2,6 +2,7 @@ package io.tenure.drills;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.testkit.server.ChildProgram;
 import io.tenure.testkit.server.KubernetesServer;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
@@ -85,8 +86,8 @@ final class StoresSideBySideTest {
   @NeedsStore("etcd")
   @Execution(ExecutionMode.CONCURRENT)
   void theOutagesAreMeasuredAndPrintedAsATable() throws IOException, InterruptedException {
-    try (ChildJvm measurement =
-        ChildJvm.start(
+    try (ChildProgram measurement =
+        Programs.start(
             temporary, Availability.class, "--stores", "etcd", "--runs", "1", "--ttl", "10s")) {
       assertThat(measurement.exitCode()).as(measurement.output()).isZero();
       assertThat(measurement.output().lines().filter(line -> line.startsWith("| etcd | 10 s | ")))
@@ -103,7 +104,7 @@ final class StoresSideBySideTest {
 
   private void assertThatTheDrillPasses(String store, String... options)
       throws IOException, InterruptedException {
-    try (ChildJvm drill = ChildJvm.start(temporary, Drill.class, options)) {
+    try (ChildProgram drill = Programs.start(temporary, Drill.class, options)) {
       assertThat(drill.exitCode()).as(drill.output()).isZero();
       assertThat(drill.output())
           .contains(store, "REFUSED it", "All 11 checks passed.")

@@ -12,7 +12,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
@@ -24,6 +27,8 @@ public final class ChildProgram implements AutoCloseable {
   private final Process process;
   private final Path errors;
   private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
+  private final Queue<String> printed = new ConcurrentLinkedQueue<>();
+  private final CompletableFuture<Void> allRead = new CompletableFuture<>();
   private boolean paused;
 
   private ChildProgram(Process process, Path errors) {
@@ -52,37 +57,99 @@ public final class ChildProgram implements AutoCloseable {
    */
   public static ChildProgram start(
       Class<?> main, List<String> arguments, Map<String, String> environment) {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx128m"));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
-    command.addAll(arguments);
-    ProcessBuilder builder = new ProcessBuilder(command);
+    ProcessBuilder builder = new ProcessBuilder(command(List.of(), main, arguments));
     builder.environment().putAll(environment);
+    return start(builder);
+  }
+
+  /**
+   * Starts a prepared process. Its error stream goes to a file beside the servers' logs, unless the
+   * builder redirects it.
+   *
+   * @param builder usually has a {@link #command}
+   * @return the process
+   */
+  public static ChildProgram start(ProcessBuilder builder) {
     Path errors = Directories.servers().resolve("child-programs.log");
     try {
-      Files.createDirectories(errors.getParent());
-      ChildProgram program =
-          new ChildProgram(
-              ChildProcesses.start(
-                  builder.redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))),
-              errors);
+      if (builder.redirectError().equals(ProcessBuilder.Redirect.PIPE)) {
+        Files.createDirectories(errors.getParent());
+        builder.redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()));
+      }
+      ChildProgram program = new ChildProgram(ChildProcesses.start(builder), errors);
       Thread reader = new Thread(program::read, "testkit-child-program");
       reader.setDaemon(true);
       reader.start();
       return program;
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot start " + main, e);
+      throw new UncheckedIOException("cannot start a child program", e);
     }
+  }
+
+  /**
+   * Returns the command that runs a program in a small JVM with the class path of this JVM.
+   *
+   * @param options for the JVM; they can also raise its heap of 128 MB
+   * @param main has the main method
+   * @param arguments the program's arguments
+   * @return the words of the command
+   */
+  public static List<String> command(List<String> options, Class<?> main, List<String> arguments) {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx128m"));
+    command.addAll(options);
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+    command.addAll(arguments);
+    return command;
   }
 
   private void read() {
     try (BufferedReader output =
         new BufferedReader(new InputStreamReader(process.getInputStream(), UTF_8))) {
-      output.lines().forEach(lines::add);
-    } catch (IOException | UncheckedIOException e) {
+      for (String line = output.readLine(); line != null; line = output.readLine()) {
+        printed.add(line);
+        lines.add(line);
+      }
+    } catch (IOException e) {
       lines.add("its output cannot be read: " + e);
+    } finally {
+      allRead.complete(null);
     }
+  }
+
+  /**
+   * Returns what the program has printed so far.
+   *
+   * @return all complete lines, including those that {@link #line()} has returned
+   */
+  public String output() {
+    return String.join("\n", printed);
+  }
+
+  /**
+   * Waits for the end of the program and of its output.
+   *
+   * @return its exit code
+   * @throws IllegalStateException if the program does not end within five minutes
+   * @throws InterruptedException if the thread is interrupted
+   */
+  public int exitCode() throws InterruptedException {
+    if (!process.waitFor(5, TimeUnit.MINUTES)) {
+      throw new IllegalStateException(
+          "process " + process.pid() + " does not end; it printed: " + output());
+    }
+    allRead.join();
+    return process.exitValue();
+  }
+
+  /**
+   * Returns the program's process, for signals that the caller does not wait for.
+   *
+   * @return the handle, which leaves the program's output readable
+   */
+  public ProcessHandle handle() {
+    return process.toHandle();
   }
 
   /**

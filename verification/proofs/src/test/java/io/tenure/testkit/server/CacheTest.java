@@ -39,18 +39,19 @@ class CacheTest {
   void theFirstCallerFetchesAndOthersFindTheCompleteResult() throws Exception {
     String cache = directory.toString();
     ExecutorService threads = Executors.newFixedThreadPool(2);
-    try (ChildJvm one = ChildJvm.start(Main.class, List.of(), cache);
-        ChildJvm two = ChildJvm.start(Main.class, List.of(), cache)) {
-      Stream.of(one, two).forEach(ChildJvm::line);
-      one.proceed();
-      two.proceed();
+    try (ChildProgram one = ChildProgram.start(Main.class, List.of(cache));
+        ChildProgram two = ChildProgram.start(Main.class, List.of(cache))) {
+      Stream.of(one, two).forEach(ChildProgram::line);
+      one.writeLine("");
+      two.writeLine("");
       List<CompletableFuture<String>> here =
           Stream.generate(() -> CompletableFuture.supplyAsync(() -> get(cache), threads))
               .limit(2)
               .toList();
       List<String> printed =
           Stream.concat(
-                  Stream.of(one, two).map(ChildJvm::line), here.stream().map(Eventually::answer))
+                  Stream.of(one, two).map(ChildProgram::line),
+                  here.stream().map(Eventually::answer))
               .toList();
 
       assertThat(printed).hasSize(4);

@@ -14,20 +14,20 @@ import org.junit.jupiter.api.Test;
 class OrphansTest {
   @Test
   void serversEndWithAJvmThatEnds() throws Exception {
-    try (ChildJvm jvm = jvm()) {
+    try (ChildProgram jvm = jvm()) {
       ProcessHandle server = server(jvm);
-      jvm.proceed();
-      jvm.awaitEnd();
+      jvm.writeLine("");
+      jvm.exitCode();
       assertEnds(server);
     }
   }
 
   @Test
   void serversEndWithAJvmThatIsKilledWhereTheKernelCanBeAsked() throws Exception {
-    try (ChildJvm jvm = jvm()) {
+    try (ChildProgram jvm = jvm()) {
       ProcessHandle server = server(jvm);
       throughout(Duration.ofMillis(300), () -> assertThat(server.isAlive()).isTrue());
-      jvm.kill();
+      jvm.close();
       if (Programs.onPath("setpriv").isPresent()) {
         assertEnds(server);
       } else {
@@ -44,12 +44,14 @@ class OrphansTest {
     }
   }
 
-  private static ChildJvm jvm() throws Exception {
+  private static ChildProgram jvm() throws Exception {
     Path servers = Directories.servers().resolve("orphans");
-    return ChildJvm.start(Main.class, List.of("-Dtenure.servers.dir=" + servers));
+    List<String> options = List.of("-Dtenure.servers.dir=" + servers);
+    return ChildProgram.start(
+        new ProcessBuilder(ChildProgram.command(options, Main.class, List.of())));
   }
 
-  private static ProcessHandle server(ChildJvm jvm) {
+  private static ProcessHandle server(ChildProgram jvm) {
     return ProcessHandle.of(Long.parseLong(jvm.line())).orElseThrow();
   }
 

@@ -27,11 +27,11 @@ class PortsTest {
   @Test
   void jvmsThatStartServersAtTheSameTimeTakeDifferentPorts() throws Exception {
     Path file = directory.resolve("ports");
-    try (ChildJvm one = ChildJvm.start(Main.class, List.of(), file.toString());
-        ChildJvm two = ChildJvm.start(Main.class, List.of(), file.toString())) {
-      Stream.of(one, two).forEach(ChildJvm::line);
-      one.proceed();
-      two.proceed();
+    try (ChildProgram one = ChildProgram.start(Main.class, List.of(file.toString()));
+        ChildProgram two = ChildProgram.start(Main.class, List.of(file.toString()))) {
+      Stream.of(one, two).forEach(ChildProgram::line);
+      one.writeLine("");
+      two.writeLine("");
       List<Integer> taken = new ArrayList<>(take(new Ports(file, FIRST, LAST)));
       Stream.of(one, two)
           .flatMap(jvm -> Stream.of(jvm.line().split(" ")))
