@@ -39,8 +39,8 @@ public final class Availability {
 
   private static boolean run(PrintStream out, Cleanup cleanup, String... args) throws Exception {
     AvailabilityArguments arguments = AvailabilityArguments.parse(args);
-    if (arguments.help()) {
-      out.print(AvailabilityArguments.HELP);
+    if (arguments.help) {
+      out.print(arguments.usage());
       return true;
     }
     return new Availability(arguments, out, cleanup).run();
@@ -72,10 +72,10 @@ public final class Availability {
     LedgerServer server = cleanup.add(LedgerServer.start());
     new Ledger(server.url(), server.password(), false).create();
     List<MeasuredStore> stores = new ArrayList<>();
-    for (Stores kind : arguments.stores()) {
+    for (Stores kind : arguments.stores) {
       StartedStore store = cleanup.add(kind.start(SERVERS));
       for (Duration ttl : ttls(store.uri())) {
-        stores.add(new MeasuredStore(store, ttl, arguments.runs(), server, cleanup, out));
+        stores.add(new MeasuredStore(store, ttl, arguments.runs, server, cleanup, out));
       }
     }
     return stores;
@@ -84,9 +84,9 @@ public final class Availability {
   /** By default, the shortest TTL and the default one. */
   private List<Duration> ttls(String uri) {
     Traits traits = Stores.connect(uri).traits();
-    return arguments.ttls().isEmpty()
+    return arguments.ttls.isEmpty()
         ? List.of(traits.minTtl(), traits.defaultTtl())
-        : arguments.ttls();
+        : List.copyOf(arguments.ttls);
   }
 
   /** One step of the measurement of one store. */

@@ -1,46 +1,50 @@
 package io.tenure.drills;
 
-import io.tenure.cli.CommandLine;
-import io.tenure.cli.Durations;
 import java.time.Duration;
-import java.util.List;
-import java.util.stream.Stream;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/**
- * The arguments of the measurement.
- *
- * @param stores the stores to measure
- * @param runs how often a leader is stopped, and how often one is killed
- * @param ttls the TTLs, or empty for each store's shortest and its default
- * @param help whether to print only the help
- */
-record AvailabilityArguments(List<Stores> stores, int runs, List<Duration> ttls, boolean help) {
-  static final String HELP =
-      """
-      Measures the time without a leader.
+/** The command line of the availability measurement. */
+@Command(
+    header = "Measures the time without a leader.%n",
+    customSynopsis =
+        "mvn -q -Pavailability -pl verification/drills -am package -Davailability.args=\"OPTIONS\"",
+    description = {
+      "%nTwo replicas take part in an election on a cluster of three servers. The program stops,"
+          + " kills and freezes the leader, and measures the time until the other replica leads."
+          + " Then it kills the leader of the store itself, and measures how long the replicas"
+          + " have no leader, how long no free name is granted, and how long a pending acquire"
+          + " waits. It prints the results as a table.",
+      "%nWith the defaults, a run takes about half an hour.%n"
+    },
+    footer = "%nExit code: 0 if everything was measured, 1 if not, 2 if the options are invalid.")
+final class AvailabilityArguments extends Arguments {
+  private static final int MAX_RUNS = 9999;
 
-      On clusters of three servers, two replicas take part in an election. The leader is
-      stopped in good order, killed, and frozen, and the time until the other one leads is
-      measured. Then the leader of the store itself is killed, and three times are measured:
-      without a leader of the replicas, without a grant of any free name, and until an acquire
-      that was pending at that moment is granted. The result is printed as a table.
+  @Option(
+      names = "--stores",
+      paramLabel = "NAME",
+      split = ",",
+      description = "The stores to measure: etcd, consul or zookeeper. The default is all three.")
+  Set<Stores> stores = new LinkedHashSet<>(Stores.clusters());
 
-        mvn -q -Pavailability -pl verification/drills -am package -Davailability.args="OPTIONS"
+  @Option(
+      names = "--runs",
+      paramLabel = "NUMBER",
+      description =
+          "How often the leader is stopped, and how often it is killed. The slower measurements"
+              + " run a quarter as often. The default is 20.")
+  int runs = 20;
 
-        --stores NAMES  the stores: %s, or several separated by commas (default: all)
-        --runs NUMBER   the number of stops and of kills; a quarter as many of the others,
-                        which take longer (default: 20, and so 5 of those)
-        --ttl DURATION  the TTL, such as 8s, or several separated by commas (default: the
-                        store's shortest and its default)
-        --help          show this
-
-      With the defaults it takes about half an hour. The servers are started like the tests'.
-
-      Exit code: 0 if everything was measured, 1 if not, 2 if the options are invalid.
-      """
-          .formatted(Stores.names(Stores.clusters()));
-
-  private static final int USUAL_RUNS = 20;
+  @Option(
+      names = "--ttl",
+      paramLabel = "DURATION",
+      split = ",",
+      description =
+          "The TTLs to measure, such as 8s. The default is each store's minimum and default TTL.")
+  Set<Duration> ttls = new LinkedHashSet<>();
 
   /**
    * Reads the arguments.
@@ -48,39 +52,12 @@ record AvailabilityArguments(List<Stores> stores, int runs, List<Duration> ttls,
    * @throws IllegalArgumentException with a message for the user, if they are invalid
    */
   static AvailabilityArguments parse(String... args) {
-    List<Stores> stores = Stores.clusters();
-    int runs = USUAL_RUNS;
-    List<Duration> ttls = List.of();
-    boolean help = false;
-    CommandLine line = new CommandLine(args);
-    while (line.hasNext()) {
-      String option = line.next();
-      switch (option) {
-        case "--stores" ->
-            stores =
-                words(line.valueOf(option))
-                    .map(name -> Stores.named(name, Stores.clusters()))
-                    .distinct()
-                    .toList();
-        case "--runs" -> runs = number(line.valueOf(option));
-        case "--ttl" ->
-            ttls = words(line.valueOf(option)).map(Durations::parse).distinct().toList();
-        case "--help" -> help = true;
-        default -> throw CommandLine.unknown(option);
-      }
-    }
-    return new AvailabilityArguments(stores, runs, ttls, help);
-  }
-
-  private static Stream<String> words(String list) {
-    return Stream.of(list.split(",", -1)).map(String::strip);
-  }
-
-  private static int number(String text) {
-    if (!text.matches("[1-9][0-9]{0,3}")) {
+    AvailabilityArguments arguments = new AvailabilityArguments();
+    arguments.read(args);
+    if (arguments.runs < 1 || arguments.runs > MAX_RUNS) {
       throw new IllegalArgumentException(
-          "the number of runs is 1 to 9999, but this is '" + text + "'");
+          "the number of runs is 1 to " + MAX_RUNS + ", but this is " + arguments.runs);
     }
-    return Integer.parseInt(text);
+    return arguments;
   }
 }

@@ -25,8 +25,8 @@ public final class Chaos {
 
   private static boolean run(PrintStream out, String... args) throws Exception {
     ChaosArguments arguments = ChaosArguments.parse(args);
-    if (arguments.help()) {
-      out.print(ChaosArguments.HELP);
+    if (arguments.help) {
+      out.print(arguments.usage());
       return true;
     }
     if (!Isolation.isInside()) {
@@ -43,12 +43,12 @@ public final class Chaos {
     List<String> findings = new ArrayList<>();
     StringBuilder table = new StringBuilder(ChaosReport.TABLE_HEAD);
     for (Store store : arguments.stores()) {
-      out.printf("%s, seed %d%n", store.title(), arguments.seed());
+      out.printf("%s, seed %d%n", store.title(), arguments.seed);
       Traits traits = Stores.connect(store.id() + "://127.0.0.1:1").traits();
-      Path histories = Path.of("target", "chaos", store.id() + "-" + arguments.seed());
+      Path histories = Path.of("target", "chaos", store.id() + "-" + arguments.seed);
       ChaosReport report =
           new ChaosRun(store, traits, ttl(traits), ChaosClient.class, out)
-              .run(network, arguments.duration(), arguments.seed(), histories.toAbsolutePath());
+              .run(network, arguments.duration, arguments.seed, histories.toAbsolutePath());
       out.printf("%n%s%n", report.summary());
       table.append(report.rows());
       report.violations().forEach(text -> findings.add("VIOLATION  " + text));

@@ -43,8 +43,8 @@ public final class Drill {
 
   private static boolean run(PrintStream out, Cleanup cleanup, String... args) throws Exception {
     DrillArguments arguments = DrillArguments.parse(args);
-    if (arguments.help()) {
-      out.print(DrillArguments.HELP);
+    if (arguments.help) {
+      out.print(arguments.usage());
       return true;
     }
     return new Drill(arguments, out, cleanup).run();
@@ -53,17 +53,17 @@ public final class Drill {
   /** Returns whether every check passed. */
   private boolean run() throws Exception {
     Optional<RunningStore> started = startStore();
-    String store = started.map(RunningStore::uri).or(arguments::store).orElseThrow();
+    String store = started.map(RunningStore::uri).or(() -> arguments.store).orElseThrow();
     Traits traits = traits(store);
-    Duration ttl = arguments.ttl().orElse(max(SHORT_TTL, traits.minTtl()));
+    Duration ttl = arguments.ttl.orElse(max(SHORT_TTL, traits.minTtl()));
     String origin = started.map(running -> ", " + running.description()).orElse("");
     introduce(store + origin, ttl, traits.worstExpiry(ttl));
     LedgerServer server = cleanup.add(LedgerServer.start());
-    Ledger ledger = new Ledger(server.url(), server.password(), arguments.guarded());
+    Ledger ledger = new Ledger(server.url(), server.password(), !arguments.unguarded);
     ledger.create();
     String namespace = "tenure-drill-" + Long.toHexString(ThreadLocalRandom.current().nextLong());
     ReplicaSettings settings =
-        new ReplicaSettings("", store, namespace, ttl, server.url(), arguments.guarded());
+        new ReplicaSettings("", store, namespace, ttl, server.url(), !arguments.unguarded);
     Timeline timeline = new Timeline(out);
     History history = new History(timeline::print);
     cleanup.add(QueueObserver.start(settings, history));
@@ -77,13 +77,13 @@ public final class Drill {
   }
 
   private Optional<RunningStore> startStore() throws IOException, InterruptedException {
-    if (arguments.store().isPresent()) {
+    if (arguments.store.isPresent()) {
       return Optional.empty();
     }
     return Optional.of(
         cleanup.add(
-            arguments.start().isPresent()
-                ? arguments.start().get().startOne()
+            arguments.start.isPresent()
+                ? arguments.start.get().startOne()
                 : EmbeddedZooKeeper.start()));
   }
 
@@ -102,7 +102,7 @@ public final class Drill {
         store,
         ttl.toMillis(),
         crash.toMillis(),
-        arguments.guarded() ? "behind a JdbcFencingGuard" : "WITHOUT A GUARD");
+        arguments.unguarded ? "WITHOUT A GUARD" : "behind a JdbcFencingGuard");
   }
 
   private boolean judge(List<Check> checks) {

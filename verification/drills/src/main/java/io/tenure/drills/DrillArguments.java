@@ -1,64 +1,64 @@
 package io.tenure.drills;
 
-import io.tenure.cli.CommandLine;
-import io.tenure.cli.Durations;
 import io.tenure.spi.StoreAddress;
 import io.tenure.spi.StoreProvider;
 import java.time.Duration;
 import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/**
- * The arguments of the drill.
- *
- * @param store the URI of a running store
- * @param start a store to start in separate processes; if neither is given, a ZooKeeper is started
- *     in the drill's process
- * @param ttl the TTL of each replica's session, or empty for a short one
- * @param guarded whether the ledger is guarded
- * @param help whether to print only the help
- */
-record DrillArguments(
-    Optional<String> store,
-    Optional<Stores> start,
-    Optional<Duration> ttl,
-    boolean guarded,
-    boolean help) {
-  static final String HELP =
-      """
-      Three replicas, one singleton task, one guarded ledger.
+/** The command line of the drill. */
+@Command(
+    name = "examples/drill",
+    header = "Three replicas, one singleton task, one guarded ledger.%n",
+    description = {
+      "%nThe drill starts three processes that take part in one election. The leader writes to a"
+          + " ledger. The drill kills the leader, freezes the next leader before a write, resumes"
+          + " it when another replica leads, and stops a third leader cleanly. Then it checks that"
+          + " no pending write of a former leader reached the ledger. It needs the shell sh to"
+          + " freeze a process.",
+      "%nWithout options, the drill starts ZooKeeper in its own process.%n"
+    },
+    footer = "%nExit code: 0 if every check passed, 1 if not, 2 if the options are invalid.")
+final class DrillArguments extends Arguments {
+  @Option(
+      names = "--store",
+      paramLabel = "URI",
+      description = {
+        "Use a running store that needs no authentication:",
+        "  etcd://127.0.0.1:2379,127.0.0.1:22379",
+        "  consul://127.0.0.1:8500",
+        "  kubernetes://127.0.0.1:8001/namespace (kubectl proxy)",
+        "  postgresql://127.0.0.1:5432/database",
+        "  zookeeper://127.0.0.1:2181",
+        "Add ?tick=2s if ZooKeeper's tickTime is not the usual 3 s."
+      })
+  Optional<String> store = Optional.empty();
 
-      The drill starts three processes that take part in one election. The leader
-      writes to a ledger. The drill kills the leader, freezes the next one before a write,
-      resumes it when another one leads, and stops a third one in good order. Then it checks
-      that no pending write of a former leader reached the ledger. It needs a shell,
-      sh, for the signals that freeze a process.
+  @Option(
+      names = "--start",
+      paramLabel = "NAME",
+      description =
+          "Start a server for this run: etcd, consul, zookeeper, postgresql or kubernetes. The"
+              + " drill finds it as the tests do: through a variable such as TENURE_ETCD, in a"
+              + " container, on the PATH, or in Debian's package, which it unpacks but does not"
+              + " install. Go builds the API server of Kubernetes, which takes ten minutes the"
+              + " first time.")
+  Optional<Stores> start = Optional.empty();
 
-        examples/drill OPTIONS
+  @Option(
+      names = "--ttl",
+      paramLabel = "DURATION",
+      description =
+          "The TTL of the replicas' sessions, such as 8s or 1500ms. The default is 4s, or the"
+              + " store's minimum if that is longer. Consul's minimum is 10s, and its sessions can"
+              + " last twice their TTL.")
+  Optional<Duration> ttl = Optional.empty();
 
-      Without options it starts a ZooKeeper in its own process. For another store:
-
-        --store URI     use a running one without authentication:
-                          etcd://127.0.0.1:2379,127.0.0.1:22379
-                          consul://127.0.0.1:8500
-                          kubernetes://127.0.0.1:8001/namespace (kubectl proxy)
-                          postgresql://127.0.0.1:5432/database
-                          zookeeper://127.0.0.1:2181 (with ?tick=2s at the end if its tickTime
-                          is not ZooKeeper's usual 3 s)
-        --start NAME    start a server for this run: %s.
-                        It is found as for the tests: from TENURE_ETCD and the like in the
-                        environment, in a container, from the PATH, or from Debian's package,
-                        which is unpacked and not installed
-                        Go builds Kubernetes' API server, in ten minutes the first time
-        --ttl DURATION  the TTL of the replicas' sessions, such as 8s or 1500ms (the default
-                        is 4s, or the shortest that the store allows if that is longer: 10s on
-                        Consul, where sessions may expire after twice that)
-        --unguarded     omit the guard: the late write is accepted, the checks
-                        fail, and the exit code is 1
-        --help          show this
-
-      Exit code: 0 if every check passed, 1 if not, 2 if the options are invalid.
-      """
-          .formatted(Stores.startableNames());
+  @Option(
+      names = "--unguarded",
+      description = "Omit the guard. The ledger accepts the late write, and the checks fail.")
+  boolean unguarded;
 
   /**
    * Reads the arguments.
@@ -66,31 +66,22 @@ record DrillArguments(
    * @throws IllegalArgumentException with a message for the user, if they are invalid
    */
   static DrillArguments parse(String... args) {
-    Optional<String> store = Optional.empty();
-    Optional<Stores> start = Optional.empty();
-    Optional<Duration> ttl = Optional.empty();
-    boolean guarded = true;
-    boolean help = false;
-    CommandLine line = new CommandLine(args);
-    while (line.hasNext()) {
-      String option = line.next();
-      switch (option) {
-        case "--store" -> store = Optional.of(sharedStore(line.valueOf(option)));
-        case "--start" -> start = Optional.of(Stores.startable(line.valueOf(option)));
-        case "--ttl" -> ttl = Optional.of(Durations.parse(line.valueOf(option)));
-        case "--unguarded" -> guarded = false;
-        case "--help" -> help = true;
-        default -> throw CommandLine.unknown(option);
-      }
-    }
-    if (store.isPresent() && start.isPresent()) {
+    DrillArguments arguments = new DrillArguments();
+    arguments.read(args);
+    arguments.store.ifPresent(DrillArguments::requireShared);
+    if (arguments.store.isPresent() && arguments.start.isPresent()) {
       throw new IllegalArgumentException(
           "--store uses a running store and --start starts one: use only one of the two");
     }
-    return new DrillArguments(store, start, ttl, guarded, help);
+    return arguments;
   }
 
-  private static String sharedStore(String uri) {
+  @Override
+  Stores store(String name) {
+    return Stores.startable(name);
+  }
+
+  private static void requireShared(String uri) {
     StoreAddress store = Stores.parse(uri);
     StoreProvider provider =
         store.provider().orElseThrow(() -> store.unknown(StoreProvider::isShared));
@@ -99,6 +90,5 @@ record DrillArguments(
           "the drill's replicas are separate processes, and only one process can use a store in"
               + " memory");
     }
-    return uri;
   }
 }

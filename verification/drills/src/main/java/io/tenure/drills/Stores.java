@@ -86,11 +86,7 @@ enum Stores {
                         + "'"));
   }
 
-  static String startableNames() {
-    return names(List.of(values()));
-  }
-
-  static String names(List<Stores> kinds) {
+  private static String names(List<Stores> kinds) {
     return kinds.stream().map(Stores::scheme).collect(Collectors.joining(", "));
   }
 

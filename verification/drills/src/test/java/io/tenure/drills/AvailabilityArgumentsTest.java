@@ -12,21 +12,22 @@ final class AvailabilityArgumentsTest {
   @Test
   void withoutArgumentsEveryStoreIsMeasuredTwentyTimes() {
     AvailabilityArguments arguments = AvailabilityArguments.parse();
-    assertThat(arguments.stores()).containsExactly(Stores.ETCD, Stores.CONSUL, Stores.ZOOKEEPER);
-    assertThat(arguments.runs()).isEqualTo(20);
-    assertThat(arguments.ttls()).isEmpty();
-    assertThat(arguments.help()).isFalse();
+    assertThat(arguments.stores).containsExactly(Stores.ETCD, Stores.CONSUL, Stores.ZOOKEEPER);
+    assertThat(arguments.runs).isEqualTo(20);
+    assertThat(arguments.ttls).isEmpty();
+    assertThat(arguments.help).isFalse();
   }
 
   @Test
   void everyOptionIsRead() {
     AvailabilityArguments arguments =
         AvailabilityArguments.parse("--stores", "zookeeper,etcd", "--runs", "3", "--ttl", "4s,15s");
-    assertThat(arguments.stores()).containsExactly(Stores.ZOOKEEPER, Stores.ETCD);
-    assertThat(arguments.runs()).isEqualTo(3);
-    assertThat(arguments.ttls()).containsExactly(Duration.ofSeconds(4), Duration.ofSeconds(15));
-    assertThat(AvailabilityArguments.parse("--help").help()).isTrue();
-    assertThat(AvailabilityArguments.HELP).contains("--stores", "--runs", "--ttl", "Exit code");
+    assertThat(arguments.stores).containsExactly(Stores.ZOOKEEPER, Stores.ETCD);
+    assertThat(arguments.runs).isEqualTo(3);
+    assertThat(arguments.ttls).containsExactly(Duration.ofSeconds(4), Duration.ofSeconds(15));
+    assertThat(AvailabilityArguments.parse("--help").help).isTrue();
+    assertThat(AvailabilityArguments.parse().usage())
+        .contains("--stores", "--runs", "--ttl", "Exit code");
   }
 
   @ParameterizedTest
@@ -35,12 +36,11 @@ final class AvailabilityArgumentsTest {
       textBlock =
           """
           --stores memory | can be started here is one of etcd, consul, zookeeper
-          --stores etcd,  | can be started here is one of
           --stores postgresql | can be started here is one of etcd, consul, zookeeper, but
           --runs 0        | the number of runs is 1 to 9999
-          --runs many     | the number of runs is 1 to 9999
+          --runs many     | is not an int
           --ttl 4         | a duration must be a number and a unit
-          --ttl           | the option --ttl needs a value
+          --ttl           | Missing required parameter for option '--ttl'
           --store etcd    | there is no option '--store'
           """)
   void invalidArgumentsAreRefusedWithAMessage(String line, String sentence) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.tenure.testkit.server.Store;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,8 +22,9 @@ class ChaosArgumentsTest {
     ChaosArguments arguments =
         ChaosArguments.parse("--stores", "consul", "--duration", "1200s", "--seed", "7");
 
-    assertThat(arguments)
-        .isEqualTo(new ChaosArguments(List.of(Store.CONSUL), Duration.ofMinutes(20), 7, false));
+    assertThat(arguments.stores()).containsExactly(Store.CONSUL);
+    assertThat(arguments.duration).isEqualTo(Duration.ofMinutes(20));
+    assertThat(arguments.seed).isEqualTo(7);
   }
 
   @ParameterizedTest

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -12,29 +13,29 @@ final class DrillArgumentsTest {
   @Test
   void withoutArgumentsNoServerIsAskedForAndTheLedgerIsGuarded() {
     DrillArguments arguments = DrillArguments.parse();
-    assertThat(arguments.store()).isEmpty();
-    assertThat(arguments.start()).isEmpty();
-    assertThat(arguments.ttl()).isEmpty();
-    assertThat(arguments.guarded()).isTrue();
-    assertThat(arguments.help()).isFalse();
+    assertThat(arguments.store).isEmpty();
+    assertThat(arguments.start).isEmpty();
+    assertThat(arguments.ttl).isEmpty();
+    assertThat(arguments.unguarded).isFalse();
+    assertThat(arguments.help).isFalse();
   }
 
   @Test
   void everyOptionIsRead() {
     DrillArguments arguments =
         DrillArguments.parse("--ttl", "1500ms", "--unguarded", "--store=zookeeper://h:1,i:2/x");
-    assertThat(arguments.store()).contains("zookeeper://h:1,i:2/x");
-    assertThat(arguments.ttl()).contains(Duration.ofMillis(1500));
-    assertThat(arguments.guarded()).isFalse();
-    assertThat(DrillArguments.parse("--start", "zookeeper").start()).contains(Stores.ZOOKEEPER);
-    assertThat(DrillArguments.parse("--help").help()).isTrue();
+    assertThat(arguments.store).contains("zookeeper://h:1,i:2/x");
+    assertThat(arguments.ttl).contains(Duration.ofMillis(1500));
+    assertThat(arguments.unguarded).isTrue();
+    assertThat(DrillArguments.parse("--start", "zookeeper").start).contains(Stores.ZOOKEEPER);
+    assertThat(DrillArguments.parse("--help").help).isTrue();
   }
 
   @Test
   void theHelpListsEveryOptionAndEveryStoreThatCanBeStarted() {
-    assertThat(DrillArguments.HELP)
+    assertThat(DrillArguments.parse().usage())
         .contains("--store", "--start", "--ttl", "--unguarded", "--help", "Exit code")
-        .contains("start a server for this run: " + Stores.startableNames() + ".");
+        .contains(Stream.of(Stores.values()).map(Stores::scheme).toList());
   }
 
   @ParameterizedTest
@@ -43,11 +44,12 @@ final class DrillArgumentsTest {
       textBlock =
           """
           --tll 4s                          | there is no option '--tll'
+          --password=secret                 | there is no option '--password'; see --help
           4s                                | there is no option '4s'
-          --ttl                             | the option --ttl needs a value
+          --ttl                             | Missing required parameter for option '--ttl'
           --ttl soon                        | a duration must be a number and a unit
           --ttl 4h                          | a duration must be a number and a unit
-          --store                           | the option --store needs a value
+          --store                           | Missing required parameter for option '--store'
           --store host:2181                 | 'host:2181' must begin with consul:// or etcd://
           --store oracle://h:1              | 'oracle://h:1' must begin with consul:// or etcd://
           --store memory://                 | only one process can use a store in memory
