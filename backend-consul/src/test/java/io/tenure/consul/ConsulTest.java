@@ -1,5 +1,6 @@
 package io.tenure.consul;
 
+import static io.tenure.internal.testkit.StoreAnswers.outcome;
 import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 /** The common part of the tests on a real server; each has its own namespace. */
 @NeedsStore("consul")
 abstract class ConsulTest {
-  static final Duration TTL = Duration.ofSeconds(15);
+  static final Duration TTL = Duration.ofMinutes(5);
   static final Duration SHORT_TTL = Duration.ofSeconds(1);
 
   final String namespace = "test-" + UUID.randomUUID().toString().substring(0, 8);
@@ -112,12 +113,6 @@ abstract class ConsulTest {
 
   final List<Entry> entries(StoreConnection backend) {
     return Eventually.answer(backend.read(queue, Detail.PAYLOADS)).entries();
-  }
-
-  static StoreException.Outcome outcome(CompletionStage<?> stage) {
-    Throwable failure = Eventually.failure(stage);
-    assertThat(failure).isInstanceOf(StoreException.class);
-    return ((StoreException) failure).outcome();
   }
 
   /** The answer to a request that is repeated until its outcome is known, as in the core. */

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 /** The same contract, on the newest version only, through the application's consul-api client. */
 @NeedsStore("consul")
 @Tag("full")
+@Tag("consul-api")
 class ContractOnConsulApiTest extends BackendContract {
   /** A hundred clients of the contract share this one, so it has more connections than usual. */
   private static final HttpClient HTTP =

@@ -1,5 +1,6 @@
 package io.tenure.consul;
 
+import static io.tenure.internal.testkit.StoreAnswers.outcome;
 import static io.tenure.testkit.Eventually.answer;
 import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -71,11 +72,12 @@ class OutageTest extends ConsulTest {
   @Test
   @Tag("full")
   void afterAnOutageThereIsALeaderLongBeforeTheExpiredSessionWouldEndByItself() throws Exception {
+    Duration ttl = Duration.ofSeconds(15);
     CoordinationClient client =
         closeLater(
             CoordinationClient.builder(ConsulBackend.connect(server.url()))
                 .namespace(namespace)
-                .leaseTtl(TTL)
+                .leaseTtl(ttl)
                 .build());
     LeaderLatch latch = closeLater(client.leaderLatch("x"));
     latch.start();
@@ -88,7 +90,7 @@ class OutageTest extends ConsulTest {
     assertThat(latch.await().token().isNewerThan(lease.token())).isTrue();
     Duration gap = Duration.ofNanos(System.nanoTime() - start);
     System.out.println(gap.toMillis() + " ms from the store's return to the next leader");
-    assertThat(gap).isLessThan(TTL);
+    assertThat(gap).isLessThan(ttl);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.tenure.consul;
 
+import static io.tenure.internal.testkit.StoreAnswers.outcome;
 import static io.tenure.testkit.Eventually.answer;
 import static io.tenure.testkit.Eventually.eventually;
 import static io.tenure.testkit.Eventually.failure;
@@ -37,7 +38,7 @@ class SessionTest extends ConsulTest {
     assertThat(info.get("ServiceChecks").isJsonNull()).isTrue();
     assertThat(info.get("Behavior").getAsString()).isEqualTo("delete");
     assertThat(info.get("LockDelay").getAsLong()).isZero();
-    assertThat(info.get("TTL").getAsString()).isEqualTo("15000ms");
+    assertThat(info.get("TTL").getAsString()).isEqualTo(TTL.toMillis() + "ms");
     assertThat(info.get("Name").getAsString()).isEqualTo("tester");
   }
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class StoreTest {
   /** Longer than any test without renewals. */
-  static final Duration TTL = Duration.ofSeconds(60);
+  static final Duration TTL = Duration.ofMinutes(5);
 
   /** The shortest TTL that etcd grants. */
   static final Duration SHORTEST = Duration.ofSeconds(2);

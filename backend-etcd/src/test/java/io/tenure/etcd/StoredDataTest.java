@@ -1,7 +1,7 @@
 package io.tenure.etcd;
 
 import static io.tenure.etcd.Etcd.bytes;
-import static io.tenure.etcd.Etcd.get;
+import static io.tenure.testkit.Eventually.answer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.etcd.jetcd.ByteSequence;
@@ -59,7 +59,7 @@ class StoredDataTest extends StoredDataContract {
 
     @Override
     public String openSession() {
-      return Long.toHexString(get(etcd.client().getLeaseClient().grant(TTL_SECONDS)).getID());
+      return Long.toHexString(answer(etcd.client().getLeaseClient().grant(TTL_SECONDS)).getID());
     }
 
     @Override
@@ -67,7 +67,7 @@ class StoredDataTest extends StoredDataContract {
       long lease = key.session().map(id -> Long.parseLong(id, 16)).orElse(0L);
       PutOption options = PutOption.builder().withLeaseId(lease).build();
       ByteSequence value = ByteSequence.from(key.value());
-      get(etcd.client().getKVClient().put(bytes(key.key()), value, options));
+      answer(etcd.client().getKVClient().put(bytes(key.key()), value, options));
     }
 
     @Override

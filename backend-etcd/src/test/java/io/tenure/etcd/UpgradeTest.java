@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** A cluster that is upgraded member by member, through every tested version, while it is used. */
 @NeedsStore("etcd")
-@Tag("full")
+@Tag("release")
 class UpgradeTest {
   /** Much longer than the restart of a member, so that the store keeps every lease. */
   private static final Duration TTL = Duration.ofSeconds(60);

@@ -45,11 +45,6 @@ class PostgresClusterTest extends ClusterContract {
       public Duration ttl() {
         return Duration.ofSeconds(10);
       }
-
-      @Override
-      public Duration patientTtl() {
-        return Duration.ofSeconds(90);
-      }
     };
   }
 }

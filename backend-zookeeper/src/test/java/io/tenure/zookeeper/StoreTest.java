@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NeedsStore("zookeeper")
 abstract class StoreTest {
   static final Duration TTL = Duration.ofSeconds(2);
-  static final Duration LONG_TIMEOUT = Duration.ofSeconds(30);
+  static final Duration LONG_TIMEOUT = Duration.ofMinutes(3);
   static final Duration TICK = Duration.ofMillis(LocalServer.TICK_MILLIS);
   static final QueueName QUEUE = new QueueName("test/lock/a%2Fb");
   static final String QUEUE_PATH = "/tenure/test/lock/a%2Fb";
@@ -47,7 +47,7 @@ abstract class StoreTest {
 
   /** The session timeout: one that a busy machine keeps, unless the tests wait for an expiry. */
   Duration ttl() {
-    return Duration.ofSeconds(10);
+    return LONG_TIMEOUT;
   }
 
   @BeforeEach

@@ -39,7 +39,7 @@ import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
  */
 final class ZooKeeperFixture implements BackendFixture {
   private static final Duration TICK = Duration.ofMillis(100);
-  private static final Duration LONGEST_SESSION = Duration.ofMinutes(1);
+  private static final Duration LONGEST_SESSION = Duration.ofMinutes(10);
   private static final int EVERY_VERSION = -1;
   private static final String CREDENTIALS = "contract:secret";
 

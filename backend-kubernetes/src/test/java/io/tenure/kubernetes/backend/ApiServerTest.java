@@ -1,5 +1,6 @@
 package io.tenure.kubernetes.backend;
 
+import static io.tenure.internal.testkit.StoreAnswers.outcome;
 import static io.tenure.testkit.Eventually.answer;
 import static io.tenure.testkit.Eventually.failure;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -8,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import io.tenure.internal.kubernetes.ApiClient;
 import io.tenure.internal.kubernetes.TlsFiles;
-import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.testkit.Eventually;
 import java.net.InetAddress;
@@ -62,10 +62,6 @@ class ApiServerTest {
   @AfterEach
   void stop() {
     http.stop(0);
-  }
-
-  private static Outcome outcome(CompletableFuture<?> request) {
-    return ((StoreException) failure(request)).outcome();
   }
 
   /** A live client would lose its session. */

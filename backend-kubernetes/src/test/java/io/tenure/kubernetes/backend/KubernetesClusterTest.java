@@ -50,11 +50,6 @@ class KubernetesClusterTest extends ClusterContract {
     }
 
     @Override
-    public Duration patientTtl() {
-      return Duration.ofSeconds(60);
-    }
-
-    @Override
     public void close() {
       servers.values().forEach(Cluster::close);
       etcd.close();

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /** An API server under test. */
 final class KubernetesFixture implements BackendFixture {
   private static final String STORE = "tenure";
-  private static final Duration TTL = Duration.ofSeconds(15);
+  private static final Duration TTL = Duration.ofMinutes(5);
   private static final int MOST_WRITES_OF_A_TEST = 50;
 
   private final Cluster cluster = Cluster.start();

@@ -64,10 +64,11 @@ public abstract class BackendContract {
   final void openProbe() {
     Backend backend = fixture.newProbe();
     traits = backend.traits();
-    Duration ttl = traits.defaultTtl();
+    Duration ttl = Clients.longTtl(traits);
+    Duration renewEvery = traits.defaultTtl().dividedBy(4);
     probe =
         backend.open(
-            new ClientSpec("probe", ttl, ttl.dividedBy(4), ttl.dividedBy(10), Eventually.BOUND));
+            new ClientSpec("probe", ttl, renewEvery, fixture.safetyMargin(), Eventually.BOUND));
     // Connects now, so that no test counts it. A store that was restarted may fail at first.
     QueueName queue = new QueueName("contract/probe");
     Eventually.eventually(

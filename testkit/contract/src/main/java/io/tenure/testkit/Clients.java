@@ -3,6 +3,8 @@ package io.tenure.testkit;
 import io.tenure.ClientBuilder;
 import io.tenure.CoordinationClient;
 import io.tenure.CoordinationEvent;
+import io.tenure.spi.Traits;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -11,8 +13,12 @@ import java.util.function.Consumer;
  * Creates the clients of one test, each with faults, a link and a recorder, and closes them all.
  */
 public final class Clients implements AutoCloseable {
+  private static final Duration LONG_TTL = Duration.ofMinutes(2);
+  private static final int DEFAULT_RENEWALS_PER_TTL = 6;
+
   private final BackendFixture fixture;
   private final String namespace;
+  private final Consumer<ClientBuilder> timing;
   private final List<TestClient> members = new CopyOnWriteArrayList<>();
 
   /**
@@ -22,12 +28,33 @@ public final class Clients implements AutoCloseable {
    * @param namespace the clients' namespace
    */
   public Clients(BackendFixture fixture, String namespace) {
+    this(fixture, namespace, settings -> {});
+  }
+
+  private Clients(BackendFixture fixture, String namespace, Consumer<ClientBuilder> timing) {
     this.fixture = fixture;
     this.namespace = namespace;
+    this.timing = timing;
   }
 
   /**
-   * Creates a client with the store's default TTL, which does not expire during a test.
+   * Creates the factory of the contracts. Its clients have {@link #longTtl} in place of the store's
+   * default TTL, but renew their sessions as often as by default.
+   */
+  static Clients longLived(BackendFixture fixture, String namespace, Traits traits) {
+    Duration renewEvery = traits.defaultTtl().dividedBy(DEFAULT_RENEWALS_PER_TTL);
+    return new Clients(
+        fixture, namespace, settings -> settings.leaseTtl(longTtl(traits)).renewEvery(renewEvery));
+  }
+
+  /** Returns the TTL for a session that must not expire, even if the machine stalls. */
+  static Duration longTtl(Traits traits) {
+    return LONG_TTL.compareTo(traits.maxTtl()) < 0 ? LONG_TTL : traits.maxTtl();
+  }
+
+  /**
+   * Creates a client that is not meant to expire. It has the store's default TTL, or a TTL of
+   * minutes in the contracts.
    *
    * @param candidate its id
    * @return the client
@@ -37,7 +64,7 @@ public final class Clients implements AutoCloseable {
   }
 
   /**
-   * Creates a client with the store's default TTL and its own settings.
+   * Creates a client like {@link #join(String)}, with its own settings.
    *
    * @param candidate its id
    * @param settings changes any setting
@@ -54,14 +81,14 @@ public final class Clients implements AutoCloseable {
             // The default is a part of the TTL, for which some tests would wait.
             .safetyMargin(fixture.safetyMargin())
             .onEvent(events);
-    settings.accept(builder);
+    timing.andThen(settings).accept(builder);
     TestClient member = new TestClient(builder.build(), faults, link, events);
     members.add(member);
     return member;
   }
 
   /**
-   * Creates a client with the store's default TTL that renews its session often, so that it soon
+   * Creates a client like {@link #join(String)} that renews its session often, so that it soon
    * detects external changes.
    *
    * @param candidate its id

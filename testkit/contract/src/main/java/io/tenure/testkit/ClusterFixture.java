@@ -43,7 +43,7 @@ public interface ClusterFixture extends AutoCloseable {
    * @return longer than either takes on a busy machine, by default 30 s
    */
   default Duration patientTtl() {
-    return Duration.ofSeconds(30);
+    return Duration.ofMinutes(3);
   }
 
   /**

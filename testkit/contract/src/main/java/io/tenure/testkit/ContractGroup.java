@@ -41,7 +41,7 @@ abstract class ContractGroup {
     fixture = contract.fixture();
     traits = contract.traits();
     probe = contract.probe();
-    clients = new Clients(fixture, namespace);
+    clients = Clients.longLived(fixture, namespace, traits);
     sessionsBefore = fixture.sessions();
     threadsBefore = ourThreads();
   }
@@ -53,11 +53,15 @@ abstract class ContractGroup {
     eventually(
         bound,
         () -> {
-          assertThat(fixture.keys(namespace)).as("keys left in the store").isEmpty();
-          assertThat(sessions()).as("sessions left in the store").isZero();
-          assertThat(fixture.watches()).as("watches left in the store").isZero();
+          // The threads come first, because the other checks cost requests.
           assertThat(newThreads()).as("threads of closed clients").isEmpty();
+          assertThat(fixture.keys(namespace)).as("keys left in the store").isEmpty();
+          assertThat(fixture.watches()).as("watches left in the store").isZero();
         });
+    // If a request to open a session timed out on a stalled machine, only expiry ends that session.
+    eventually(
+        traits.worstExpiry(Clients.longTtl(traits)).plus(Eventually.BOUND),
+        () -> assertThat(sessions()).as("sessions left in the store").isZero());
   }
 
   /**

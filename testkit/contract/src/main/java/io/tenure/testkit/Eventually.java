@@ -16,7 +16,8 @@ public final class Eventually {
   /** The limit for everything that does not depend on a TTL. */
   public static final Duration BOUND = Duration.ofSeconds(60);
 
-  private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+  private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+  private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
   private Eventually() {}
 
@@ -49,7 +50,9 @@ public final class Eventually {
           throw e;
         }
       }
-      pause();
+      // Some assertions send requests. During a long wait, they must not take a core from the
+      // server.
+      pause(Math.min(MIN_PAUSE_NANOS + (System.nanoTime() - start) / 10, MAX_PAUSE_NANOS));
     }
   }
 
@@ -81,7 +84,7 @@ public final class Eventually {
     long start = System.nanoTime();
     while (System.nanoTime() - start < span.toNanos()) {
       call(assertion);
-      pause();
+      pause(MIN_PAUSE_NANOS);
     }
   }
 
@@ -140,11 +143,11 @@ public final class Eventually {
     }
   }
 
-  private static void pause() {
+  private static void pause(long nanos) {
     if (Thread.interrupted()) {
       Thread.currentThread().interrupt();
       throw new AssertionError("interrupted while waiting");
     }
-    LockSupport.parkNanos(STEP_NANOS);
+    LockSupport.parkNanos(nanos);
   }
 }

@@ -269,7 +269,8 @@ abstract class FaultContract extends ContractGroup {
 
   @Test
   void tryAcquireOnAnUnreachableStoreFailsInsteadOfReturningEmpty() {
-    TestClient a = withShortTimeout("a");
+    // The store may still open the session that this client gives up on, and it has to expire.
+    TestClient a = clients.joinShortLived("a", it -> it.requestTimeout(REQUEST_TIMEOUT));
     a.cutOff();
     assertThatExceptionOfType(BackendUnavailableException.class)
         .isThrownBy(() -> a.lock("x").tryAcquire());

@@ -32,7 +32,7 @@ abstract class FencingScenario {
   FencingScenario(FencingScenarioContract contract) {
     this.contract = contract;
     fixture = contract.fixture();
-    clients = new Clients(fixture, namespace);
+    clients = Clients.longLived(fixture, namespace, fixture.newBackend().traits());
   }
 
   @AfterEach

@@ -138,10 +138,7 @@ abstract class LateWriteScenario extends FencingScenario {
     return clients.join(
         candidate,
         settings ->
-            settings
-                .leaseTtl(Duration.ofSeconds(50))
-                .renewEvery(Duration.ofSeconds(10))
-                .requestTimeout(Duration.ofSeconds(40)));
+            settings.renewEvery(Duration.ofSeconds(10)).requestTimeout(Duration.ofSeconds(40)));
   }
 
   private String onlyEntry(QueueName queue) {

@@ -33,7 +33,7 @@ abstract class LongQueueContract extends SpiGroup {
 
   @BeforeEach
   void openSessions() {
-    connection = open(fixture.newBackend(), traits.defaultTtl());
+    connection = open(fixture.newBackend(), Clients.longTtl(traits));
     waiters = answer(connection.openSession());
     others = session();
   }

@@ -40,7 +40,7 @@ abstract class SpiGroup extends ContractGroup {
 
   /** A session with the store's default TTL. */
   final StoreSession session() {
-    return session(fixture.newBackend(), traits.defaultTtl());
+    return session(fixture.newBackend(), Clients.longTtl(traits));
   }
 
   final Link newLink() {

@@ -38,7 +38,7 @@ abstract class StoreContract extends SpiGroup {
     Backend backend = fixture.newBackend();
     StoreConnection connection = open(backend, fixture.ttl());
     StoreSession one = answer(connection.openSession());
-    StoreSession other = session(backend, traits.defaultTtl());
+    StoreSession other = session(backend, Clients.longTtl(traits));
     Enqueued first = enqueue(one);
     Enqueued second = enqueue(other);
     connection.close();
