@@ -15,25 +15,36 @@ final class PublishedArtifactsTest {
   private static final Path ROOT = Path.of("../..");
   private static final Pattern MODULE = Pattern.compile("<module>(.+?)</module>");
   private static final Pattern ARTIFACT = Pattern.compile("<artifactId>(tenure-.+?)</artifactId>");
+  private static final Pattern EXCLUDED = Pattern.compile("<artifact>(.+?)</artifact>");
 
   /** A module names either only to skip it. */
   private static final Pattern NOT_PUBLISHED = Pattern.compile("maven[.-]deploy[.-](skip|plugin)");
 
   @Test
-  void theBomListsThem() throws IOException {
-    List<String> published = new ArrayList<>();
-    for (String module : all(MODULE, pom("."))) {
-      String pom = pom(module);
-      if (!module.equals("bom") && !NOT_PUBLISHED.matcher(pom).find()) {
-        assertThat(pom).as("what Maven Central needs").contains("<name>", "<description>");
-        published.add(all(ARTIFACT, pom.substring(pom.indexOf("</parent>"))).get(0));
-      }
-    }
+  void theBomListsThePublishedArtifacts() throws IOException {
+    List<String> published = artifacts(true);
     assertThat(published).contains("tenure-core").doesNotContain("tenure-examples");
 
     String managed = pom("bom");
     assertThat(all(ARTIFACT, managed.substring(managed.indexOf("<dependencyManagement>"))))
         .containsExactlyInAnyOrderElementsOf(published);
+  }
+
+  @Test
+  void aReleaseExcludesAllOtherArtifacts() throws IOException {
+    assertThat(all(EXCLUDED, pom("bom"))).containsExactlyInAnyOrderElementsOf(artifacts(false));
+  }
+
+  private static List<String> artifacts(boolean published) throws IOException {
+    List<String> artifacts = new ArrayList<>();
+    for (String module : all(MODULE, pom("."))) {
+      String pom = pom(module);
+      if (!module.equals("bom") && NOT_PUBLISHED.matcher(pom).find() != published) {
+        assertThat(pom).as("what Maven Central needs").contains("<name>", "<description>");
+        artifacts.add(all(ARTIFACT, pom.substring(pom.indexOf("</parent>"))).get(0));
+      }
+    }
+    return artifacts;
   }
 
   private static String pom(String module) throws IOException {
