@@ -27,11 +27,11 @@
     <module>testkit/contract</module>
     <!-- A parallel build starts modules in this order: first those that others wait for, the slowest one first. -->
     <module>backend-zookeeper</module>
+    <module>integrations/kubernetes</module>
+    <module>backend-kubernetes</module>
     <module>backend-etcd</module>
     <module>backend-consul</module>
     <module>backend-postgresql</module>
-    <module>integrations/kubernetes</module>
-    <module>backend-kubernetes</module>
     <module>integrations/micrometer</module>
     <module>verification/proofs</module>
     <module>integrations/servlet</module>
@@ -109,15 +109,18 @@
     <!-- The JVM's second compiler would take half of a quick run's CPU time, and pay back only in a long one. -->
     <surefire.compiler>-XX:TieredStopAtLevel=1</surefire.compiler>
 
+    <!-- The phase in which the availability measurement or the chaos test runs. -->
+    <drills.phase>none</drills.phase>
+
     <!-- Reading every class of every library takes as long as compiling all modules. -->
     <dependencies.unchecked>true</dependencies.unchecked>
 
     <!--
-      Tests tagged "full" run only with -Pfull. A backend's module names in tests.elsewhere what the quick suite runs on
-      another store.
+      Tests with the tag "full" run with -Pfull, and tests with the tag "release" run in .ci/release. In tests.elsewhere,
+      a backend's module names the tests that the quick suite runs only on the in-memory store.
     -->
     <tests.elsewhere/>
-    <tests.excluded>full,${tests.elsewhere}</tests.excluded>
+    <tests.excluded>full,release,${tests.elsewhere}</tests.excluded>
   </properties>
 
   <dependencyManagement>
@@ -495,13 +498,8 @@
                 <goal>test</goal>
               </goals>
               <configuration>
+                <groups>safety &amp; !consul-api</groups>
                 <reportNameSuffix>oldest</reportNameSuffix>
-                <includes>
-                  <include>**/*AssumptionsTest.java</include>
-                  <include>**/*ClusterTest.java</include>
-                  <include>**/*ContractTest.java</include>
-                  <include>**/*FencingTest.java</include>
-                </includes>
                 <systemPropertyVariables>
                   <tenure.servers.version>oldest</tenure.servers.version>
                 </systemPropertyVariables>
@@ -627,16 +625,25 @@
 
   <profiles>
     <!--
-      mvn -Pfull verify: every test there is, on the newest version of each store. The backends' modules add the contract
-      on the oldest one, and the tests tagged "safety" on those between.
+      mvn -Pfull verify: the tests on the newest version of each store, except for those of -Pproofs and .ci/release.
+      The backends' modules add the tests with the tag "safety" on every older version.
     -->
     <profile>
       <id>full</id>
       <properties>
-        <tests.excluded/>
-        <surefire.compiler/>
+        <tests.excluded>release,simulation,consul-api &amp; core &amp; !every-store</tests.excluded>
         <dependencies.unchecked>false</dependencies.unchecked>
         <servers.version>newest</servers.version>
+      </properties>
+    </profile>
+
+    <!-- mvn -Pproofs -pl verification/proofs -am verify: the tests that keep all cores busy, and therefore run alone. -->
+    <profile>
+      <id>proofs</id>
+      <properties>
+        <groups>simulation</groups>
+        <tests.excluded>release</tests.excluded>
+        <surefire.compiler/>
       </properties>
     </profile>
 
@@ -866,6 +873,9 @@
     <profile>
       <id>availability</id>
       <properties>
+        <availability.args/>
+        <drills.command>Availability ${availability.args}</drills.command>
+        <drills.phase>package</drills.phase>
         <maven.test.skip>true</maven.test.skip>
       </properties>
     </profile>
@@ -874,6 +884,9 @@
     <profile>
       <id>chaos</id>
       <properties>
+        <chaos.args/>
+        <drills.command>Chaos ${chaos.args}</drills.command>
+        <drills.phase>package</drills.phase>
         <maven.test.skip>true</maven.test.skip>
       </properties>
     </profile>

@@ -24,11 +24,8 @@
     <maven.install.skip>true</maven.install.skip>
     <module.name>io.tenure.proofs</module.name>
     <surefire.forks>2</surefire.forks>
-    <!-- The schedules that SimulationTest runs; -Pfull runs more. -->
+    <!-- The schedules that SimulationTest runs; -Pproofs runs more. -->
     <tenure.sim.total>5000</tenure.sim.total>
-    <!-- With so few they run beside the other tests, most of which wait. -->
-    <simulation.group/>
-    <simulation.skip>true</simulation.skip>
   </properties>
 
   <dependencies>
@@ -144,37 +141,16 @@
             <tenure.sim.total>${tenure.sim.total}</tenure.sim.total>
           </systemPropertyVariables>
         </configuration>
-        <executions>
-          <!-- In the full suite, after the others, which would take its cores. -->
-          <execution>
-            <id>simulation</id>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <groups>simulation</groups>
-              <skip>${simulation.skip}</skip>
-              <forkCount>1</forkCount>
-            </configuration>
-          </execution>
-          <execution>
-            <id>default-test</id>
-            <configuration>
-              <excludedGroups>${simulation.group},${tests.excluded}</excludedGroups>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
     <profile>
-      <id>full</id>
+      <id>proofs</id>
       <properties>
-        <tenure.sim.total>60000</tenure.sim.total>
-        <simulation.group>simulation</simulation.group>
-        <simulation.skip>false</simulation.skip>
+        <surefire.forks>1</surefire.forks>
+        <tenure.sim.total>20000</tenure.sim.total>
       </properties>
     </profile>
 

@@ -16,7 +16,7 @@ class GuardCostsTest {
   }
 
   @Test
-  @Tag("full")
+  @Tag("release")
   void aBenchmarkOnPostgresRunsAndHasARow() throws Exception {
     assertThat(rowOf("JdbcGuardBenchmark.admitOnce -p synchronousCommit=off"))
         .startsWith("| admitOnce, synchronousCommit off | ");

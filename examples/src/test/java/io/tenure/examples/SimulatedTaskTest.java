@@ -18,12 +18,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A user's tasks under simulated faults: one correct, two with mistakes. {@code
  * docs/testing-your-code.md} shows this code; {@code ReadmeTest} compares the two.
  */
+@Tag("release")
 final class SimulatedTaskTest {
   @SimulatedTest(schedules = 400, sometimes = "StaleTokenException")
   void noReportIsLost(Simulation sim) {

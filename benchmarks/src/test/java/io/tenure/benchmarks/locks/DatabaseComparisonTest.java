@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @NeedsStore("postgresql")
-@Tag("full")
+@Tag("release")
 class DatabaseComparisonTest {
   @Test
   void everyLockExcludesAndGetsItsFigures() throws Exception {

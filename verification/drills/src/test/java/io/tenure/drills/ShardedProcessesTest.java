@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Five processes divide 200 shards, and two of them are killed. */
-@Tag("full")
+@Tag("release")
 final class ShardedProcessesTest {
   private static final int MEMBERS = 5;
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * The programs on every store. They run concurrently, since they mostly wait for a TTL; it is the
  * shortest that Consul supports, which is long enough for the others under this load.
  */
-@Tag("full")
+@Tag("release")
 final class StoresSideBySideTest {
   /** Each starts four JVMs, and more of them starve each other on two cores. */
   private static final Semaphore AT_ONCE = new Semaphore(2);

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Schedules with a defect in the core fail, and pass without it. */
 @Tag("full")
+@Tag("simulation")
 class CoreDefectTest {
   static Stream<CoreDefect> defectsThatSchedulesShow() {
     return CoreDefect.all().stream().filter(defect -> defect.schedules().isPresent());

@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Checks the specifications in {@code verification/proofs/spec} with TLC, two configurations at a
  * time.
  */
-@Tag("full")
+@Tag("release")
+@Tag("simulation")
 class SpecificationTest {
   private static final Map<String, Future<Tlc.Result>> results = new HashMap<>();
   private static final ExecutorService pair = Executors.newFixedThreadPool(2);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Tag("full")
+@Tag("release")
 class ClusterLauncherTest {
   @ParameterizedTest
   @EnumSource

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Tag("full")
+@Tag("release")
 class SecuredServersTest {
   @TempDir static Path directory;
   private static Certificates certificates;

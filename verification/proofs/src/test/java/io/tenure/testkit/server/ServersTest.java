@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Tag("full")
+@Tag("release")
 class ServersTest {
   /**
    * A follower waits for its leader for ten ticks, which would be long with the default of two

@@ -8,6 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("full")
+@Tag("simulation")
 class DefectTest {
   @ParameterizedTest
   @EnumSource

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** The conditions of the checks that run without faults. */
 @Tag("full")
+@Tag("simulation")
 class FaultFreeTest {
   private static final Duration FAULTS = Duration.ofSeconds(20);
 

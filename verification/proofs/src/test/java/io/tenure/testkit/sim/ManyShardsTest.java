@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** 1,000 shards, ten members that join one after the other, and one that leaves. */
 @Tag("full")
+@Tag("simulation")
 class ManyShardsTest {
   private static final int SHARDS = 1_000;
   private static final int MEMBERS = 10;

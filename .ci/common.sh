@@ -1,0 +1,121 @@
+# shellcheck shell=bash
+# The functions that .ci/run and .ci/release share. Both scripts run in the repository's root.
+
+readonly test_command=(mvn -B -ntp -T 2C verify)
+readonly newer_jdk=25
+readonly versions=testkit/contract/src/main/resources/io/tenure/testkit/server/versions.properties
+readonly cache=$HOME/.cache/tenure
+
+total_passed=0 total_failed=0 total_skipped=0
+step_times=()
+
+die() {
+  echo "$0: $*" >&2
+  exit 1
+}
+
+check_tools() {
+  grep -qF -- "${test_command[*]}" README.md ||
+    die "README.md no longer says '${test_command[*]}'; make the two agree."
+  command -v go >/dev/null ||
+    die "Go builds the test servers, but it is not on the PATH; install Go 1.21 or newer."
+  newer_java_home=$(find_newer_jdk) || { install_newer_jdk && newer_java_home=$(find_newer_jdk); } ||
+    die "JDK $newer_jdk or newer is missing and could not be installed; install it, or name its directory in TENURE_JDK25."
+}
+
+find_newer_jdk() {
+  local home release
+  for home in "${TENURE_JDK25:-}" "${JAVA_HOME:-}" /usr/lib/jvm/*; do
+    [[ -x $home/bin/javac && -r $home/release ]] || continue
+    release=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$home/release")
+    if ((${release:-0} >= newer_jdk)); then
+      echo "$home"
+      return 0
+    fi
+  done
+  return 1
+}
+
+install_newer_jdk() {
+  local package="openjdk-$newer_jdk-jdk-headless"
+  command -v apt-get >/dev/null && [[ $(id -u) == 0 ]] || return 1
+  echo "No JDK $newer_jdk or newer was found; installing $package."
+  export DEBIAN_FRONTEND=noninteractive
+  apt-get update -qq && apt-get install -y -qq --no-install-recommends "$package"
+}
+
+# Runs a command on the newer JDK, where the build also checks the format and runs the linters.
+on_newer_jdk() {
+  JAVA_HOME=$newer_java_home "$@"
+}
+
+# Removes the output of earlier builds, which another JDK may have compiled.
+clean() {
+  mvn -B -ntp -q clean
+}
+
+# Prints "passed failed skipped" over all modules, from Surefire's reports.
+count_tests() {
+  find . -path '*/target/surefire-reports/TEST-*.xml' -exec grep -h -m 1 -o '<testsuite .*' {} + |
+    awk '
+      function attribute(name) {
+        return match($0, " " name "=\"[0-9]+\"") ? substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 4) : 0
+      }
+      { all += attribute("tests"); failed += attribute("failures") + attribute("errors"); skipped += attribute("skipped") }
+      END { print all - failed - skipped, failed + 0, skipped + 0 }'
+}
+
+# step TITLE COMMAND...: runs Maven, and fails unless tests ran and all of them passed. Only a command that selects
+# stores with -Dstores may skip tests. Maven's summary at the end of the step has the time of each module.
+step() {
+  local title=$1 start=$SECONDS status=0 passed failed skipped
+  shift
+  echo "== $title"
+  find . -path '*/target/surefire-reports/TEST-*.xml' -delete
+  "$@" || status=$?
+  read -r passed failed skipped < <(count_tests)
+  ((total_passed += passed, total_failed += failed, total_skipped += skipped)) || true
+  step_times+=("$(minutes $((SECONDS - start)))  $title")
+  echo "$passed passed, $failed failed, $skipped skipped"
+  ((status == 0)) || die "'$*' failed with status $status."
+  ((passed > 0)) || die "'$*' ran no test."
+  ((skipped == 0)) || [[ $* == *-Dstores=* ]] ||
+    die "$skipped tests were skipped; a test that cannot run must fail."
+}
+
+minutes() {
+  printf '%2d:%02d' $(($1 / 60)) $(($1 % 60))
+}
+
+# Fails unless the module of a store has tested the given version.
+require_tested() {
+  grep -qiF "$1 $2 (" "backend-$1/target/stores-tested.txt" ||
+    die "$1 $2 was not tested, although $versions lists it."
+}
+
+# Prints a line "STORE OLDEST ... NEWEST" for each store.
+listed_versions() {
+  grep -v '^#' "$versions" | tr -d '=,'
+}
+
+# The name of the file that records that TLC has accepted the present models on this machine. The page beside the
+# models states the expected results, and the Java code compares them, so changes to either count too.
+models_record() {
+  local checksum
+  checksum=$(find verification/proofs/spec verification/proofs/src/test/java/io/tenure/spec -type f -print0 |
+    LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum)
+  echo "$cache/models/${checksum%% *}"
+}
+
+check_models() {
+  step "the TLA+ models" \
+    mvn -B -ntp -pl verification/proofs -am verify -Dtest=SpecificationTest -Dsurefire.failIfNoSpecifiedTests=false
+  mkdir -p "$cache/models"
+  touch "$(models_record)"
+}
+
+print_summary() {
+  echo "== summary"
+  printf '%s\n' "${step_times[@]}" "$(minutes "$SECONDS")  in total"
+  echo "$total_passed passed, $total_failed failed, $total_skipped skipped"
+}
