@@ -18,6 +18,8 @@
   <properties>
     <module.name>io.tenure.zookeeper</module.name>
     <surefire.forks>2</surefire.forks>
+    <!-- ZooKeeperContractTest takes longest, so it should begin early. -->
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
     <tests.elsewhere>core &amp; !every-store</tests.elsewhere>
   </properties>
 
@@ -119,6 +121,10 @@
   <profiles>
     <profile>
       <id>full</id>
+      <!-- The rest of the build waits for this module, which also tests the most versions. -->
+      <properties>
+        <surefire.forks>3</surefire.forks>
+      </properties>
       <build>
         <plugins>
           <plugin>

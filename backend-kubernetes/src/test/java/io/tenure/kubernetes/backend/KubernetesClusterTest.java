@@ -49,6 +49,12 @@ class KubernetesClusterTest extends ClusterContract {
       return Duration.ofSeconds(12);
     }
 
+    /** This store renews only four times per TTL, and the tests wait for several renewals. */
+    @Override
+    public Duration patientTtl() {
+      return Duration.ofSeconds(60);
+    }
+
     @Override
     public void close() {
       servers.values().forEach(Cluster::close);

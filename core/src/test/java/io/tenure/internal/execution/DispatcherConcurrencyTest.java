@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("full")
+@Tag("simulation")
 class DispatcherConcurrencyTest {
   private static final int ROUNDS = 40;
   private static final int EACH = 50;

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("full")
+@Tag("simulation")
 class LaneConcurrencyTest {
   @Test
   void runsEveryTaskOnceAndOneAtATimeInTheOrderOfItsSubmitter() {

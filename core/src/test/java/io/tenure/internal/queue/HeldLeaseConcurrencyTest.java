@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("full")
+@Tag("simulation")
 class HeldLeaseConcurrencyTest {
   private static final int ROUNDS = 200;
   private static final long LIMIT_NANOS = 2 * Stage.RENEW_EVERY_NANOS;

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("full")
+@Tag("simulation")
 class LocalQueuesConcurrencyTest {
   private static final int ROUNDS = 400;
 

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("full")
+@Tag("simulation")
 class LeaseDeadlineConcurrencyTest {
   private static final long MARGIN = 1_000;
   private static final long VALIDITY = 20_000;

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("full")
+@Tag("simulation")
 class SessionKeeperConcurrencyTest {
   private static final int ROUNDS = 400;
 

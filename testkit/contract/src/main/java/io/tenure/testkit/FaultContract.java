@@ -259,7 +259,10 @@ abstract class FaultContract extends ContractGroup {
 
   @Test
   void anAcquireOutlastsAnUnreachableStore() throws InterruptedException {
-    TestClient a = withShortTimeout("a");
+    // The store may still open a session that this client gives up on, and it has to expire.
+    TestClient a =
+        clients.joinWithFrequentRenewals(
+            "a", it -> it.leaseTtl(traits.defaultTtl()).requestTimeout(REQUEST_TIMEOUT));
     a.cutOff();
     CompletableFuture<Lease> acquiring = a.lock("x").acquireAsync();
     a.events().await(CoordinationEvent.Retrying.class);

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The contract alone, without simulation, detects defects in the core. */
 @NeedsStore("memory")
-@Tag("full")
+@Tag("release")
 class CoreDefectContractTest {
   private static final int AT_LEAST = 15;
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * time.
  */
 @Tag("release")
-@Tag("simulation")
+@Tag("models")
 class SpecificationTest {
   private static final Map<String, Future<Tlc.Result>> results = new HashMap<>();
   private static final ExecutorService pair = Executors.newFixedThreadPool(2);

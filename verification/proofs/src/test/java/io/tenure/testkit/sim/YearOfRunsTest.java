@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /**
  * A nightly job through a year in which a replica crashes every week, also in the middle of a run.
  */
-@Tag("release")
+@Tag("full")
 @Tag("simulation")
 class YearOfRunsTest {
   private static final Duration YEAR = Duration.ofDays(365);
