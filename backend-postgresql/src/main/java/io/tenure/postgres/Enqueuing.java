@@ -59,6 +59,11 @@ final class Enqueuing {
   /**
    * A set of entries, after the removal of what is left of an earlier attempt. The session's state
    * comes last: if it is live then, it was so for all statements.
+   *
+   * <p>A retry may find entries that the primary has committed and a synchronous standby still
+   * lacks. A commit waits for the standby only if its transaction has written to the WAL. Locking
+   * the session's row is such a write, so the answer always waits until the standby has the
+   * entries.
    */
   private static final Sql ALL =
       Sql.locked(
@@ -75,7 +80,7 @@ final class Enqueuing {
               "cardinality(:queues)",
               "(SELECT bool_and(%s) FROM %s)".formatted(IS_NEW, WANTED)),
           PRESENT,
-          Sessions.STATE);
+          Sessions.STATE + " FOR KEY SHARE");
 
   /**
    * The lock first, so that a request that is applied later finds the withdrawal. It is deleted

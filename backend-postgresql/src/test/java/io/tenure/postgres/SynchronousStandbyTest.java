@@ -1,0 +1,89 @@
+package io.tenure.postgres;
+
+import static io.tenure.internal.testkit.StoreAnswers.outcome;
+import static io.tenure.testkit.Eventually.answer;
+import static io.tenure.testkit.Eventually.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.spi.Enqueued;
+import io.tenure.spi.EntrySpec;
+import io.tenure.spi.QueueName;
+import io.tenure.spi.StoreException.Outcome;
+import io.tenure.spi.StoreSession;
+import io.tenure.testkit.server.NeedsStore;
+import io.tenure.testkit.server.Servers;
+import io.tenure.testkit.server.StoreServer;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The primary requires a synchronous standby, and that standby is unavailable. */
+@NeedsStore("postgresql")
+@Tag("full")
+@Tag("safety")
+class SynchronousStandbyTest {
+  private static final QueueName Y = new QueueName("default/lock/y");
+  private static final String WAITING = "FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
+
+  /**
+   * A backend that is terminated while it waits for the standby has committed on the primary. The
+   * retry then finds its rows, although a failover would lose them.
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRetriedEnqueueIsNotAnsweredBeforeTheStandbyHasItsEntries(boolean severalNames) {
+    try (StoreServer server = Servers.postgresql().unsafeNoFsync().processes().start();
+        Database database = new Database(server.url());
+        Database witness = new Database(server.url());
+        Patient patient = new Patient()) {
+      database.execute("SET synchronous_commit = local");
+      database.execute("CREATE TABLE witness (id int)");
+      StoreSession session = answer(patient.store(server.url()).openSession());
+      EntrySpec x = Patient.entry();
+      Map<QueueName, EntrySpec> both = Map.of(WithDatabase.X, x, Y, Patient.entry());
+      Supplier<CompletableFuture<Enqueued>> enqueue =
+          () ->
+              (severalNames
+                      ? session.enqueueAll(both).thenApply(all -> all.get(0))
+                      : session.enqueue(WithDatabase.X, x))
+                  .toCompletableFuture();
+      requireStandby(database, witness);
+
+      CompletableFuture<Enqueued> first = enqueue.get();
+      database.await("SELECT count(*) = 1 " + WAITING);
+      database.execute("SELECT pg_terminate_backend(pid, 60000) " + WAITING);
+      assertThat(outcome(first)).isEqualTo(Outcome.UNKNOWN);
+      assertThat(database.number("SELECT count(*) FROM tenure_entry")).isPositive();
+      CompletableFuture<Enqueued> retry = enqueue.get();
+      until("the retry ends or waits", () -> retry.isDone() || waiting(database) > 0);
+
+      assertThat(retry).isNotDone();
+      database.execute("ALTER SYSTEM RESET synchronous_standby_names");
+      database.execute("SELECT pg_reload_conf()");
+      assertThat(answer(retry).ahead()).isEmpty();
+    }
+  }
+
+  private static long waiting(Database database) {
+    return database.number("SELECT count(*) " + WAITING);
+  }
+
+  /** The setting takes effect some time after the reload, so this waits until a commit stalls. */
+  private static void requireStandby(Database database, Database witness) {
+    database.execute("ALTER SYSTEM SET synchronous_standby_names = 'unavailable'");
+    database.execute("SELECT pg_reload_conf()");
+    CompletableFuture<Void> commits =
+        CompletableFuture.runAsync(
+            () -> {
+              while (true) {
+                witness.execute("INSERT INTO witness VALUES (1)");
+              }
+            });
+    database.await("SELECT count(*) = 1 " + WAITING);
+    database.execute("SELECT pg_terminate_backend(pid, 60000) " + WAITING);
+    until("the witness has lost its connection", commits::isDone);
+  }
+}
