@@ -43,7 +43,8 @@ final class Changes {
             MOST_AT_ONCE,
             change -> change.added.isPresent(),
             LINGER,
-            group -> store.ask(connection -> nCopies(group.size(), run(connection, group))));
+            group ->
+                store.askIdempotent(connection -> nCopies(group.size(), run(connection, group))));
   }
 
   /** Empty if this request has not added the entry; see {@link Enqueuing#each}. */

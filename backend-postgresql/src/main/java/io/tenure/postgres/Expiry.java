@@ -6,8 +6,10 @@ import io.tenure.spi.QueueName;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +47,11 @@ final class Expiry {
 
   /** The queues in which each late session was found, until it is renewed or has ended. */
   private final Map<Long, Set<QueueName>> blocking = new ConcurrentHashMap<>();
+
+  /**
+   * Completes when the last dead session of a round was tried. Only the keeper's thread uses it.
+   */
+  private CompletableFuture<Boolean> round = CompletableFuture.completedFuture(true);
 
   /**
    * A counter, for how long others have seen it, and when it was first seen here: after the answer,
@@ -93,6 +100,7 @@ final class Expiry {
       return 0;
     }
     Set<Long> present = new HashSet<>();
+    List<Suspect> dead = new ArrayList<>();
     for (Suspect now : ExpiryQueries.suspects(connection, watches.sessions())) {
       long session = now.session();
       present.add(session);
@@ -105,18 +113,40 @@ final class Expiry {
         blocking.remove(session);
       }
       if (now.ended() || first.read.silentMillis() + first.seenMillis() >= now.ttlMillis()) {
-        end(session, now.beats(), false)
-            .whenComplete(
-                (done, error) -> {
-                  if (error != null) {
-                    log.debug("session {} cannot be ended yet", session, error);
-                  }
-                });
+        dead.add(now);
       }
     }
     observed.keySet().retainAll(present);
     blocking.keySet().retainAll(present);
+    expire(dead);
     return present.size();
+  }
+
+  /**
+   * Ends dead sessions one after the other, unless the previous round is still running. Sessions
+   * whose rows are locked would otherwise occupy all threads that acquire and release names.
+   */
+  private void expire(List<Suspect> dead) {
+    if (!round.isDone()) {
+      return;
+    }
+    for (Suspect suspect : dead) {
+      round = round.thenCompose(previous -> expire(suspect));
+    }
+  }
+
+  private CompletableFuture<Boolean> expire(Suspect dead) {
+    return requests
+        .ask(
+            connection -> {
+              ExpiryQueries.expire(connection, dead.session(), dead.beats());
+              return true;
+            })
+        .exceptionally(
+            error -> {
+              log.debug("session {} cannot be ended yet", dead.session(), error);
+              return false;
+            });
   }
 
   /**
@@ -168,20 +198,6 @@ final class Expiry {
               ExpiryQueries.keep(connection, seen.read, seen.seenMillis());
             }
           }
-          return true;
-        });
-  }
-
-  /**
-   * Ends a session.
-   *
-   * @param beats its counter
-   * @param always whether it ends though the counter has changed
-   */
-  CompletableFuture<Boolean> end(long session, long beats, boolean always) {
-    return requests.ask(
-        connection -> {
-          ExpiryQueries.end(connection, session, beats, always);
           return true;
         });
   }

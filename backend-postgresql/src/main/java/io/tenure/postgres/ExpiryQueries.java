@@ -33,8 +33,9 @@ final class ExpiryQueries {
    * The session first, so that it cannot be renewed any more. An entry that a user's transaction
    * keeps remains, and so does the session, until a later attempt.
    */
-  private static final Sql END =
-      Sql.transaction(
+  private static final String END =
+      String.join(
+          ";\n",
           """
           UPDATE tenure_session SET ended = true
           WHERE id = :session AND NOT ended AND (beats = :beats OR :always)""",
@@ -52,6 +53,11 @@ final class ExpiryQueries {
           """
           DELETE FROM tenure_session s WHERE id = :session AND ended
             AND NOT EXISTS (SELECT FROM tenure_entry WHERE session = s.id)""");
+
+  private static final Sql CLOSE = Sql.transaction(END);
+
+  /** A frozen client can keep the rows of its session locked. The next round tries again. */
+  private static final Sql EXPIRE = Sql.transaction("SET LOCAL lock_timeout = '100ms'", END);
 
   /**
    * The row of a session.
@@ -109,9 +115,13 @@ final class ExpiryQueries {
             "seen", seenMillis));
   }
 
-  /** See {@link Expiry#end}. */
-  static void end(Connection connection, long session, long beats, boolean always)
-      throws SQLException {
-    END.run(connection, Map.of("session", session, "beats", beats, "always", always));
+  /** Ends the session of another client, unless its counter has changed. */
+  static void expire(Connection connection, long session, long beats) throws SQLException {
+    EXPIRE.run(connection, Map.of("session", session, "beats", beats, "always", false));
+  }
+
+  /** Ends a session of this client. */
+  static void close(Connection connection, long session) throws SQLException {
+    CLOSE.run(connection, Map.of("session", session, "beats", 0L, "always", true));
   }
 }

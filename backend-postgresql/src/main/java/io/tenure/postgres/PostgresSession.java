@@ -94,7 +94,7 @@ final class PostgresSession implements StoreSession {
   }
 
   private CompletableFuture<Added> addAll(Map<QueueName, EntrySpec> specs) {
-    return store.ask(connection -> enqueuing.all(connection, specs));
+    return store.askIdempotent(connection -> enqueuing.all(connection, specs));
   }
 
   /** Gives the entries of sessions that seem to be dead the time to end. */
@@ -120,7 +120,7 @@ final class PostgresSession implements StoreSession {
   @Override
   public CompletionStage<QueueView> readAgain(
       Entry own, Entry predecessor, StoreConnection unused) {
-    return store.ask(
+    return store.askIdempotent(
         connection ->
             Entries.readAgain(connection, key, own.queue(), enqueuing.floor(own.queue())));
   }

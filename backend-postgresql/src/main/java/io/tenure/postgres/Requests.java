@@ -78,6 +78,12 @@ final class Requests {
     T run(Connection connection) throws SQLException;
   }
 
+  /**
+   * Work that may be repeated if its connection turns out to be dead. It skips the check of an idle
+   * connection, for which the driver waits a millisecond.
+   */
+  interface IdempotentWork<T> extends Work<T> {}
+
   /** A request, which is sent unless it has timed out before. */
   private record Request<T>(Work<T> work, CompletableFuture<T> answer, AtomicBoolean taken) {}
 
@@ -151,7 +157,11 @@ final class Requests {
     if (!request.taken.compareAndSet(false, true)) {
       return new StoreException(Outcome.UNKNOWN, "PostgreSQL: " + cause.getMessage(), cause);
     }
-    // Otherwise it has only waited behind other requests.
+    if (cause instanceof RuntimeException || cause instanceof Error) {
+      return new StoreException(
+          Outcome.NOT_DONE, "getting a connection from " + connector + " failed: " + cause, cause);
+    }
+    // Blame the pool only if it failed or stalled, and not for a wait behind other requests.
     boolean starved =
         cause instanceof SQLException || (opening.get() > 0 && obtained.get() == obtainedBefore);
     return connector.isLent() && starved
@@ -248,7 +258,7 @@ final class Requests {
     boolean sent = false;
     boolean keeps = !returned;
     try {
-      used = present.filter(this::isOpen);
+      used = request.work instanceof IdempotentWork ? present : present.filter(this::isOpen);
       Opened opened = used.isPresent() ? used.get() : open();
       used = Optional.of(opened);
       if (request.taken.compareAndSet(false, true)) {

@@ -80,6 +80,11 @@ final class Store implements StoreConnection {
     return requests.ask(work);
   }
 
+  /** Like {@link #ask}, for a request that the core repeats if its outcome is unknown. */
+  <T> CompletableFuture<T> askIdempotent(Requests.IdempotentWork<T> work) {
+    return ask(work);
+  }
+
   /**
    * Marks a request as one of an acquire. If the application's pool gives no connection, though the
    * server answers, that ends the acquire: it may be called in a transaction that has the last one,
@@ -170,13 +175,12 @@ final class Store implements StoreConnection {
 
   /** Ends a session with its entries and ephemeral cells. */
   CompletableFuture<Boolean> end(PostgresSession session) {
-    return expiry
-        .end(session.key(), 0, true)
-        .thenApply(
-            done -> {
-              sessions.remove(session);
-              return done;
-            });
+    return requests.ask(
+        connection -> {
+          ExpiryQueries.close(connection, session.key());
+          sessions.remove(session);
+          return true;
+        });
   }
 
   @Override

@@ -10,6 +10,9 @@ import io.tenure.Lease;
 import io.tenure.spi.Detail;
 import io.tenure.spi.QueueView;
 import io.tenure.testkit.server.NeedsStore;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -54,6 +57,33 @@ class ExpiryTest extends WithDatabase {
         SELECT 'default/lock/x', nextval('tenure_revision'), repeat('0', 32), 'w', id, 1, ''
         FROM tenure_session WHERE client = 'dead'"""
             .formatted(ttl.toMillis(), renewedIn));
+  }
+
+  /** A frozen process can keep the row of its session locked, in the middle of a heartbeat. */
+  @Test
+  void sessionsThatCannotBeEndedOccupyOneConnectionAndDelayNoOtherName() throws SQLException {
+    database.execute(Tables.sql());
+    database.execute(
+        """
+        INSERT INTO tenure_session (id, client, ttl_millis, renewed)
+        SELECT nextval('tenure_revision'), 'frozen', 1, '2000-01-01' FROM generate_series(1, 5)""");
+    try (Connection frozen = Database.connect(url);
+        Statement statement = frozen.createStatement()) {
+      frozen.setAutoCommit(false);
+      statement.execute("SELECT FROM tenure_session FOR UPDATE");
+      plantDeadHolder("-1 day");
+      CompletableFuture<Lease> successor = patient.client(url).lock("x").acquireAsync();
+
+      eventually(
+          () -> {
+            // Only an AssertionError would be retried.
+            if (blocked() > 1) {
+              throw new IllegalStateException("several connections wait for the frozen sessions");
+            }
+            assertThat(successor).isCompleted();
+          });
+    }
+    database.await("SELECT count(*) = 0 FROM tenure_session WHERE client = 'frozen'");
   }
 
   /** As a job of cron does that does not wait. */

@@ -12,6 +12,7 @@ import com.zaxxer.hikari.pool.HikariPool;
 import io.tenure.BackendRefusedException;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.Entry;
 import io.tenure.spi.StoreConnection;
@@ -181,6 +182,28 @@ class LentConnectionsTest extends WithDatabase {
         database.awaitHeartbeat();
         assertThat(held.isHeld()).isTrue();
       }
+    }
+  }
+
+  /** Micronaut Data's DataSource throws outside a transaction. */
+  @Test
+  void whatADataSourceThrowsIsReportedInsteadOfAnExhaustedPool() {
+    DataSource source =
+        proxy(
+            DataSource.class,
+            (pool, method, none) -> {
+              throw new IllegalStateException("No current connection present");
+            });
+    Duration patience = Duration.ofMinutes(10);
+    try (StoreConnection store =
+        PostgresBackend.using(source)
+            .open(new ClientSpec("a", patience, patience, patience, patience))) {
+      assertThat(List.of(store.openSession(), store.get("k")))
+          .allSatisfy(
+              request ->
+                  assertThat(StoreAnswers.failure(request))
+                      .hasMessageContaining("IllegalStateException: No current connection present")
+                      .returns(Outcome.NOT_DONE, StoreException::outcome));
     }
   }
 

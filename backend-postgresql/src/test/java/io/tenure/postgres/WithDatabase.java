@@ -1,5 +1,8 @@
 package io.tenure.postgres;
 
+import static io.tenure.testkit.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tenure.spi.QueueName;
 import org.junit.jupiter.api.AfterEach;
 
@@ -19,10 +22,14 @@ abstract class WithDatabase {
 
   /** Waits until so many connections wait for a lock. */
   void awaitBlocked(int count) {
-    database.await(
-        "SELECT count(*) >= "
-            + count
-            + " FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'");
+    eventually(() -> assertThat(blocked()).isGreaterThanOrEqualTo(count));
+  }
+
+  /** Counts the connections that wait for a lock. */
+  long blocked() {
+    return database.number(
+        "SELECT count(*) FROM pg_stat_activity"
+            + " WHERE datname = current_database() AND wait_event_type = 'Lock'");
   }
 
   @AfterEach
