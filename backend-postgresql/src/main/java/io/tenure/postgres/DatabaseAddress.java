@@ -36,7 +36,23 @@ record DatabaseAddress(String hosts, String database, Properties properties) {
       Map.of(
           "application_name", "ApplicationName",
           "connect_timeout", "connectTimeout",
-          "target_session_attrs", "targetServerType");
+          "target_session_attrs", "targetServerType",
+          "channel_binding", "channelBinding",
+          "gssencmode", "gssEncMode",
+          "krbsrvname", "kerberosServerName",
+          "require_auth", "requireAuth",
+          "sslnegotiation", "sslNegotiation");
+
+  /** Parameters that protect a connection of libpq, and that the driver does not have. */
+  private static final List<String> UNSUPPORTED_PROTECTIONS =
+      List.of(
+          "requirepeer",
+          "requiressl",
+          "ssl_max_protocol_version",
+          "ssl_min_protocol_version",
+          "sslcertmode",
+          "sslcrl",
+          "sslcrldir");
 
   /**
    * Reads an address.
@@ -89,6 +105,11 @@ record DatabaseAddress(String hosts, String database, Properties properties) {
         .anyMatch(port -> port < 1 || port > 65_535)) {
       throw new IllegalArgumentException("a port must be 1 to 65535: " + hosts);
     }
+  }
+
+  /** Returns the names of the address's security parameters that have no effect. */
+  List<String> ignoredProtections() {
+    return UNSUPPORTED_PROTECTIONS.stream().filter(properties::containsKey).toList();
   }
 
   /** The one parameter that is Tenure's own, for those who have only an address to set. */

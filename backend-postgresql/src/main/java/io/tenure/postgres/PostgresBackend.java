@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.tenure.Lease;
 import io.tenure.LeaseLostException;
 import io.tenure.spi.Backend;
+import io.tenure.spi.ClientLog;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.DaemonThread;
 import io.tenure.spi.StoreConnection;
@@ -36,6 +37,8 @@ import javax.sql.DataSource;
  * missing. Tokens continue to grow.
  */
 public final class PostgresBackend implements Backend {
+  private static final ClientLog log = ClientLog.of(PostgresBackend.class);
+
   private static final Traits TRAITS =
       new Traits(
           "PostgreSQL",
@@ -255,9 +258,21 @@ public final class PostgresBackend implements Backend {
      * @return the backend
      */
     public PostgresBackend build() {
+      address.ifPresent(Builder::warnOfIgnoredProtections);
       Connector connector =
           lent.orElseGet(() -> new OwnConnections(address.orElseThrow(), user, password));
       return new PostgresBackend(new Settings(connector, listens, pollEvery, threads));
+    }
+
+    /** A refusal would stop applications that already run with such an address. */
+    private static void warnOfIgnoredProtections(DatabaseAddress address) {
+      for (String parameter : address.ignoredProtections()) {
+        log.warn(
+            "the parameter {} does not protect the connections to {}, because PostgreSQL's JDBC"
+                + " driver does not support it",
+            parameter,
+            address);
+      }
     }
   }
 }

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGProperty;
 
 class DatabaseAddressTest {
   @ParameterizedTest
@@ -43,6 +44,27 @@ class DatabaseAddressTest {
                 "targetServerType", "primary",
                 "currentSchema", "locks"));
     assertThat(address).hasToString("db/app");
+  }
+
+  @Test
+  void securityParametersThatTheDriverLacksAreNamed() {
+    DatabaseAddress address =
+        DatabaseAddress.parse(
+            "postgresql://db?sslcrl=a.crl&channel_binding=require&ssl_min_protocol_version=TLSv1.3");
+    assertThat(address.ignoredProtections()).containsExactly("ssl_min_protocol_version", "sslcrl");
+    assertThat(address.ignoredProtections()).allMatch(name -> PGProperty.forName(name) == null);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"channel_binding", "gssencmode", "krbsrvname", "require_auth", "sslnegotiation"})
+  void otherSecurityParametersGetANameThatTheDriverKnows(String name) {
+    assertThat(
+            DatabaseAddress.parse("postgresql://db?" + name + "=x")
+                .properties()
+                .stringPropertyNames())
+        .singleElement()
+        .matches(translated -> PGProperty.forName(translated) != null);
   }
 
   @Test

@@ -10,6 +10,8 @@ import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreAddress;
+import io.tenure.spi.StoreConnection;
+import io.tenure.spi.StoreException;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.SelfSigned;
 import io.tenure.testkit.server.Servers;
@@ -19,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -107,6 +110,18 @@ class SecuredTest {
     assertThat(failure(acquire("sslmode=disable")))
         .isInstanceOf(BackendRefusedException.class)
         .hasMessageContaining("no encryption");
+  }
+
+  @Test
+  void theSecurityParametersOfLibpqTakeEffect() {
+    answer(acquire("sslmode=require&channel_binding=require&require_auth=scram-sha-256")).close();
+
+    // The server trusts its superuser without any authentication.
+    for (String parameter :
+        List.of("channel_binding=require", "require_auth=scram-sha-256", "gssencmode=require")) {
+      StoreConnection store = patient.store(server.url() + "&sslmode=disable&" + parameter);
+      assertThat(failure(store.get("k"))).as(parameter).isInstanceOf(StoreException.class);
+    }
   }
 
   @Test
