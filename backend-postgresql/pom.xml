@@ -32,6 +32,11 @@
       <groupId>io.tenure</groupId>
       <artifactId>tenure-core</artifactId>
     </dependency>
+    <!-- Every backend brings the guards along. -->
+    <dependency>
+      <groupId>io.tenure</groupId>
+      <artifactId>tenure-fencing</artifactId>
+    </dependency>
     <!-- The annotations of PostgreSQL's client, which the compiler looks for. -->
     <dependency>
       <groupId>org.checkerframework</groupId>
@@ -82,6 +87,36 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>declared-is-used</id>
+            <configuration>
+              <usedDependencies>
+                <dependency>io.tenure:tenure-fencing</dependency>
+              </usedDependencies>
+              <ignoredNonTestScopedDependencies>
+                <dependency>io.tenure:tenure-fencing</dependency>
+              </ignoredNonTestScopedDependencies>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <!-- The tests use libraries that this module does not require. -->
+              <useModulePath>false</useModulePath>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
