@@ -36,6 +36,16 @@ final class ImplementationRun implements AutoCloseable {
 
   /** Runs cycles for a time, and returns the results. */
   Figures run(long nanos, ServerCounts server) throws Exception {
+    return run(nanos, 1, server);
+  }
+
+  /** Runs at least a number of cycles, however long they take, and returns the results. */
+  Figures runCycles(int cycles, ServerCounts server) throws Exception {
+    int callers = scenario.clients * scenario.threadsPerClient;
+    return run(0, (cycles + callers - 1) / callers, server);
+  }
+
+  private Figures run(long nanos, int minCyclesPerThread, ServerCounts server) throws Exception {
     ServerCounts.Counts before = server.read();
     long cpuNanos = MACHINE.getProcessCpuTime();
     long begunNanos = System.nanoTime();
@@ -44,7 +54,8 @@ final class ImplementationRun implements AutoCloseable {
       for (int thread = 0; thread < scenario.threadsPerClient; thread++) {
         Locker locker = clients.get(client);
         String name = scenario.nameFor(thread);
-        running.add(threads.submit(() -> cycle(locker, name, begunNanos + nanos)));
+        running.add(
+            threads.submit(() -> cycle(locker, name, minCyclesPerThread, begunNanos + nanos)));
       }
     }
     int cycles = 0;
@@ -61,7 +72,7 @@ final class ImplementationRun implements AutoCloseable {
         (double) (after.writes() - before.writes()) / cycles);
   }
 
-  private int cycle(Locker locker, String name, long untilNanos) throws Exception {
+  private int cycle(Locker locker, String name, int minCycles, long untilNanos) throws Exception {
     int cycles = 0;
     do {
       turns.ifPresent(Lock::lock);
@@ -71,7 +82,7 @@ final class ImplementationRun implements AutoCloseable {
         turns.ifPresent(Lock::unlock);
       }
       cycles++;
-    } while (System.nanoTime() - untilNanos < 0);
+    } while (cycles < minCycles || System.nanoTime() - untilNanos < 0);
     return cycles;
   }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.testkit.server.NeedsStore;
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +14,8 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("full")
 class RequestCountsTest {
-  private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  /** A round of fixed length would have too few cycles for an average on a busy machine. */
+  private static final int CYCLES = 256;
 
   /** For heartbeats, and for the server's own requests and those of the measurement. */
   private static final double TOLERANCE = 0.5;
@@ -49,8 +49,8 @@ class RequestCountsTest {
       for (Scenario scenario : Scenario.values()) {
         try (ImplementationRun run = new ImplementationRun(scenario, target.tenure())) {
           // The first cycles of a client open its session, and on etcd its watches.
-          run.run(ROUND_NANOS, target.counts());
-          measured.put(scenario, run.run(ROUND_NANOS, target.counts()));
+          run.runCycles(CYCLES, target.counts());
+          measured.put(scenario, run.runCycles(CYCLES, target.counts()));
         }
       }
     }
