@@ -94,9 +94,6 @@
           <execution>
             <id>declared-is-used</id>
             <configuration>
-              <usedDependencies>
-                <dependency>io.tenure:tenure-fencing</dependency>
-              </usedDependencies>
               <ignoredNonTestScopedDependencies>
                 <dependency>io.tenure:tenure-fencing</dependency>
               </ignoredNonTestScopedDependencies>
