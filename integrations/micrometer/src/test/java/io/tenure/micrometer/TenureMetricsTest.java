@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.tenure.CoordinationClient;
@@ -51,14 +52,10 @@ class TenureMetricsTest {
   }
 
   private double value(String name, String... tags) {
-    return registry
-        .get(name)
-        .tags(Tags.of(tags).and("store", "memory"))
-        .meter()
-        .measure()
-        .iterator()
-        .next()
-        .getValue();
+    // An event registers the meter on another thread, and eventually() retries only assertions.
+    Meter meter = registry.find(name).tags(Tags.of(tags).and("store", "memory")).meter();
+    assertThat(meter).as(name).isNotNull();
+    return meter.measure().iterator().next().getValue();
   }
 
   private void eventuallyIs(double expected, String name, String... tags) {
