@@ -17,7 +17,6 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.Driver;
-import org.slf4j.Logger;
 
 @NeedsStore("postgresql")
 class ModulePathTest extends WithDatabase {
@@ -69,7 +68,7 @@ class ModulePathTest extends WithDatabase {
     }
   }
 
-  private static String libraries() throws URISyntaxException {
+  private static String libraries() throws URISyntaxException, ClassNotFoundException {
     List<String> paths = new ArrayList<>();
     for (Class<?> type :
         List.of(
@@ -77,7 +76,7 @@ class ModulePathTest extends WithDatabase {
             CoordinationClient.class,
             JdbcFencingGuard.class,
             Driver.class,
-            Logger.class,
+            Class.forName("org.slf4j.Logger"),
             NullMarked.class)) {
       paths.add(
           Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()).toString());
