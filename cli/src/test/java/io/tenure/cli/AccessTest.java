@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command on stores with authentication. */
-@Tag("full")
+@Tag("release")
 class AccessTest {
   private static final Map<String, String> NOTHING = Map.of();
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /**
  * A store loses history while a lease is held; an operator raises the generation with the command.
  */
-@Tag("full")
+@Tag("release")
 abstract class LostHistoryContract {
   private static final String NAMESPACE = "shop";
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A killed JVM runs no shutdown hook, but its database ends all the same. */
-@Tag("full")
+@Tag("release")
 class DatabasesEndWithTheirJvmTest {
   @ParameterizedTest
   @ValueSource(strings = {"postgres", "mariadb"})

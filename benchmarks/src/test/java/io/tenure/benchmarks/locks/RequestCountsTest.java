@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
  * The number of requests and writes per cycle of acquire and release, by the server's counters. The
  * test fails if it grows; times are only measured, by {@link LockComparison}.
  */
-@Tag("full")
+@Tag("release")
 class RequestCountsTest {
   /** A round of fixed length would have too few cycles for an average on a busy machine. */
   private static final int CYCLES = 256;

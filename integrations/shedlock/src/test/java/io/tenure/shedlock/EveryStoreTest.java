@@ -26,7 +26,7 @@ class EveryStoreTest {
 
   @Nested
   @NeedsStore("etcd")
-  @Tag("full")
+  @Tag("release")
   class Etcd extends ShedLocksTests {
     private static StoreServer server;
 
@@ -48,7 +48,7 @@ class EveryStoreTest {
 
   @Nested
   @NeedsStore("consul")
-  @Tag("full")
+  @Tag("release")
   class Consul extends ShedLocksTests {
     private static StoreServer server;
 
@@ -70,7 +70,7 @@ class EveryStoreTest {
 
   @Nested
   @NeedsStore("zookeeper")
-  @Tag("full")
+  @Tag("release")
   class ZooKeeper extends ShedLocksTests {
     private static StoreServer server;
 

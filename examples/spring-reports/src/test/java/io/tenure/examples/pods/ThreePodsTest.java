@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Processes that have nothing but a service account with the guide's Role, and the API server. */
 @NeedsStore("kubernetes")
-@Tag("full")
+@Tag("release")
 class ThreePodsTest {
   /** Longer than the test waits: only a hand-over in good order lets the next one lead. */
   private static final String ENDLESS = "30m";

@@ -32,7 +32,7 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 /** Processes of the application on etcd with a password, and on one database. */
 @NeedsStore("etcd")
-@Tag("full")
+@Tag("release")
 class ThreeReplicasTest {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 
