@@ -270,6 +270,25 @@
           </compilerArgs>
         </configuration>
       </plugin>
+      <!-- Javadoc reads all sources too, so it needs the same two libraries. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <additionalDependencies>
+            <additionalDependency>
+              <groupId>org.springframework.boot</groupId>
+              <artifactId>spring-boot-actuator</artifactId>
+              <version>${spring-boot-3.version}</version>
+            </additionalDependency>
+            <additionalDependency>
+              <groupId>org.springframework.boot</groupId>
+              <artifactId>spring-boot-actuator-autoconfigure</artifactId>
+              <version>${spring-boot-3.version}</version>
+            </additionalDependency>
+          </additionalDependencies>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
