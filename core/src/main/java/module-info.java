@@ -2,6 +2,7 @@
  * Leader election and distributed locks with fencing tokens, independent of the store behind them.
  */
 @org.jspecify.annotations.NullMarked
+@SuppressWarnings("module") // The modules that use the support package are built later.
 module io.tenure.core {
   requires org.slf4j;
   requires static com.google.errorprone.annotations;
@@ -9,6 +10,10 @@ module io.tenure.core {
 
   exports io.tenure;
   exports io.tenure.spi;
+  exports io.tenure.internal.support to
+      io.tenure.kubernetes,
+      io.tenure.kubernetes.backend,
+      io.tenure.postgres;
 
   uses io.tenure.spi.StoreProvider;
 }

@@ -21,7 +21,8 @@ class LayersTest {
   private static final String INTERNAL = "io.tenure.internal.";
 
   /** From the lowest one. */
-  private static final List<String> LAYERS = List.of("execution", "session", "queue", "recipe");
+  private static final List<String> LAYERS =
+      List.of("support", "execution", "session", "queue", "recipe");
 
   /**
    * Where the API leads to what is behind it. {@code Standing} only formats a duration, and {@code

@@ -125,7 +125,26 @@ record Configuration(String name, String violated, long states, Set<String> witn
           holds(
               "LeaseSets/AllTogether", 18_992, "several names held", "the other entries replaced"),
           fails("LeaseSets/OneByOne", "NoDeadlock"),
-          fails("LeaseSets/OnlyTheMissingOne", "NoDeadlock"));
+          fails("LeaseSets/OnlyTheMissingOne", "NoDeadlock"),
+          holds(
+              "LeaseExpiry/ExactClocks",
+              87_692,
+              "a session ended",
+              "continued from a note",
+              "a renewal overtook the ending",
+              "a renewal overtook a note"),
+          holds(
+              "LeaseExpiry/OneMissedTick",
+              40_080,
+              "a session ended",
+              "continued from a note",
+              "a renewal overtook the ending",
+              "a renewal overtook a note"),
+          fails("LeaseExpiry/NoMargin", "HeldIsPromised"),
+          fails("LeaseExpiry/CountedFromTheRequest", "HeldIsPromised"),
+          fails("LeaseExpiry/NotesAdded", "HeldIsPromised"),
+          fails("LeaseExpiry/EndedBlindly", "HeldIsPromised"),
+          fails("LeaseExpiry/NotedBlindly", "HeldIsPromised"));
 
   private static Configuration holds(String name, long states, String... witnesses) {
     return new Configuration(name, "", states, Set.of(witnesses));

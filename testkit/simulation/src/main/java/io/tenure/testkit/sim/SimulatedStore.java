@@ -46,6 +46,7 @@ final class SimulatedStore extends StoreModel {
   private final EventLoop eventLoop;
   private final SplittableRandom random;
   private final Observer observer;
+  private final Optional<SimulatedExpiry> otherClients;
   private final Map<QueueName, Long> headSince = new LinkedHashMap<>();
   private final Map<Long, List<StoredEntry>> created = new HashMap<>();
   private final Set<StoredEntry> granted = new HashSet<>();
@@ -64,6 +65,10 @@ final class SimulatedStore extends StoreModel {
     this.eventLoop = eventLoop;
     this.random = random;
     this.observer = observer;
+    this.otherClients =
+        profile.isExpiredByClients()
+            ? Optional.of(new SimulatedExpiry(eventLoop, random.split(), this::isUp, this::expire))
+            : Optional.empty();
   }
 
   boolean isUp() {
@@ -125,6 +130,7 @@ final class SimulatedStore extends StoreModel {
   }
 
   private void touch(StoredSession session) {
+    otherClients.ifPresent(clients -> clients.renewed(session));
     session.extend(
         eventLoop.nowNanos()
             - profile.lagNanos(random)

@@ -84,6 +84,11 @@ public enum StoreProfile {
     return inOrder;
   }
 
+  /** Whether other clients end dead sessions; see {@link SimulatedExpiry}. */
+  boolean isExpiredByClients() {
+    return this == POSTGRESQL || this == KUBERNETES;
+  }
+
   boolean hasLeader() {
     return this != MEMORY;
   }
@@ -111,8 +116,16 @@ public enum StoreProfile {
     return this == ZOOKEEPER ? random.nextLong(ZOOKEEPER_TICK.toNanos() / 2 + 1) : 0;
   }
 
-  /** How long after its TTL an abandoned session expires: half of the time immediately. */
+  /**
+   * How long after its TTL an abandoned session expires: half of the time immediately. Where
+   * clients end sessions, this is the latest moment, which stands for a waiter that is never
+   * paused.
+   */
   long lateExpiryNanos(long ttlNanos, SplittableRandom random) {
+    if (isExpiredByClients()) {
+      return (long) ((traits.expiryFactor() - 1) * (double) ttlNanos)
+          + traits.expirySlack().toNanos() / 2;
+    }
     boolean early = random.nextBoolean();
     long late = (long) (random.nextDouble() * ((traits.expiryFactor() - 1) * (double) ttlNanos));
     long slack = random.nextLong(traits.expirySlack().toNanos() / 2 + 1);
