@@ -1,6 +1,7 @@
 package io.tenure.spi;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -24,7 +25,7 @@ public interface StoreAccess {
   /**
    * Returns the user's name.
    *
-   * @return the name; only together with a password
+   * @return the name; without a password only if {@link StoreProvider#hasLoginInAddress} is true
    */
   default Optional<String> user() {
     return Optional.empty();
@@ -72,6 +73,15 @@ public interface StoreAccess {
    * @return a PEM file, which may be that of the certificate
    */
   default Optional<Path> key() {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns how often waiting clients read the store instead of listening for notifications.
+   *
+   * @return the interval, or empty for notifications; only PostgreSQL uses it
+   */
+  default Optional<Duration> pollEvery() {
     return Optional.empty();
   }
 }

@@ -20,6 +20,11 @@ public final class StoreAddress {
           "(?i)(.*//)?[^/?]*@.*|.*[?&](token|user|username|password|secret|auth)=.*",
           Pattern.DOTALL);
 
+  /** A password after the user, or as a parameter. */
+  private static final Pattern PASSWORD =
+      Pattern.compile(
+          "(?i)[^/]*//[^/?:]*:[^/?]*@.*|.*[?&](token|\\w*password|secret|auth)=.*", Pattern.DOTALL);
+
   private final String setting;
   private final String text;
   private final String scheme;
@@ -44,17 +49,43 @@ public final class StoreAddress {
    * @param text its value; blanks around it and the case of the scheme do not matter
    * @param remedy what to do with credentials, for messages
    * @return the URI
-   * @throws IllegalArgumentException if it contains credentials
+   * @throws IllegalArgumentException if it contains credentials. The name of a user is allowed if
+   *     the store {@linkplain StoreProvider#hasLoginInAddress has its login in the address}
    */
   public static StoreAddress parse(String setting, String text, String remedy) {
-    if (CREDENTIALS.matcher(text).matches()) {
-      throw new IllegalArgumentException(
-          setting
-              + " must not contain credentials, since it is shown in errors and to other users of"
-              + " this machine: "
-              + remedy);
+    StoreAddress parsed = parseConfidential(setting, text, remedy);
+    if (CREDENTIALS.matcher(text).matches() && PASSWORD.matcher(text).matches()) {
+      throw containsCredentials(setting, remedy);
     }
-    return new StoreAddress(setting, text);
+    return parsed;
+  }
+
+  /**
+   * Reads a URI from a setting that other users of the machine cannot see, such as an environment
+   * variable. The URI may contain a password if the store {@linkplain
+   * StoreProvider#hasLoginInAddress has its login in the address}.
+   *
+   * @param setting the name of the setting, for messages
+   * @param text its value, as for {@link #parse}
+   * @param remedy what to do with credentials for other stores, for messages
+   * @return the URI
+   * @throws IllegalArgumentException if it contains credentials that the store does not read there
+   */
+  public static StoreAddress parseConfidential(String setting, String text, String remedy) {
+    StoreAddress parsed = new StoreAddress(setting, text);
+    if (CREDENTIALS.matcher(text).matches()
+        && parsed.provider().filter(StoreProvider::hasLoginInAddress).isEmpty()) {
+      throw containsCredentials(setting, remedy);
+    }
+    return parsed;
+  }
+
+  private static IllegalArgumentException containsCredentials(String setting, String remedy) {
+    return new IllegalArgumentException(
+        setting
+            + " must not contain credentials, since it is shown in errors and to other users of"
+            + " this machine: "
+            + remedy);
   }
 
   /**
@@ -115,8 +146,12 @@ public final class StoreAddress {
   /** The setting and its value, without what may be a secret. */
   @Override
   public String toString() {
+    // An "@" after a "?" may be inside the password or inside a parameter, so both sides are
+    // hidden.
     String shown =
-        text.replaceFirst("(?s)^([^:/]*://)?.*@", "$1…@").replaceFirst("(?s)[?#].*", "…");
+        text.replaceFirst("(?s)^([^:/]*://)?.*\\?.*@.*", "$1…")
+            .replaceFirst("(?s)^([^:/]*://)?.*@", "$1…@")
+            .replaceFirst("(?s)[?#].*", "…");
     return setting + " '" + shown + "'";
   }
 }

@@ -91,6 +91,17 @@ public interface StoreConnection extends AutoCloseable {
   }
 
   /**
+   * Returns the problems that the backend has noticed and that no request reports, such as a risky
+   * setting. The client lists them in its {@link io.tenure.Health}. Does no I/O, and is called on
+   * any thread.
+   *
+   * @return one sentence for each problem; none by default
+   */
+  default List<String> problems() {
+    return List.of();
+  }
+
+  /**
    * Lists the queues in a directory, for operators.
    *
    * @param directory the path of the queues without their last segment: {@code prod/billing/lock}

@@ -34,6 +34,16 @@ public interface StoreProvider {
   Login login();
 
   /**
+   * Tells whether the store's addresses usually contain the login, as a database's do. The user and
+   * the password are then optional, and each may come from the address or from the settings.
+   *
+   * @return false by default
+   */
+  default boolean hasLoginInAddress() {
+    return false;
+  }
+
+  /**
    * Tells whether other processes can use the same store.
    *
    * @return false for a store in this process's memory

@@ -140,6 +140,10 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     enqueuedLate = isEnqueueAmbiguous();
     enqueue = null;
     own = answer.self();
+    session
+        .released
+        .check(slot, answer, enqueuedLate)
+        .ifPresent(evidence -> context.sessions.endedBy(session, evidence));
     seen(answer.ahead(), answer.version());
     updatePayload();
   }
@@ -536,6 +540,9 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
 
     private void succeeded() {
       ambiguous |= requireNonNull(request).isAmbiguous();
+      if (own != null) {
+        session.released.add(slot, own);
+      }
       if (refusals != null) {
         context.problems.clear(problem());
       }

@@ -129,9 +129,11 @@ public final class StandardClient implements CoordinationClient {
     List<String> problems = new ArrayList<>(context.problems.sentences());
     problems.addAll(context.needs.sentences());
     StoreException failure = context.sessions.newestFailure();
-    return problems.isEmpty() && session.isEmpty() && waiting > 0 && failure != null
-        ? List.of("no session can be opened: " + failure.getMessage())
-        : problems;
+    if (problems.isEmpty() && session.isEmpty() && waiting > 0 && failure != null) {
+      problems.add("no session can be opened: " + failure.getMessage());
+    }
+    problems.addAll(context.store.problems());
+    return problems;
   }
 
   private Health.Status status(Optional<LiveSession> session, Duration remaining, int waiting) {

@@ -8,6 +8,7 @@ import io.tenure.spi.StoreException.Outcome;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.ObjIntConsumer;
 
 /** The generation as stored: a decimal number. */
 public final class GenerationCell {
@@ -16,6 +17,14 @@ public final class GenerationCell {
   /** Reads it, in the lane; 0 if no operator ever set one. */
   public static void read(
       SessionContext context, IntConsumer then, Consumer<StoreException> failed) {
+    readCell(context, (cell, generation) -> then.accept(generation), failed);
+  }
+
+  /** Like {@link #read}, for a caller that also needs the cell's version. */
+  static void readCell(
+      SessionContext context,
+      ObjIntConsumer<Optional<Versioned>> then,
+      Consumer<StoreException> failed) {
     context.calls.call(
         () -> context.store.get(context.names.generation()),
         cell -> {
@@ -26,7 +35,7 @@ public final class GenerationCell {
             failed.accept(e);
             return;
           }
-          then.accept(generation);
+          then.accept(cell, generation);
         },
         failed);
   }

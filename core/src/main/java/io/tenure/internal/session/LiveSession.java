@@ -25,6 +25,7 @@ public final class LiveSession {
   public final StoreSession store;
   public final LeaseDeadline deadline;
   public final int generation;
+  public final ReleasedEntries released = new ReleasedEntries();
   private final SessionEntries entries;
   private volatile long lastRenewalSentNanos;
   private volatile boolean suspect;

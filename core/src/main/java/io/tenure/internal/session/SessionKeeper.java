@@ -54,6 +54,7 @@ public final class SessionKeeper {
   private final SessionContext context;
   private final SessionCloser closer;
   private final StoreRequests openings;
+  private final KnownGeneration knownGeneration;
   private final Set<User> waiting = new LinkedHashSet<>();
   private volatile @Nullable LiveSession current;
 
@@ -69,6 +70,7 @@ public final class SessionKeeper {
   SessionKeeper(SessionContext context) {
     this.context = context;
     this.closer = new SessionCloser(context);
+    this.knownGeneration = new KnownGeneration(context);
     // Opening may take several requests, each of which the backend limits. An answer after the TTL
     // would prove nothing.
     this.openings =
@@ -142,7 +144,7 @@ public final class SessionKeeper {
     opening = true;
     // The generation is read first, so that no heartbeat is needed meanwhile. Operators raise it
     // before they start clients again.
-    GenerationCell.read(context, this::openSession, this::openFailed);
+    knownGeneration.read(this::openSession, this::openFailed);
   }
 
   private void openSession(int generation) {
@@ -268,6 +270,7 @@ public final class SessionKeeper {
     Optional<LossReason> reason = Failures.endOfSession(e);
     if (reason.isPresent() && isOpen(session)) {
       end(session, reason.get(), Optional.of(e));
+      knownGeneration.storeMayHaveLostIt();
     }
     return reason.isPresent();
   }

@@ -1,0 +1,54 @@
+package io.tenure.internal.session;
+
+import io.tenure.spi.Enqueued;
+import io.tenure.spi.Entry;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Recognizes a released entry that a restore has brought back. Ids are reused and an enqueue is
+ * idempotent, so the next acquire would otherwise adopt that entry with its old token, or wait
+ * behind it. Belongs to the lane.
+ */
+public final class ReleasedEntries {
+  /** Bounds the memory. The backends notice most restores themselves. */
+  private static final int MAX_SLOTS = 1_000;
+
+  /** The revision of the last entry that was removed, by slot, in the order of the removals. */
+  private final Map<LiveSession.SessionEntries.Slot, Long> revisions = new LinkedHashMap<>();
+
+  ReleasedEntries() {}
+
+  /** Notes that the store has confirmed the removal of an entry. */
+  public void add(LiveSession.SessionEntries.Slot slot, Entry removed) {
+    revisions.remove(slot);
+    revisions.put(slot, removed.revision());
+    if (revisions.size() > MAX_SLOTS) {
+      revisions.remove(revisions.keySet().iterator().next());
+    }
+  }
+
+  /**
+   * Checks the answer to an enqueue.
+   *
+   * @param repeated whether the request was repeated, so that a store may show the entry twice
+   * @return the evidence, if the answer shows an entry that was removed before
+   */
+  public Optional<StoreException> check(
+      LiveSession.SessionEntries.Slot slot, Enqueued answer, boolean repeated) {
+    Long released = revisions.get(slot);
+    Entry own = answer.self();
+    boolean cameBack =
+        released != null
+            && (own.revision() <= released
+                || (!repeated && answer.ahead().stream().anyMatch(it -> it.id().equals(own.id()))));
+    return cameBack
+        ? Optional.of(
+            new StoreException(
+                Outcome.STORE_REGRESSED, "an entry that was released is back in " + own.queue()))
+        : Optional.empty();
+  }
+}
