@@ -3,6 +3,7 @@
 
 readonly test_command=(mvn -B -ntp -T 2C verify)
 readonly newer_jdk=25
+readonly packaged_kubernetes=1.34.3
 readonly versions=testkit/contract/src/main/resources/io/tenure/testkit/server/versions.properties
 readonly cache=$HOME/.cache/tenure
 
@@ -21,6 +22,18 @@ check_tools() {
     die "Go builds the test servers, but it is not on the PATH; install Go 1.21 or newer."
   newer_java_home=$(find_newer_jdk) || { install_newer_jdk && newer_java_home=$(find_newer_jdk); } ||
     die "JDK $newer_jdk or newer is missing and could not be installed; install it, or name its directory in TENURE_JDK25."
+}
+
+# Puts conda-forge's kube-apiserver on the PATH. Without micromamba, the test kit builds the server with Go instead.
+provide_kube_apiserver() {
+  local home=$cache/tools/kubernetes-$packaged_kubernetes
+  if command -v kube-apiserver >/dev/null || ! command -v micromamba >/dev/null; then
+    return 0
+  fi
+  [[ -x $home/bin/kube-apiserver ]] ||
+    micromamba create -q -y -p "$home" -c conda-forge "kubernetes-server=$packaged_kubernetes" ||
+    die "kubernetes-server $packaged_kubernetes could not be installed; put kube-apiserver on the PATH."
+  PATH=$PATH:$home/bin
 }
 
 find_newer_jdk() {

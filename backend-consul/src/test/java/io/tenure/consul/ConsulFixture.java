@@ -158,6 +158,12 @@ final class ConsulFixture implements BackendFixture {
   }
 
   @Override
+  public Runnable backUp() {
+    byte[] snapshot = operator.snapshot();
+    return () -> operator.restore(snapshot);
+  }
+
+  @Override
   public boolean restart() {
     // The server's counter starts at its own start.
     writesOfFormerRuns = writes();

@@ -2,6 +2,7 @@ package io.tenure.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.testkit.DiskSnapshot;
 import io.tenure.spi.Backend;
 import io.tenure.spi.QueueName;
 import io.tenure.testkit.BackendFixture;
@@ -111,6 +112,11 @@ final class EtcdFixture implements BackendFixture {
   @Override
   public boolean isClientThread(Thread thread) {
     return false;
+  }
+
+  @Override
+  public Runnable backUp() {
+    return DiskSnapshot.of(server)::restore;
   }
 
   @Override

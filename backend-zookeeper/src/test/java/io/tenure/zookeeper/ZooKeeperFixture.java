@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.testkit.DiskSnapshot;
 import io.tenure.spi.Backend;
 import io.tenure.spi.QueueName;
 import io.tenure.testkit.BackendFixture;
@@ -277,6 +278,16 @@ final class ZooKeeperFixture implements BackendFixture {
    * With another session for the operator, since ZooKeeper's own client may wait for the answer of
    * a server that has just started until its session is over.
    */
+  @Override
+  public Runnable backUp() {
+    DiskSnapshot snapshot = DiskSnapshot.of(server);
+    return () -> {
+      disconnect();
+      snapshot.restore();
+      operator = connect();
+    };
+  }
+
   @Override
   public boolean restart() {
     disconnect();

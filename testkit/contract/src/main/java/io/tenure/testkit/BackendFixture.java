@@ -171,6 +171,16 @@ public interface BackendFixture extends AutoCloseable {
    */
   boolean restart();
 
+  /**
+   * Takes a backup of the store, the way its operators do.
+   *
+   * @return an action that restores the backup without notifying the clients. By default the store
+   *     has no backups, and the action does nothing
+   */
+  default Runnable backUp() {
+    return () -> {};
+  }
+
   /** Stops the store. */
   @Override
   void close();

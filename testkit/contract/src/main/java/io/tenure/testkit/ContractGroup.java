@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -69,9 +70,22 @@ abstract class ContractGroup {
    * meanwhile, and the threads of its next one would look like those of a client.
    */
   final boolean restartStore() {
+    return withNewProbe(fixture::restart);
+  }
+
+  /** Restores a {@linkplain BackendFixture#backUp backup}, and replaces the probe likewise. */
+  final void restoreStore(Runnable backup) {
+    withNewProbe(
+        () -> {
+          backup.run();
+          return true;
+        });
+  }
+
+  private boolean withNewProbe(BooleanSupplier disruption) {
     probe.close();
     try {
-      return fixture.restart();
+      return disruption.getAsBoolean();
     } finally {
       Set<Thread> others = ourThreads();
       contract.openProbe();

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -314,5 +315,30 @@ abstract class LossContract extends ContractGroup {
 
     expired.countDown();
     assertThat(answer(working.result())).isFalse();
+  }
+
+  /** A node that fails takes several replicas with it. */
+  @Test
+  @Tag("full")
+  void clientsThatDieTogetherDelayTheFailoverNoMoreThanOneClient() throws InterruptedException {
+    List<TestClient> dying =
+        IntStream.range(0, 6).mapToObj(i -> clients.joinShortLived("dying-" + i)).toList();
+    // On Kubernetes, a waiter reads all sessions only as long as there are few.
+    for (int i = 0; i < 6; i++) {
+      clients.joinWithFrequentRenewals("bystander-" + i).lock("y" + i).acquire();
+    }
+    dying.forEach(client -> client.lock("x").acquireAsync());
+    awaitEntries(lockQueue("x"), dying.size());
+    Recorder<Lease> granted = new Recorder<>();
+    clients.join("survivor").lock("x").acquireAsync().thenAccept(granted);
+    awaitEntries(lockQueue("x"), dying.size() + 1);
+    long diedNanos = System.nanoTime();
+    dying.forEach(TestClient::cutOff);
+
+    long grantedNanos = granted.await("the survivor's lease", lease -> true).nanos();
+    // One after the other, they would take six TTLs. The rest is room for a busy machine.
+    assertThat(Duration.ofNanos(grantedNanos - diedNanos))
+        .isLessThan(
+            traits.worstExpiry(fixture.ttl()).plus(fixture.ttl().multipliedBy(2)).plusSeconds(3));
   }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.tenure.BackendRefusedException;
 import io.tenure.CoordinationEvent;
+import io.tenure.DistributedLock;
 import io.tenure.Expected;
 import io.tenure.FencingToken;
 import io.tenure.LeaderLatch;
@@ -17,6 +18,7 @@ import io.tenure.spi.Mutation;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.WriteOutcome;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -219,5 +221,58 @@ abstract class TokenContract extends ContractGroup {
 
   private static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Returns a lease that was released, after which a backup has brought its entry back. */
+  private Lease releasedAndRestored(TestClient owner) throws InterruptedException {
+    Lease lease = owner.lock("x").acquire();
+    Runnable backup = fixture.backUp();
+    answer(lease.releaseAsync());
+    // A backup is older than the last renewal. The first of the two may have been in flight.
+    int renewals = owner.events().all(CoordinationEvent.Renewed.class).size();
+    eventually(
+        () ->
+            assertThat(
+                    owner.events().all(CoordinationEvent.Renewed.class).size() >= renewals + 2
+                        || owner.client().health().session().isEmpty())
+                .isTrue());
+    restoreStore(backup);
+    return lease;
+  }
+
+  @Test
+  @Tag("full")
+  void aReleasedEntryThatComesBackIsNotAdoptedWithItsOldToken() throws InterruptedException {
+    TestClient a = clients.joinShortLived("a", settings -> settings.leaseTtl(patientTtl()));
+    Lease released = releasedAndRestored(a);
+    writeUntilTheStoreHasCaughtUp();
+
+    assertThat(answer(a.lock("x").acquireAsync()).token()).isNotEqualTo(released.token());
+  }
+
+  /** Its owner stays alive and idle, so the entry would stay for as long as the owner's session. */
+  @Test
+  @Tag("full")
+  void aReleasedEntryThatComesBackBlocksItsNameNoLongerThanACrash() throws InterruptedException {
+    releasedAndRestored(clients.joinShortLived("a", settings -> settings.leaseTtl(patientTtl())));
+    writeUntilTheStoreHasCaughtUp();
+    CompletableFuture<Lease> next = clients.join("b").lock("x").acquireAsync();
+
+    eventually(
+        traits.worstExpiry(patientTtl()).plus(Eventually.BOUND), () -> assertThat(next).isDone());
+    assertThat(answer(next).isHeld()).isTrue();
+  }
+
+  /** A TTL that usually outlasts the restore, although the tests also pass if it does not. */
+  private Duration patientTtl() {
+    return fixture.ttl().multipliedBy(4);
+  }
+
+  /** Other clients soon hide that the store's revision has gone back. */
+  private void writeUntilTheStoreHasCaughtUp() throws InterruptedException {
+    DistributedLock other = clients.join("other").lock("y");
+    for (int i = 0; i < 5; i++) {
+      other.acquire().close();
+    }
   }
 }

@@ -5,23 +5,20 @@ import io.tenure.testkit.server.NodeNetwork;
 import io.tenure.testkit.server.ServerSetup;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.Store;
-import io.tenure.testkit.server.StoreCluster;
-import io.tenure.testkit.server.StoreServer;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One run of the fault-injection test: starts a cluster of three nodes and four client processes,
- * injects one fault after the other with time to recover after each, and checks the histories of
- * the clients.
+ * One run of the fault-injection test: starts a cluster and four client processes, injects one
+ * fault after the other with time to recover after each, and checks the histories of the clients.
+ * The cluster has three nodes, or for PostgreSQL a primary and a synchronous standby.
  */
 public final class ChaosRun {
   /** How many nodes a cluster has, and so how many the network needs. */
@@ -70,9 +67,14 @@ public final class ChaosRun {
               .configuration("{\"autopilot\": {\"cleanup_dead_servers\": false}}")
               .apart();
       case ZOOKEEPER -> Servers.zookeeper().apart();
-      case POSTGRESQL ->
-          throw new IllegalArgumentException("PostgreSQL's servers elect no leader to disturb");
+      case POSTGRESQL -> Servers.postgresql().processes();
     };
+  }
+
+  private Testbed startServers(NodeNetwork network) throws IOException {
+    return store == Store.POSTGRESQL
+        ? PostgresTestbed.start()
+        : new QuorumTestbed(store, servers(store).startCluster(NODES), network);
   }
 
   /**
@@ -90,28 +92,27 @@ public final class ChaosRun {
   public ChaosReport run(NodeNetwork network, Duration duration, long seed, Path directory)
       throws IOException, InterruptedException {
     Files.createDirectories(directory);
-    try (StoreCluster cluster = servers(store).startCluster(NODES);
+    try (Testbed testbed = startServers(network);
         Resource resource = Resource.start();
         ClientProcesses clients =
             new ClientProcesses(
-                client, number -> arguments(cluster.nodes(), number, resource.port(), directory));
-        Probe probe = Probe.start(store, cluster.nodes());
+                client, number -> arguments(testbed.uri(number), resource.port(), directory));
+        Probe probe = Probe.start(store, testbed);
         MachinePauses pauses = MachinePauses.start()) {
       for (int i = 0; i < CLIENTS; i++) {
         clients.start();
       }
       awaitHolders(resource);
       Duration worstExpiry = traits.worstExpiry(ttl);
-      FaultInjector injector =
-          new FaultInjector(cluster, network, clients, resource, ttl, worstExpiry);
-      FaultPlan plan = new FaultPlan(seed);
+      FaultInjector injector = new FaultInjector(testbed, clients, resource, ttl, worstExpiry);
+      FaultPlan plan = new FaultPlan(seed, testbed.faults());
       List<InjectedFault> faults = new ArrayList<>();
       long start = System.nanoTime();
       while (System.nanoTime() - start < duration.toNanos()) {
         InjectedFault fault = injector.inject(plan.next());
         faults.add(fault);
         print(fault, start);
-        cluster.awaitReady();
+        testbed.cluster().awaitReady();
         TimeUnit.NANOSECONDS.sleep(worstExpiry.plus(REACTION).toNanos());
       }
       long end = System.nanoTime();
@@ -121,7 +122,7 @@ public final class ChaosRun {
         events.addAll(ClientLog.read(directory, name));
       }
       return new ChaosReport(
-          cluster.nodes().get(0).description(),
+          testbed.cluster().nodes().get(0).description(),
           ttl,
           worstExpiry,
           seed,
@@ -131,17 +132,8 @@ public final class ChaosRun {
     }
   }
 
-  /**
-   * Every client gets all nodes. Consul's clients use the first until it fails, so each gets
-   * another first one.
-   */
-  private List<String> arguments(List<StoreServer> nodes, int number, int port, Path directory) {
-    List<String> known = new ArrayList<>(nodes.stream().map(StoreServer::address).toList());
-    Collections.rotate(known, -number);
-    List<String> arguments = new ArrayList<>();
-    arguments.add(store.id() + "://" + String.join(",", known));
-    arguments.addAll(List.of(Long.toString(ttl.toMillis()), "" + port, directory.toString()));
-    return arguments;
+  private List<String> arguments(String uri, int port, Path directory) {
+    return List.of(uri, Long.toString(ttl.toMillis()), "" + port, directory.toString());
   }
 
   private static void awaitHolders(Resource resource) throws InterruptedException {

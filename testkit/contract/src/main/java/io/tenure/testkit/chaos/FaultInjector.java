@@ -1,7 +1,6 @@
 package io.tenure.testkit.chaos;
 
 import io.tenure.testkit.server.ChildProgram;
-import io.tenure.testkit.server.NodeNetwork;
 import io.tenure.testkit.server.StoreCluster;
 import io.tenure.testkit.server.StoreServer;
 import java.time.Duration;
@@ -10,22 +9,19 @@ import java.util.concurrent.TimeUnit;
 
 /** Executes the fault plan, one fault at a time. */
 final class FaultInjector {
-  private final StoreCluster cluster;
-  private final NodeNetwork network;
+  private final Testbed testbed;
   private final ClientProcesses clients;
   private final Resource resource;
   private final Duration ttl;
   private final Duration worstExpiry;
 
   FaultInjector(
-      StoreCluster cluster,
-      NodeNetwork network,
+      Testbed testbed,
       ClientProcesses clients,
       Resource resource,
       Duration ttl,
       Duration worstExpiry) {
-    this.cluster = cluster;
-    this.network = network;
+    this.testbed = testbed;
     this.clients = clients;
     this.resource = resource;
     this.ttl = ttl;
@@ -38,38 +34,17 @@ final class FaultInjector {
   }
 
   private InjectedFault injectIntoNodes(PlannedFault planned) throws InterruptedException {
-    List<StoreServer> nodes = cluster.nodes();
-    StoreServer leader = cluster.leader();
-    List<StoreServer> followers = nodes.stream().filter(node -> node != leader).toList();
+    StoreCluster cluster = testbed.cluster();
+    List<StoreServer> followers = cluster.followers();
+    boolean hitsLeader = planned.leader() || planned.kind().alwaysHitsLeader();
     StoreServer node =
-        planned.leader() ? leader : followers.get(planned.victim() % followers.size());
-    int host = nodes.indexOf(node) + 1;
-    List<Integer> peers = network.peersOf(host);
-    List<Integer> self = List.of(host);
-    List<Integer> clients = List.of(NodeNetwork.CLIENTS);
+        hitsLeader ? cluster.leader() : followers.get(planned.victim() % followers.size());
     long start = System.nanoTime();
-    switch (planned.kind()) {
-      case NODE_KILLED -> node.kill();
-      case NODE_FROZEN -> node.pause();
-      case NODE_PARTITIONED -> {
-        network.drop(self, peers);
-        network.drop(peers, self);
-      }
-      case NODE_DEAF -> network.drop(peers, self);
-      case NODE_MUTE -> network.drop(self, peers);
-      case NODE_UNREACHABLE -> {
-        network.drop(self, clients);
-        network.drop(clients, self);
-      }
-      case OUTAGE -> nodes.forEach(StoreServer::kill);
-      default -> throw new IllegalArgumentException("not a node's fault: " + planned);
-    }
+    testbed.inject(planned.kind(), node);
     // Some leases survive the shortest faults, and none the longest.
     pause(ttl.dividedBy(2), planned);
-    network.heal();
-    node.resume();
-    nodes.stream().filter(each -> !each.isRunning()).forEach(StoreServer::start);
-    String victim = node.name() + (planned.leader() ? ", the leader" : "");
+    testbed.repair();
+    String victim = node.name() + (hitsLeader ? ", the leader" : "");
     return new InjectedFault(
         planned.kind(),
         planned.kind() == FaultKind.OUTAGE ? "all" : victim,

@@ -1,5 +1,8 @@
 package io.tenure.testkit.chaos;
 
+import java.util.EnumSet;
+import java.util.List;
+
 /** The faults that are injected into the cluster or its clients. */
 enum FaultKind {
   NODE_KILLED("node killed and restarted"),
@@ -10,12 +13,21 @@ enum FaultKind {
   NODE_UNREACHABLE("node cut off from clients, not from its peers"),
   OUTAGE("all nodes killed and restarted"),
   CLIENT_KILLED("holder killed"),
-  CLIENT_STOPPED("holder stopped for longer than its lease");
+  CLIENT_STOPPED("holder stopped for longer than its lease"),
+  FAILOVER("primary killed, standby promoted"),
+  POOLER_KILLED("PgBouncer killed and restarted");
+
+  /** The faults of a cluster that elects its leader. */
+  static final List<FaultKind> OF_QUORUM = List.copyOf(EnumSet.range(NODE_KILLED, CLIENT_STOPPED));
 
   private final String description;
 
   FaultKind(String description) {
     this.description = description;
+  }
+
+  boolean alwaysHitsLeader() {
+    return this == FAILOVER || this == POOLER_KILLED;
   }
 
   boolean concernsClient() {

@@ -10,17 +10,19 @@ import java.util.Random;
 /** An endless series of faults, determined by the seed: each kind once, then each again. */
 final class FaultPlan {
   private final Random random;
+  private final List<FaultKind> kinds;
   private final Deque<FaultKind> round = new ArrayDeque<>();
 
-  FaultPlan(long seed) {
+  FaultPlan(long seed, List<FaultKind> kinds) {
+    this.kinds = kinds;
     random = new Random(seed);
   }
 
   PlannedFault next() {
     if (round.isEmpty()) {
-      List<FaultKind> kinds = new ArrayList<>(List.of(FaultKind.values()));
-      Collections.shuffle(kinds, random);
-      round.addAll(kinds);
+      List<FaultKind> shuffled = new ArrayList<>(kinds);
+      Collections.shuffle(shuffled, random);
+      round.addAll(shuffled);
     }
     return new PlannedFault(
         round.remove(), random.nextBoolean(), random.nextInt(1 << 16), random.nextDouble());

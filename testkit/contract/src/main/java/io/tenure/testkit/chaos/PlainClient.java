@@ -6,6 +6,10 @@ import io.tenure.testkit.server.Store;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.CreateMode;
@@ -40,9 +44,19 @@ interface PlainClient extends AutoCloseable {
                   "{\"key\": \"cHJvYmU=\", \"value\": \"eA==\"}");
       case CONSUL -> () -> send("PUT", "http://" + address + "/v1/kv/probe", "x");
       case ZOOKEEPER -> new OverZooKeeper(address);
-      case POSTGRESQL ->
-          throw new IllegalArgumentException("PostgreSQL's servers elect no leader to disturb");
+      case POSTGRESQL -> () -> commit(address);
     };
+  }
+
+  /** The message is a write to the WAL, so its commit waits for a synchronous standby. */
+  private static void commit(String address) throws IOException {
+    String url = "jdbc:postgresql://%s/postgres?sslmode=disable&connectTimeout=1&socketTimeout=1";
+    try (Connection connection = DriverManager.getConnection(url.formatted(address));
+        Statement statement = connection.createStatement()) {
+      statement.execute("SELECT pg_logical_emit_message(true, 'probe', 'x')");
+    } catch (SQLException e) {
+      throw new IOException("PostgreSQL at " + address + " did not write", e);
+    }
   }
 
   private static void send(String method, String url, String body) throws IOException {

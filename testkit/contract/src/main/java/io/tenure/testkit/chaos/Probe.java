@@ -24,10 +24,10 @@ final class Probe implements AutoCloseable {
   private final ConcurrentSkipListSet<Long> elections = new ConcurrentSkipListSet<>();
   private final List<Thread> threads = new ArrayList<>();
 
-  static Probe start(Store store, List<StoreServer> nodes) {
+  static Probe start(Store store, Testbed testbed) {
     Probe probe = new Probe();
-    for (StoreServer node : nodes) {
-      PlainClient client = PlainClient.of(store, node.address());
+    for (StoreServer node : testbed.cluster().nodes()) {
+      PlainClient client = PlainClient.of(store, testbed.address(node));
       Thread thread = new Thread(() -> probe.watch(node, client), "chaos-probe-" + node.name());
       thread.setDaemon(true);
       thread.start();

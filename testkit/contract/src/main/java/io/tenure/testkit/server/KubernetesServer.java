@@ -4,6 +4,8 @@ import io.tenure.spi.PemFiles;
 import io.tenure.spi.StoreAccess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -13,87 +15,133 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Kubernetes API server on an etcd: the part that serves custom resources, with the storage of
- * the real one. EndpointSlices and Leases are declared with the rules of the built-in types. There
- * are no other types, no controllers, and no priority levels.
+ * The real kube-apiserver on an etcd, with RBAC and service account tokens. There are no nodes and
+ * no controllers.
  *
- * <p>Go builds it once for each user, which takes up to ten minutes. It listens on the loopback
- * interface only, and ends with {@link #close()}, at the latest with this JVM. Thread-safe.
+ * <p>The program comes from the {@code PATH}. Otherwise Go builds it once for each user, which can
+ * take a quarter of an hour. The server listens on the loopback interface only, and ends with
+ * {@link #close()}, at the latest with this JVM. Thread-safe.
  */
 public final class KubernetesServer implements AutoCloseable {
-  /** The resources by their API groups. */
-  private static final Map<String, String> TYPES =
-      Map.of("discovery.k8s.io", "endpointslices", "coordination.k8s.io", "leases");
-
   /** As in {@link NeedsStore} and {@code -Dstores}. */
   static final String ID = "kubernetes";
 
   static final String TITLE = "Kubernetes API server";
-  private static final String VERSION = "1.37.2";
-  private static final String FOLDER = ID + "-" + VERSION;
-  private static final String ADMIN = "admin";
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final String WRITES = "-writes=";
 
+  private final Program program = KubernetesProgram.get();
+  private final KubernetesKeys keys = KubernetesKeys.get();
+  private final KubernetesAccounts accounts = new KubernetesAccounts(this::send);
   private final StoreServer etcd;
-  private final Path directory;
-  private final Path root;
+  private final Path root = Directories.next(ID).resolve("server");
   private final int port = Ports.free(Set.of(Port.CLIENT)).values().iterator().next();
   private final int proxyPort = Ports.free(Set.of(Port.CLIENT)).values().iterator().next();
-  private final boolean ownsEtcd;
+
+  /** Closes what was started for this server alone. */
+  private final Runnable cleanup;
+
   private final NodeRuntime runtime;
   private @Nullable HttpClient client;
+  private volatile @Nullable Relay proxy;
 
-  private KubernetesServer(StoreServer etcd, boolean ownsEtcd, List<String> arguments) {
-    this.ownsEtcd = ownsEtcd;
+  private KubernetesServer(
+      StoreServer etcd, String endpoints, Runnable cleanup, List<String> arguments) {
     this.etcd = etcd;
-    this.directory = Directories.next(ID);
-    this.root = directory.resolve("server");
-    List<String> flags = new ArrayList<>();
-    flags.add("-port=" + port);
-    flags.add("-proxy=" + proxyPort);
-    flags.add("-etcd=" + etcd.url());
-    flags.add("-data=" + root);
-    flags.add("-accounts=" + accounts());
-    flags.addAll(arguments);
+    this.cleanup = cleanup;
+    List<String> flags = new ArrayList<>(keys.flags());
+    flags.add("--etcd-servers=" + endpoints);
+    flags.add("--bind-address=127.0.0.1");
+    flags.add("--advertise-address=127.0.0.1");
+    flags.add("--secure-port=" + port);
+    flags.add("--cert-dir=" + root);
+    flags.add("--authorization-mode=RBAC");
+    flags.add("--service-cluster-ip-range=10.96.0.0/16");
+    // A loopback address must not be an endpoint of the Service "kubernetes".
+    flags.add("--endpoint-reconciler-type=none");
+    arguments.forEach(argument -> flags.addAll(translated(argument)));
     this.runtime =
         new ProcessRuntime(
-            VERSION, version -> program(), program -> new LaunchSpec(flags, Map.of()), root);
+            program.version(), any -> program, any -> new LaunchSpec(flags, Map.of()), root);
+  }
+
+  private static List<String> translated(String argument) {
+    return argument.startsWith(WRITES)
+        ? List.of(
+            "--enable-priority-and-fairness=false",
+            "--max-mutating-requests-inflight=" + argument.substring(WRITES.length()))
+        : List.of(argument);
   }
 
   /**
    * Starts a server with an etcd, and waits until it serves.
    *
-   * @param arguments flags of its program, for example {@code -writes=1}, with which it answers all
+   * @param arguments flags of kube-apiserver. The shorthand {@code -writes=1} makes it answer all
    *     but one of several simultaneous writes with 429
    * @return the server, to be closed
-   * @throws IllegalStateException if it cannot be built or does not serve; the message says why
+   * @throws IllegalStateException if it is not available or does not serve; the message says why
    */
   public static KubernetesServer launch(String... arguments) {
-    program();
+    KubernetesProgram.get();
     StoreServer etcd = Servers.etcd().processes().unsafeNoFsync().start();
-    return new KubernetesServer(etcd, true, List.of(arguments)).started();
+    return new KubernetesServer(etcd, etcd.url(), etcd::close, List.of(arguments)).started();
   }
 
   /**
-   * Starts a server on an etcd that others may use too, and waits until it serves. It has a memory,
-   * a certificate and service accounts of its own.
+   * Starts a server on an etcd that other servers may use too, and waits until it serves. It has a
+   * cache and a certificate of its own, and reconnects as soon as the etcd is back from an outage.
    *
    * @param etcd a running member without TLS, which is not closed with the server
    * @return the server, to be closed
-   * @throws IllegalStateException if it cannot be built or does not serve; the message says why
+   * @throws IllegalStateException if it is not available or does not serve; the message says why
    */
   public static KubernetesServer launchOn(StoreServer etcd) {
-    program();
-    return new KubernetesServer(etcd, false, List.of()).started();
+    KubernetesProgram.get();
+    Relay relay = relay(0, () -> awaitConnection(etcd));
+    String endpoint = "http://127.0.0.1:" + relay.port();
+    return new KubernetesServer(etcd, endpoint, relay::close, List.of()).started();
+  }
+
+  /**
+   * Starts a server that uses all members of an etcd cluster, and waits until it serves.
+   *
+   * @param etcd running members without TLS, which are not closed with the server
+   * @return the server, to be closed
+   * @throws IllegalStateException if it is not available or does not serve; the message says why
+   */
+  public static KubernetesServer launchOnAll(StoreCluster etcd) {
+    String endpoints = etcd.nodes().stream().map(StoreServer::url).collect(Collectors.joining(","));
+    return new KubernetesServer(etcd.nodes().get(0), endpoints, () -> {}, List.of()).started();
+  }
+
+  /** After refused connections gRPC pauses ever longer, and a test would blame the client. */
+  private static Socket awaitConnection(StoreServer etcd) {
+    List<Socket> connected = new ArrayList<>();
+    Poll.holds(
+        Poll.BOUND,
+        () -> etcd + " accepts no connection",
+        () -> connected.add(new Socket(etcd.host(), etcd.port())));
+    return connected.get(0);
+  }
+
+  private static Relay relay(int port, Relay.Destination destination) {
+    try {
+      return new Relay(port, destination);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot listen on port " + port, e);
+    }
   }
 
   private KubernetesServer started() {
@@ -107,32 +155,13 @@ public final class KubernetesServer implements AutoCloseable {
     }
   }
 
-  /** Whether the program is there already, or this run may take the time to build it. */
-  static boolean isAvailable() {
-    try {
-      return Versions.mayBuild()
-          || GoPrograms.of(KubernetesServer.class, FOLDER).orElseThrow().find().isPresent();
-    } catch (IOException e) {
-      throw new UncheckedIOException("the cache of programs cannot be read", e);
-    }
-  }
-
-  private static Program program() {
-    try {
-      Path programs = GoPrograms.build(KubernetesServer.class, FOLDER);
-      return new Program(programs.resolve(ID), List.of(), VERSION, "built with Go");
-    } catch (IOException e) {
-      throw new IllegalStateException("the " + TITLE + " cannot be built: " + e.getMessage(), e);
-    }
-  }
-
   /**
    * Returns the server's version and origin.
    *
-   * @return for example "Kubernetes API server 1.37.2 (built with Go)"
+   * @return for example "Kubernetes API server 1.34.3 (on the PATH)"
    */
   public String description() {
-    return TITLE + " " + VERSION + " (built with Go)";
+    return TITLE + " " + program.version() + " (" + program.origin() + ")";
   }
 
   /**
@@ -142,10 +171,6 @@ public final class KubernetesServer implements AutoCloseable {
    */
   public StoreServer etcd() {
     return etcd;
-  }
-
-  private Path accounts() {
-    return directory.resolve("accounts");
   }
 
   /**
@@ -158,20 +183,17 @@ public final class KubernetesServer implements AutoCloseable {
   }
 
   /**
-   * Creates a service account, or gives it another Role.
+   * Creates a service account or gives it another Role, and creates the namespace if it is missing.
    *
    * @param folder gets the files that a pod finds, {@code token}, {@code namespace} and {@code
-   *     ca.crt}; its name is the token
+   *     ca.crt}; its name identifies the account
    * @param namespace the pod's
    * @param role the manifest of the account's only Role there, as YAML
    */
   public void allow(Path folder, String namespace, String role) {
-    String token = folder.getFileName().toString();
     try {
-      Path account = Files.createDirectories(accounts().resolve(token));
-      Files.writeString(account.resolve(namespace), role);
       Files.createDirectories(folder);
-      Files.writeString(folder.resolve("token"), token);
+      Files.writeString(folder.resolve("token"), accounts.allow(folder, namespace, role));
       Files.writeString(folder.resolve("namespace"), namespace);
       Files.copy(certificate(), folder.resolve("ca.crt"), StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
@@ -187,16 +209,33 @@ public final class KubernetesServer implements AutoCloseable {
    * @return the port on the address 127.0.0.1, always the same
    */
   public int proxy(String namespace) {
-    allow(
-        directory.resolve("kubectl"),
-        namespace,
+    String role =
         """
         rules:
           - apiGroups: [coordination.k8s.io]
             resources: [leases]
             verbs: [get, list, watch, create, update, patch, delete]
-        """);
+        """;
+    try {
+      accounts.bind(KubernetesKeys.PROXY_USER, KubernetesKeys.PROXY_USER, namespace, role);
+    } catch (IOException e) {
+      throw new UncheckedIOException("the proxy cannot be allowed in " + namespace, e);
+    }
     return proxyPort;
+  }
+
+  /** The client certificate names the user, so the proxy need not understand HTTP. */
+  private Socket connectAsProxyUser() throws IOException {
+    try {
+      SSLContext tls = SSLContext.getInstance("TLS");
+      tls.init(
+          PemFiles.keyManagers(keys.proxyCertificate, keys.proxyKey).getKeyManagers(),
+          PemFiles.trustManagers(certificate()).getTrustManagers(),
+          null);
+      return tls.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port);
+    } catch (GeneralSecurityException | IllegalArgumentException e) {
+      throw new IOException("cannot connect to " + this, e);
+    }
   }
 
   /**
@@ -205,7 +244,11 @@ public final class KubernetesServer implements AutoCloseable {
    * @param folder as for {@link #allow}
    */
   public void revoke(Path folder) {
-    Directories.delete(accounts().resolve(folder.getFileName()));
+    try {
+      accounts.revoke(folder, Files.readString(folder.resolve("token")));
+    } catch (IOException e) {
+      throw new UncheckedIOException("the service account in " + folder + " cannot be deleted", e);
+    }
   }
 
   private Path key() {
@@ -231,7 +274,7 @@ public final class KubernetesServer implements AutoCloseable {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + path))
             .timeout(TIMEOUT)
-            .header("Authorization", "Bearer " + ADMIN)
+            .header("Authorization", "Bearer " + keys.adminToken)
             .header("Content-Type", type)
             .method(method, BodyPublishers.ofString(body))
             .build();
@@ -268,15 +311,27 @@ public final class KubernetesServer implements AutoCloseable {
   /** Starts a stopped server on its data, and does not wait until it serves. */
   public void start() {
     runtime.start();
+    closeProxy();
+    proxy = relay(proxyPort, this::connectAsProxyUser);
+  }
+
+  /** Clients of the proxy then see a refused connection, as the clients of the server do. */
+  private void closeProxy() {
+    Relay open = proxy;
+    if (open != null) {
+      open.close();
+    }
   }
 
   /** Stops the server in good order (SIGTERM). */
   public void stop() {
+    closeProxy();
     runtime.stop();
   }
 
   /** Kills the server (SIGKILL); its etcd goes on. */
   public void kill() {
+    closeProxy();
     runtime.kill();
   }
 
@@ -305,7 +360,7 @@ public final class KubernetesServer implements AutoCloseable {
   }
 
   /**
-   * Waits until the server serves all types, which are declared at its first start.
+   * Waits until the server reports that it is ready.
    *
    * @throws IllegalStateException if it ends or takes a minute; the message names its log
    */
@@ -319,44 +374,18 @@ public final class KubernetesServer implements AutoCloseable {
                 this + " has ended; see " + runtime.log().orElseThrow());
           }
           // The key is written when the certificate is complete.
-          return Files.exists(key()) && servesAll();
+          return Files.exists(key())
+              && send("GET", "/readyz", "text/plain", "").statusCode() == 200;
         });
     Stores.tested(description());
-  }
-
-  private boolean servesAll() throws IOException {
-    for (Map.Entry<String, String> type : TYPES.entrySet()) {
-      String path = "/apis/" + type.getKey() + "/v1/" + type.getValue();
-      if (send("GET", path, "application/json", "").statusCode() != 200) {
-        declare(type.getValue());
-        return false;
-      }
-    }
-    return true;
-  }
-
-  /** Answered with 409 if it was declared before. */
-  private void declare(String type) throws IOException {
-    Optional<String> text =
-        ProgramBuild.resource(KubernetesServer.class, FOLDER + "/" + type + ".yaml");
-    HttpResponse<String> answer =
-        send(
-            "POST",
-            "/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
-            "application/yaml",
-            text.orElseThrow());
-    if (answer.statusCode() == 422) {
-      throw new IllegalStateException(type + " are not declared rightly: " + answer.body());
-    }
   }
 
   /** Stops the server and its own etcd, and deletes their data but not the logs. Idempotent. */
   @Override
   public void close() {
+    closeProxy();
     runtime.discard();
-    if (ownsEtcd) {
-      etcd.close();
-    }
+    cleanup.run();
   }
 
   @Override

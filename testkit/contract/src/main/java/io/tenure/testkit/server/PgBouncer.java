@@ -34,12 +34,7 @@ public final class PgBouncer implements AutoCloseable {
    * @throws IOException if the package cannot be fetched
    */
   public static PgBouncer before(StoreServer server) throws IOException {
-    Cache.Item item =
-        new DebianPackage(
-                "pgbouncer",
-                "bookworm",
-                List.of("pgbouncer", "libc-ares2", "libevent-2.1-7", "libssl3"))
-            .unpacked(home -> "bookworm");
+    Cache.Item item = unpacked();
     Program program =
         new Program(
             Path.of("sh"),
@@ -55,12 +50,37 @@ public final class PgBouncer implements AutoCloseable {
             any -> new LaunchSpec(List.of(), Map.of("pgbouncer.ini", settings(server, port))),
             Directories.next("pgbouncer").resolve("n1"));
     String address = "127.0.0.1:" + port;
+    PgBouncer pooler = new PgBouncer(process, address);
+    pooler.start();
+    return pooler;
+  }
+
+  /** Kills the pooler (SIGKILL), which ends all connections through it. */
+  public void kill() {
+    process.kill();
+  }
+
+  /** Starts a killed pooler at the same address, and waits until it serves. */
+  public void start() {
     process.start();
     Poll.holds(
         Poll.BOUND,
         () -> "PgBouncer did not begin to serve: " + process.output(),
         () -> new PostgresType().isReady(address, Options.DEFAULTS));
-    return new PgBouncer(process, address);
+  }
+
+  /**
+   * Downloads the package unless it is in the cache, for a process that will have no network.
+   *
+   * @throws IOException if the package cannot be fetched
+   */
+  public static void fetch() throws IOException {
+    unpacked();
+  }
+
+  private static Cache.Item unpacked() throws IOException {
+    List<String> packages = List.of("pgbouncer", "libc-ares2", "libevent-2.1-7", "libssl3");
+    return new DebianPackage("pgbouncer", "bookworm", packages).unpacked(home -> "bookworm");
   }
 
   private static String settings(StoreServer server, int port) {
@@ -75,6 +95,7 @@ public final class PgBouncer implements AutoCloseable {
       pool_mode = transaction
       default_pool_size = 3
       server_round_robin = 1
+      server_login_retry = 1
       ignore_startup_parameters = extra_float_digits
       """
         .formatted(server.host(), server.port(), PostgresType.USER, port);

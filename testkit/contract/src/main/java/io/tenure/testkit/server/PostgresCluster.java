@@ -7,36 +7,53 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A primary of PostgreSQL and an asynchronous standby. They elect no leader: the test does what an
- * operator would. Not safe for use by several threads at a time.
+ * A primary of PostgreSQL and a standby. They elect no leader: the test does what an operator
+ * would. Not safe for use by several threads at a time.
  */
 public final class PostgresCluster implements Standby, AutoCloseable {
   private final StoreCluster cluster;
+  private final boolean synchronous;
   private StoreServer primary;
   private StoreServer standby;
 
   /** Whether the standby is a copy of the primary, and not a former primary. */
   private boolean follows;
 
-  private PostgresCluster(StoreServer primary, StoreServer standby) {
+  private PostgresCluster(StoreServer primary, StoreServer standby, boolean synchronous) {
+    this.synchronous = synchronous;
     this.cluster = new StoreCluster(List.of(primary, standby), () -> {});
     this.primary = primary;
     this.standby = standby;
   }
 
   /**
-   * Starts both as processes of this machine, and waits until they serve.
+   * Starts both as processes of this machine, with asynchronous replication, and waits until they
+   * serve.
    *
    * @return the servers, to be closed
    * @throws IllegalStateException if PostgreSQL is not available or did not start
    */
   public static PostgresCluster start() {
+    return start(Servers.postgresql().unsafeNoFsync(), false);
+  }
+
+  /**
+   * Like {@link #start}, but every commit waits for the disk and for the standby. A promoted
+   * standby commits alone until the former primary has {@linkplain #rejoin rejoined}.
+   *
+   * @return the servers, to be closed
+   * @throws IllegalStateException if PostgreSQL is not available or did not start
+   */
+  public static PostgresCluster startSynchronous() {
+    return start(Servers.postgresql(), true);
+  }
+
+  private static PostgresCluster start(ServerSetup servers, boolean synchronous) {
     ServerSetup setup =
-        Servers.postgresql()
+        servers
             .processes()
-            .unsafeNoFsync()
             .arguments("--wal_keep_size=128MB", "--wal_retrieve_retry_interval=100ms");
-    PostgresCluster started = new PostgresCluster(setup.start(), setup.start());
+    PostgresCluster started = new PostgresCluster(setup.start(), setup.start(), synchronous);
     started.rejoin();
     return started;
   }
@@ -83,6 +100,10 @@ public final class PostgresCluster implements Standby, AutoCloseable {
           data.resolve("postgresql.auto.conf"),
           "primary_conninfo = 'host=%s port=%d user=%s'%n"
               .formatted(primary.host(), primary.port(), PostgresType.USER));
+      if (synchronous) {
+        Files.writeString(
+            data(primary).resolve("postgresql.auto.conf"), "synchronous_standby_names = '*'\n");
+      }
     } catch (IOException e) {
       throw new UncheckedIOException("cannot copy the data of " + primary, e);
     }

@@ -24,9 +24,10 @@ final class StoreCondition implements ExecutionCondition {
     if (leftOut.isPresent()) {
       return ConditionEvaluationResult.disabled(leftOut.get() + " was left out on purpose");
     }
-    if (needed.contains(KubernetesServer.ID) && !KubernetesServer.isAvailable()) {
+    if (needed.contains(KubernetesServer.ID) && !KubernetesProgram.isAvailable()) {
       Stores.notTested(KubernetesServer.TITLE);
-      return ConditionEvaluationResult.disabled("-Pfull builds the " + KubernetesServer.TITLE);
+      return ConditionEvaluationResult.disabled(
+          "kube-apiserver is not on the PATH, and only -Pfull builds it");
     }
     return ConditionEvaluationResult.enabled("no store was left out");
   }

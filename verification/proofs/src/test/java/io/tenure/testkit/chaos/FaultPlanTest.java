@@ -9,7 +9,9 @@ import org.junit.jupiter.api.Test;
 /** The fault plan. */
 class FaultPlanTest {
   private static List<PlannedFault> faults(long seed) {
-    return Stream.generate(new FaultPlan(seed)::next).limit(FaultKind.values().length).toList();
+    return Stream.generate(new FaultPlan(seed, List.of(FaultKind.values()))::next)
+        .limit(FaultKind.values().length)
+        .toList();
   }
 
   @Test

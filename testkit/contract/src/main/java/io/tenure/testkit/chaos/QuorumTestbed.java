@@ -1,0 +1,62 @@
+package io.tenure.testkit.chaos;
+
+import io.tenure.testkit.server.NodeNetwork;
+import io.tenure.testkit.server.Store;
+import io.tenure.testkit.server.StoreCluster;
+import io.tenure.testkit.server.StoreServer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** Three nodes that elect a leader, each in a network namespace of its own. */
+record QuorumTestbed(Store store, StoreCluster cluster, NodeNetwork network) implements Testbed {
+  @Override
+  public List<FaultKind> faults() {
+    return FaultKind.OF_QUORUM;
+  }
+
+  /** Consul's clients use the first node until it fails, so each client has another first node. */
+  @Override
+  public String uri(int client) {
+    List<String> known =
+        new ArrayList<>(cluster.nodes().stream().map(StoreServer::address).toList());
+    Collections.rotate(known, -client);
+    return store.id() + "://" + String.join(",", known);
+  }
+
+  @Override
+  public void inject(FaultKind kind, StoreServer node) {
+    int host = cluster.nodes().indexOf(node) + 1;
+    List<Integer> peers = network.peersOf(host);
+    List<Integer> self = List.of(host);
+    List<Integer> clients = List.of(NodeNetwork.CLIENTS);
+    switch (kind) {
+      case NODE_KILLED -> node.kill();
+      case NODE_FROZEN -> node.pause();
+      case NODE_PARTITIONED -> {
+        network.drop(self, peers);
+        network.drop(peers, self);
+      }
+      case NODE_DEAF -> network.drop(peers, self);
+      case NODE_MUTE -> network.drop(self, peers);
+      case NODE_UNREACHABLE -> {
+        network.drop(self, clients);
+        network.drop(clients, self);
+      }
+      case OUTAGE -> cluster.nodes().forEach(StoreServer::kill);
+      default -> throw new IllegalArgumentException("a quorum has no such fault: " + kind);
+    }
+  }
+
+  @Override
+  public void repair() {
+    network.heal();
+    cluster.nodes().forEach(StoreServer::resume);
+    cluster.nodes().stream().filter(node -> !node.isRunning()).forEach(StoreServer::start);
+  }
+
+  @Override
+  public void close() {
+    cluster.close();
+  }
+}
