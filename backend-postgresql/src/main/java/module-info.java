@@ -16,6 +16,8 @@ module io.tenure.postgres {
   requires java.security.jgss;
 
   exports io.tenure.postgres;
+  exports io.tenure.internal.postgres to
+      org.postgresql.jdbc;
 
   // Flyway and Liquibase read tables.sql from this package.
   opens io.tenure.postgres;

@@ -6,21 +6,20 @@ import io.tenure.spi.Mutation;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.WriteOutcome;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongConsumer;
 
 /** Versioned cells, a row each. */
 final class Cells {
   static final int MAX_WRITES = 128;
 
   private static final Sql READ =
-      Sql.transaction("SELECT value, version FROM tenure_cell WHERE key = :key");
+      Sql.transaction("SELECT value, version, session FROM tenure_cell WHERE key = :key");
 
   /**
    * A cell that does not exist has no row to lock. The guard and the session stay until the commit,
@@ -28,7 +27,7 @@ final class Cells {
    */
   private static final Sql FIND =
       Sql.begin(
-          Tables.ADOPT,
+          "SELECT :history = " + History.CURRENT,
           """
           SELECT pg_advisory_xact_lock(key) FROM (
             SELECT DISTINCT hashtextextended(name, 74657) AS key
@@ -56,55 +55,51 @@ final class Cells {
 
   private Cells() {}
 
-  static Optional<Versioned> read(Connection connection, String key) throws SQLException {
-    return READ.last(connection, Map.of("key", key)).stream()
-        .map(row -> new Versioned(row.bytes(0), row.number(1)))
-        .findFirst();
+  /**
+   * Reads a cell.
+   *
+   * @param owner is told which session the cell is bound to, if any
+   */
+  static Optional<Versioned> read(Db db, String key, LongConsumer owner) throws SQLException {
+    Optional<Row> found = READ.last(db, Map.of("key", key)).stream().findFirst();
+    found.filter(row -> row.has(2)).ifPresent(row -> owner.accept(row.number(2)));
+    return found.map(row -> new Versioned(row.bytes(0), row.number(1)));
   }
 
   /**
    * Writes cells, all or none.
    *
-   * @param session the session that writes, or 0 if there is none
+   * @param session the session that writes; its id is 0 if there is none
+   * @throws History.Changed if the server is in another history, whose versions may be too small
    */
   static WriteOutcome write(
-      Connection connection, long session, Optional<Entry> guard, List<Mutation> writes)
+      Db db, Sessions.Key session, Optional<Entry> guard, List<Mutation> writes)
       throws SQLException {
     String[] keys = writes.stream().map(Mutation::key).distinct().toArray(String[]::new);
     if (keys.length == 0 || keys.length > MAX_WRITES || keys.length < writes.size()) {
       throw new StoreException(
           Outcome.REFUSED, "an atomic write has 1 to " + MAX_WRITES + " cells, none of them twice");
     }
-    List<List<Row>> found =
-        FIND.run(
-            connection,
-            Map.of(
-                "keys",
-                keys,
-                "session",
-                session,
-                "queue",
-                guard.map(entry -> entry.queue().path()).orElse(""),
-                "revision",
-                guard.map(Entry::revision).orElse(0L)));
-    Optional<WriteOutcome> refusal = refusal(found, session, guard, writes);
+    Map<String, ?> values =
+        Map.of(
+            "keys", keys,
+            "queue", guard.map(entry -> entry.queue().path()).orElse(""),
+            "revision", guard.map(Entry::revision).orElse(0L));
+    Optional<WriteOutcome> refusal =
+        refusal(FIND.run(db, session.and(values)), session, guard, writes);
     if (refusal.isPresent()) {
-      try (Statement statement = connection.createStatement()) {
-        statement.execute("ROLLBACK");
-      }
+      db.rollBack();
       return refusal.get();
     }
-    return apply(connection, session, writes);
+    return apply(db, session.id(), writes);
   }
 
   private static Optional<WriteOutcome> refusal(
-      List<List<Row>> found, long session, Optional<Entry> guard, List<Mutation> writes) {
+      List<List<Row>> found, Sessions.Key session, Optional<Entry> guard, List<Mutation> writes) {
     if (guard.isPresent() && found.get(3).isEmpty()) {
       return Optional.of(new WriteOutcome.HolderGone());
     }
-    if (session != 0) {
-      Sessions.check(session, found.get(2));
-    }
+    session.check(found.get(session.id() == 0 ? 0 : 2));
     Map<String, Versioned> present = new HashMap<>();
     found
         .get(4)
@@ -118,12 +113,12 @@ final class Cells {
     return Optional.empty();
   }
 
-  private static WriteOutcome apply(Connection connection, long session, List<Mutation> writes)
+  private static WriteOutcome apply(Db db, long session, List<Mutation> writes)
       throws SQLException {
     List<Mutation> kept = writes.stream().filter(write -> write.next().isPresent()).toList();
     List<Row> versions =
         CHANGE.last(
-            connection,
+            db,
             Map.of(
                 "deleted",
                 writes.stream()

@@ -7,7 +7,6 @@ import io.tenure.spi.Entry;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.RequestGroups;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -22,52 +21,82 @@ import java.util.concurrent.CompletableFuture;
  * do removals: the server needs as long for a transaction as for ten more changes inside it.
  */
 final class Changes {
-  private static final int MOST_AT_ONCE = 32;
+  private static final int MAX_GROUP_SIZE = 32;
 
   /** Enough for callers that are ready to wake up and come back. */
   private static final Duration LINGER = Duration.ofNanos(250_000);
 
+  private static final Result NOTHING = new Result(Map.of(), Set.of());
+
   private final Enqueuing enqueuing;
   private final RequestGroups<Change, Result> groups;
 
-  /** Has one of the two. */
+  /** Either an enqueue or a removal. */
   private record Change(QueueName queue, Optional<EntrySpec> added, Optional<Entry> removed) {}
 
-  /** What a transaction has done, by the paths of the queues: it has one change for each. */
+  /** What a transaction has done, by the paths of the queues. Each queue has one change. */
   private record Result(Map<String, Added> added, Set<String> removed) {}
 
-  Changes(Store store, Enqueuing enqueuing) {
+  Changes(PostgresSession session, Enqueuing enqueuing) {
     this.enqueuing = enqueuing;
     this.groups =
         RequestGroups.inLockstep(
-            MOST_AT_ONCE,
+            MAX_GROUP_SIZE,
             change -> change.added.isPresent(),
             LINGER,
             group ->
-                store.askIdempotent(connection -> nCopies(group.size(), run(connection, group))));
+                session.askIdempotent(
+                    (db, key, answer) -> nCopies(group.size(), attempt(db, key, answer, group))));
   }
 
-  /** Empty if this request has not added the entry; see {@link Enqueuing#each}. */
+  /** Returns empty if this request has not added the entry. The caller then tries it alone. */
   CompletableFuture<Optional<Added>> add(QueueName queue, EntrySpec spec) {
     return groups
         .send(queue, new Change(queue, Optional.of(spec), Optional.empty()))
         .thenApply(result -> Optional.ofNullable(result.added.get(queue.path())));
   }
 
-  /** False if the entry was gone, or if a transaction keeps it. */
+  /** Returns false if this request has not removed the entry. The caller then tries it alone. */
   CompletableFuture<Boolean> remove(Entry entry) {
     return groups
         .send(entry.queue(), new Change(entry.queue(), Optional.empty(), Optional.of(entry)))
         .thenApply(result -> result.removed.contains(entry.queue().path()));
   }
 
-  private Result run(Connection connection, List<Change> group) throws SQLException {
-    if (group.get(0).removed.isPresent()) {
-      List<Entry> entries = group.stream().map(change -> change.removed.orElseThrow()).toList();
-      return new Result(Map.of(), Entries.remove(connection, entries));
+  /**
+   * A group gives up soon on a locked queue, because the changes of other queues wait behind it.
+   */
+  private Result attempt(Db db, Sessions.Key key, RecentWrites.Answer answer, List<Change> group)
+      throws SQLException {
+    try {
+      return group.get(0).removed.isPresent()
+          ? remove(db.impatient(), key, answer, group)
+          : add(db.impatient(), key, answer, group);
+    } catch (SQLException e) {
+      if (!Failures.isLockTimeout(e)) {
+        throw e;
+      }
+      db.rollBack();
+      return NOTHING;
     }
+  }
+
+  private Result add(Db db, Sessions.Key key, RecentWrites.Answer answer, List<Change> group)
+      throws SQLException {
     Map<QueueName, EntrySpec> specs = new LinkedHashMap<>();
     group.forEach(change -> specs.put(change.queue, change.added.orElseThrow()));
-    return new Result(enqueuing.each(connection, specs), Set.of());
+    Map<String, Added> added = enqueuing.each(db, key, specs);
+    added.values().forEach(one -> one.recordIn(answer));
+    return new Result(added, Set.of());
+  }
+
+  private static Result remove(
+      Db db, Sessions.Key key, RecentWrites.Answer answer, List<Change> group) throws SQLException {
+    List<Entry> entries = group.stream().map(change -> change.removed.orElseThrow()).toList();
+    Set<String> removed = Entries.removeAll(db, key, entries);
+    entries.stream()
+        .filter(entry -> removed.contains(entry.queue().path()))
+        .forEach(answer::isGone);
+    return new Result(Map.of(), removed);
   }
 }

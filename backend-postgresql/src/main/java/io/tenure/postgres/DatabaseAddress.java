@@ -1,9 +1,12 @@
 package io.tenure.postgres;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.function.Predicate.not;
 
 import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -11,21 +14,27 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The address of a database as people have it, for JDBC or for PostgreSQL's own programs.
  *
- * @param hosts one or several, with or without ports
+ * @param hosts one or several, with or without ports; empty if a socket factory finds the server
  * @param database its name, encoded
+ * @param formerDatabase the database that earlier versions chose, if that is another database
  * @param properties the settings of the driver, which may contain a password
  */
-record DatabaseAddress(String hosts, String database, Properties properties) {
+record DatabaseAddress(
+    String hosts, String database, Optional<String> formerDatabase, Properties properties) {
+  private static final String HOST = "(?:[A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+])(?::[0-9]{1,5})?";
+  private static final String HOSTS = HOST + "(?:," + HOST + ")*";
+
   private static final Pattern ADDRESS =
       Pattern.compile(
           "(?:jdbc:)?postgres(?:ql)?://(?:(?<user>[^:@/?]*)(?::(?<password>[^@/?]*))?@)?"
-              + "(?<hosts>(?:[A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+])(?::[0-9]{1,5})?"
-              + "(?:,(?:[A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+])(?::[0-9]{1,5})?)*)"
-              + "(?:/(?<database>[^/?]*))?(?:\\?(?<parameters>.*))?");
+              + "(?<hosts>"
+              + HOSTS
+              + ")?(?:/(?<database>[^/?]*)/?)?(?:\\?(?<parameters>.*))?");
 
   private static final Pattern PORT = Pattern.compile(":([0-9]+)(?:,|$)");
   private static final List<String> SSL_MODES =
@@ -63,10 +72,7 @@ record DatabaseAddress(String hosts, String database, Properties properties) {
   static DatabaseAddress parse(String text) {
     Matcher parts = ADDRESS.matcher(text);
     if (!parts.matches()) {
-      throw new IllegalArgumentException(
-          "a database's address must be postgresql://host:port/database or"
-              + " jdbc:postgresql://host,host/database, with ?sslmode=verify-full and the like at"
-              + " the end if needed");
+      throw malformed();
     }
     Properties properties = new Properties();
     Optional.ofNullable(parts.group("user"))
@@ -85,13 +91,58 @@ record DatabaseAddress(String hosts, String database, Properties properties) {
             name.equals("target_session_attrs") && value.equals("read-write") ? "primary" : value);
       }
     }
-    String hosts = parts.group("hosts");
+    // As in libpq, the system's CA certificates are pointless without a check of the host name.
+    if ("system".equals(properties.getProperty("sslrootcert"))) {
+      properties.putIfAbsent("sslmode", "verify-full");
+    }
+    String hosts = Optional.ofNullable(parts.group("hosts")).orElseGet(() -> hosts(properties));
     check(hosts, properties);
     if (hosts.contains(",")) {
       properties.putIfAbsent("targetServerType", "primary");
     }
-    String database = Optional.ofNullable(parts.group("database")).orElse("");
-    return new DatabaseAddress(hosts, database.isEmpty() ? "postgres" : database, properties);
+    String inPath =
+        Optional.ofNullable(parts.group("database"))
+            .filter(not(String::isEmpty))
+            .orElse("postgres");
+    String database =
+        Optional.ofNullable((String) properties.remove("dbname"))
+            .filter(name -> !name.isEmpty() && !name.equals(decoded(inPath)))
+            .map(name -> URLEncoder.encode(name, UTF_8))
+            .orElse(inPath);
+    // Earlier versions refused an address without a host, so they have chosen no database for it.
+    boolean hasMoved = !database.equals(inPath) && parts.group("hosts") != null;
+    return new DatabaseAddress(
+        hosts, database, hasMoved ? Optional.of(inPath) : Optional.empty(), properties);
+  }
+
+  private static IllegalArgumentException malformed() {
+    return new IllegalArgumentException(
+        "a database's address must be postgresql://host:port/database or"
+            + " jdbc:postgresql://host,host/database, with ?sslmode=verify-full and the like at"
+            + " the end if needed");
+  }
+
+  /** Takes the server from the parameters, for an address without a host. */
+  private static String hosts(Properties properties) {
+    String host = (String) properties.remove("host");
+    String port = (String) properties.remove("port");
+    if (host != null && host.startsWith("/")) {
+      throw new IllegalArgumentException(
+          "PostgreSQL's JDBC driver cannot use the Unix socket in the parameter host. For Cloud SQL,"
+              + " add its connector and write postgresql:///database?cloudSqlInstance=…"
+              + "&socketFactory=com.google.cloud.sql.postgres.SocketFactory");
+    }
+    if (host == null && properties.containsKey("cloudSqlInstance")) {
+      properties.putIfAbsent("socketFactory", "com.google.cloud.sql.postgres.SocketFactory");
+    }
+    if (host == null && properties.containsKey("socketFactory")) {
+      return "";
+    }
+    String hosts = port == null ? host : host + ":" + port;
+    if (host == null || hosts == null || !hosts.matches(HOSTS)) {
+      throw malformed();
+    }
+    return hosts;
   }
 
   /** The driver would fail at each attempt to connect, as if the server were down. */
@@ -112,7 +163,35 @@ record DatabaseAddress(String hosts, String database, Properties properties) {
     return UNSUPPORTED_PROTECTIONS.stream().filter(properties::containsKey).toList();
   }
 
-  /** The one parameter that is Tenure's own, for those who have only an address to set. */
+  /** Returns a sentence for each parameter that has no effect although the user relies on it. */
+  List<String> warnings() {
+    List<String> warnings = new ArrayList<>();
+    for (String parameter : ignoredProtections()) {
+      warnings.add(
+          ("the parameter %s does not protect the connections to %s, because PostgreSQL's JDBC"
+                  + " driver does not support it")
+              .formatted(parameter, this));
+    }
+    String mode = properties.getProperty("sslmode", properties.containsKey("ssl") ? "verify" : "");
+    if (properties.containsKey("sslrootcert")
+        && !mode.toLowerCase(Locale.ROOT).startsWith("verify")) {
+      warnings.add(
+          "the parameter sslrootcert does not protect the connections to %s: add sslmode=verify-full"
+              .formatted(this));
+    }
+    Stream.of("host", "hostaddr", "port", "service")
+        .filter(properties::containsKey)
+        .map(name -> "the parameter %s is ignored, and Tenure connects to %s".formatted(name, this))
+        .forEach(warnings::add);
+    return warnings;
+  }
+
+  /** Returns the schema of the parameter {@code schema}, which the driver does not know. */
+  Optional<String> schema() {
+    return Optional.ofNullable(properties.getProperty("schema")).map(Schema::checkName);
+  }
+
+  /** Returns the interval of the parameter {@code pollMillis}, which the driver does not know. */
   Optional<Duration> pollEvery() {
     Optional<String> millis = Optional.ofNullable(properties.getProperty("pollMillis"));
     if (millis.isPresent() && !millis.get().matches("[1-9][0-9]{1,3}|10000")) {
@@ -130,8 +209,9 @@ record DatabaseAddress(String hosts, String database, Properties properties) {
     return URLDecoder.decode(text.replace("+", "%2B"), UTF_8);
   }
 
-  String url() {
-    return "jdbc:postgresql://" + hosts + "/" + database;
+  /** Returns the driver's URL for a database on this server. */
+  String url(String encodedName) {
+    return "jdbc:postgresql://" + hosts + "/" + encodedName;
   }
 
   /** Without the properties, which may be secret. */

@@ -2,6 +2,7 @@ package io.tenure.postgres;
 
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toSet;
 
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
@@ -9,7 +10,6 @@ import io.tenure.spi.EntrySpec;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Adds the entries of one session. */
@@ -97,22 +98,17 @@ final class Enqueuing {
           WHERE queue = :queue AND revision >= :floor AND id = :id AND session + 0 = :session
           RETURNING
           """
-              + Entries.NOTIFY_WAITER);
+              + Entries.NOTIFY_WAITER,
+          Sessions.STATE);
 
-  private static final int MOST_FLOORS = 1_000;
-
-  private final long session;
+  private static final int MAX_FLOORS = 1_000;
 
   /**
    * The revision of the first entry that was seen in a queue. New ones only join at the end, so
    * there is nothing below it, but the remains of deleted rows, which would cost time until they
-   * are vacuumed. Valid in one history only, as the session is.
+   * are vacuumed. A floor is valid only for its session, which ends if the server loses writes.
    */
   private final Map<QueueName, Long> floors = new ConcurrentHashMap<>();
-
-  Enqueuing(long session) {
-    this.session = session;
-  }
 
   long floor(QueueName queue) {
     return floors.getOrDefault(queue, 0L);
@@ -127,14 +123,14 @@ final class Enqueuing {
         .formatted(revision, together, WANTED, Sessions.STATE, condition);
   }
 
-  private Map<String, ?> values(Map<QueueName, EntrySpec> specs) {
-    return Map.of(
-        "queues", Entries.paths(specs.keySet().stream()),
-        "floors", specs.keySet().stream().map(this::floor).toArray(Long[]::new),
-        "ids", specs.values().stream().map(EntrySpec::id).toArray(String[]::new),
-        "kinds", specs.values().stream().map(EntrySpec::kind).toArray(String[]::new),
-        "payloads", specs.values().stream().map(EntrySpec::payload).toArray(byte[][]::new),
-        "session", session);
+  private Map<String, ?> values(Sessions.Key session, Map<QueueName, EntrySpec> specs) {
+    return session.and(
+        Map.of(
+            "queues", Entries.paths(specs.keySet().stream()),
+            "floors", specs.keySet().stream().map(this::floor).toArray(Long[]::new),
+            "ids", specs.values().stream().map(EntrySpec::id).toArray(String[]::new),
+            "kinds", specs.values().stream().map(EntrySpec::kind).toArray(String[]::new),
+            "payloads", specs.values().stream().map(EntrySpec::payload).toArray(byte[][]::new)));
   }
 
   /**
@@ -142,7 +138,18 @@ final class Enqueuing {
    *
    * @param enqueued for each queue
    */
-  record Added(List<Enqueued> enqueued, Long[] late) {}
+  record Added(List<Enqueued> enqueued, Set<Long> late) {
+    Added recordIn(RecentWrites.Answer answer) {
+      enqueued.forEach(one -> answer.exists(one.self()));
+      return this;
+    }
+
+    /** A repeated enqueue finds an older entry, which does not imply later departures. */
+    Added recordWithQueuesIn(RecentWrites.Answer answer) {
+      enqueued.forEach(one -> answer.hasAtMostAhead(one.self(), one.ahead().size()));
+      return recordIn(answer);
+    }
+  }
 
   /**
    * Adds entries that do not depend on each other.
@@ -150,14 +157,14 @@ final class Enqueuing {
    * @return those that this request has added, by the paths of their queues. For the others, {@link
    *     #all} finds out why not
    */
-  Map<String, Added> each(Connection connection, Map<QueueName, EntrySpec> specs)
+  Map<String, Added> each(Db db, Sessions.Key session, Map<QueueName, EntrySpec> specs)
       throws SQLException {
-    List<List<Row>> found = EACH.run(connection, values(specs));
+    List<List<Row>> found = EACH.run(db, values(session, specs));
     Map<String, List<Row>> present = found.get(0).stream().collect(groupingBy(row -> row.text(0)));
     Map<String, Added> added = new HashMap<>();
     for (Row row : found.get(1)) {
       QueueName queue = new QueueName(row.text(0));
-      Entry own = own(queue, requireNonNull(specs.get(queue)), row.number(1));
+      Entry own = own(session, queue, requireNonNull(specs.get(queue)), row.number(1));
       List<Row> ahead = present.getOrDefault(row.text(0), List.of());
       added.put(
           row.text(0), new Added(List.of(enqueued(own, Entries.entries(ahead))), late(ahead)));
@@ -165,8 +172,8 @@ final class Enqueuing {
     return added;
   }
 
-  private Entry own(QueueName queue, EntrySpec spec, long revision) {
-    String locator = Long.toString(session);
+  private static Entry own(Sessions.Key session, QueueName queue, EntrySpec spec, long revision) {
+    String locator = Long.toString(session.id());
     return new Entry(queue, spec.id(), spec.kind(), revision, revision, locator, Optional.empty());
   }
 
@@ -175,19 +182,21 @@ final class Enqueuing {
    *
    * @throws StoreException if the session has ended, or an entry must not be created
    */
-  Added all(Connection connection, Map<QueueName, EntrySpec> specs) throws SQLException {
-    List<List<Row>> found = ALL.run(connection, values(specs));
-    Sessions.check(session, found.get(2));
+  Added all(Db db, Sessions.Key session, Map<QueueName, EntrySpec> specs) throws SQLException {
+    List<List<Row>> found = ALL.run(db, values(session, specs));
+    session.check(found.get(2));
     List<Entry> entries = Entries.entries(found.get(1));
     List<Enqueued> answers = new ArrayList<>();
-    specs.forEach((queue, spec) -> answers.add(enqueued(find(entries, queue, spec), entries)));
+    specs.forEach(
+        (queue, spec) -> answers.add(enqueued(find(session, entries, queue, spec), entries)));
     return new Added(answers, late(found.get(1)));
   }
 
-  private Entry find(List<Entry> entries, QueueName queue, EntrySpec spec) {
+  private static Entry find(
+      Sessions.Key session, List<Entry> entries, QueueName queue, EntrySpec spec) {
     return entries.stream()
         .filter(entry -> entry.queue().equals(queue) && entry.id().equals(spec.id()))
-        .filter(entry -> entry.locator().equals(Long.toString(session)))
+        .filter(entry -> entry.locator().equals(Long.toString(session.id())))
         .findFirst()
         .orElseThrow(
             () ->
@@ -202,30 +211,23 @@ final class Enqueuing {
             .filter(entry -> entry.queue().equals(own.queue()) && entry.revision() < own.revision())
             .sorted(Comparator.comparingLong(Entry::revision))
             .toList();
-    if (floors.size() >= MOST_FLOORS) {
+    if (floors.size() >= MAX_FLOORS) {
       floors.clear();
     }
     floors.merge(own.queue(), (ahead.isEmpty() ? own : ahead.get(0)).revision(), Math::max);
     return new Enqueued(own, ahead, own.revision());
   }
 
-  private static Long[] late(List<Row> rows) {
-    return rows.stream().filter(row -> row.flag(6)).map(row -> row.number(4)).toArray(Long[]::new);
+  private static Set<Long> late(List<Row> rows) {
+    return rows.stream().filter(row -> row.flag(6)).map(row -> row.number(4)).collect(toSet());
   }
 
-  boolean withdraw(Connection connection, QueueName queue, String id) throws SQLException {
+  boolean withdraw(Db db, Sessions.Key session, QueueName queue, String id) throws SQLException {
+    String[] queues = {queue.path()};
     Map<String, ?> values =
-        Map.of(
-            "queues",
-            new String[] {queue.path()},
-            "queue",
-            queue.path(),
-            "floor",
-            floor(queue),
-            "id",
-            id,
-            "session",
-            session);
-    return !WITHDRAW.last(connection, values).isEmpty();
+        Map.of("queues", queues, "queue", queue.path(), "floor", floor(queue), "id", id);
+    List<List<Row>> found = WITHDRAW.run(db, session.and(values));
+    session.checkHistory(found.get(1));
+    return !found.get(0).isEmpty();
   }
 }

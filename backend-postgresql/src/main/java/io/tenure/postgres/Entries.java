@@ -7,7 +7,6 @@ import io.tenure.spi.Entry;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.QueueView;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +17,9 @@ import java.util.stream.Stream;
 /** The rows of queues, which any client may read, change and remove. */
 final class Entries {
   static final QueueView NONE = new QueueView(List.of(), 0);
+
+  /** Stands for the session of an operator, who has none. */
+  static final Sessions.Key NO_SESSION = new Sessions.Key(0, "");
 
   /**
    * Each change of a queue holds its lock until the commit. So revisions grow in the order of
@@ -47,17 +49,6 @@ final class Entries {
   private static final Sql READ = Sql.transaction(ROWS);
   private static final Sql READ_AGAIN = Sql.transaction(Sessions.STATE, ROWS);
 
-  private static final Sql LOOK =
-      Sql.transaction(
-          """
-          SELECT (%s), e.revision IS NOT NULL, CASE WHEN w.own THEN e.payload END
-          FROM unnest(:queues, :revisions, :sessions, :own)
-            WITH ORDINALITY w (queue, revision, session, own, nth)
-          LEFT JOIN LATERAL (SELECT revision, payload FROM tenure_entry
-            WHERE queue = w.queue AND revision = w.revision OFFSET 0) e ON true
-          ORDER BY w.nth"""
-              .formatted(Sessions.state("w.session")));
-
   private static final Sql QUEUES =
       Sql.transaction(
           """
@@ -65,60 +56,66 @@ final class Entries {
           WHERE queue >= :directory || '/' AND queue < :directory || '0'
             AND strpos(substr(queue, length(:directory) + 2), '/') = 0""");
 
-  /** It does not wait for a user's transaction that keeps a row. */
-  private static final Sql REMOVE =
+  /**
+   * It skips a row that a user's transaction keeps. It removes nothing in another history, because
+   * that server may not be the one that renews the session.
+   */
+  private static final String DELETE =
+      """
+      DELETE FROM tenure_entry gone WHERE (%s) IS NOT FALSE AND ctid = ANY (ARRAY (
+        SELECT (SELECT ctid FROM tenure_entry
+          WHERE queue = n.queue AND revision = n.revision AND id = n.id FOR UPDATE SKIP LOCKED)
+        FROM (SELECT each(:queues) queue, each(:revisions) revision, each(:ids) id) n))
+      RETURNING queue, %s"""
+          .formatted(Sessions.STATE, NOTIFY_WAITER);
+
+  private static final Sql REMOVE_ALL = Sql.locked(LOCK, DELETE);
+
+  private static final Sql REMOVE_ONE =
       Sql.locked(
           LOCK,
-          """
-          DELETE FROM tenure_entry gone WHERE ctid = ANY (ARRAY (
-            SELECT (SELECT ctid FROM tenure_entry
-              WHERE queue = n.queue AND revision = n.revision AND id = n.id FOR UPDATE SKIP LOCKED)
-            FROM (SELECT each(:queues) queue, each(:revisions) revision, each(:ids) id) n))
-          RETURNING queue,
-          """
-              + NOTIFY_WAITER);
-
-  private static final Sql FIND =
-      Sql.transaction(
+          DELETE,
           """
           SELECT 1 FROM tenure_entry
-          WHERE queue = :queue AND revision = :revision AND id = :id""");
+          WHERE (queue, revision, id) = (SELECT each(:queues), each(:revisions), each(:ids))""",
+          Sessions.STATE);
 
   private static final Sql UPDATE =
       Sql.transaction(
           """
           UPDATE tenure_entry SET payload = :payload
           WHERE queue = :queue AND revision = :revision AND id = :id
-          RETURNING pg_notify('tenure', revision || ' ' || queue)""");
+          RETURNING pg_notify('tenure', revision || ' ' || queue)""",
+          Sessions.STATE);
+
+  /** The result of an attempt to remove an entry. */
+  enum Removal {
+    REMOVED,
+    WAS_GONE,
+    /** A user's transaction requires the lease. */
+    KEPT
+  }
 
   private Entries() {}
 
-  static QueueView read(Connection connection, QueueName queue, Detail detail) throws SQLException {
+  static QueueView read(Db db, QueueName queue, Detail detail) throws SQLException {
     Map<String, ?> values =
         Map.of("queue", queue.path(), "floor", 0L, "payloads", detail == Detail.PAYLOADS);
-    return new QueueView(entries(READ.last(connection, values)), 0);
+    return new QueueView(entries(READ.last(db, values)), 0);
   }
 
-  /** For a waiter, whose floor and whose grant are valid only in the history of its session. */
-  static QueueView readAgain(Connection connection, long session, QueueName queue, long floor)
+  /** Reads for a waiter, whose floor and whose grant are valid only while its session is live. */
+  static QueueView readAgain(Db db, Sessions.Key session, QueueName queue, long floor)
       throws SQLException {
-    List<List<Row>> found =
-        READ_AGAIN.run(
-            connection,
-            Map.of("session", session, "queue", queue.path(), "floor", floor, "payloads", false));
-    Sessions.check(session, found.get(0));
+    Map<String, ?> values = Map.of("queue", queue.path(), "floor", floor, "payloads", false);
+    List<List<Row>> found = READ_AGAIN.run(db, session.and(values));
+    session.check(found.get(0));
     return new QueueView(entries(found.get(1)), 0);
   }
 
-  /** Returns a row for each watch, as {@link EntryWatch#seen} takes it. */
-  static List<Row> look(Connection connection, List<EntryWatch> watches) throws SQLException {
-    return LOOK.last(
-        connection,
-        Map.of(
-            "queues", paths(watches.stream().map(watch -> watch.entry.queue())),
-            "revisions", watches.stream().map(watch -> watch.entry.revision()).toArray(Long[]::new),
-            "sessions", watches.stream().map(watch -> watch.session).toArray(Long[]::new),
-            "own", watches.stream().map(watch -> watch.own).toArray(Boolean[]::new)));
+  /** Returns the sessions that own the entries of a view. */
+  static Set<Long> owners(QueueView view) {
+    return view.entries().stream().map(entry -> Long.valueOf(entry.locator())).collect(toSet());
   }
 
   /** Leaves out what other programs have written. */
@@ -140,8 +137,8 @@ final class Entries {
         row.has(5) ? Optional.of(row.bytes(5)) : Optional.empty());
   }
 
-  static List<String> queues(Connection connection, String directory) throws SQLException {
-    return QUEUES.last(connection, Map.of("directory", directory)).stream()
+  static List<String> queues(Db db, String directory) throws SQLException {
+    return QUEUES.last(db, Map.of("directory", directory)).stream()
         .map(row -> row.text(0))
         .toList();
   }
@@ -153,35 +150,42 @@ final class Entries {
   /**
    * Removes entries of different queues.
    *
-   * @return the paths of the queues in which it has. Other entries were gone, or a transaction
-   *     keeps them
+   * @return the paths of the queues whose entries were removed. {@link #remove} finds out why the
+   *     other entries were not
    */
-  static Set<String> remove(Connection connection, List<Entry> entries) throws SQLException {
-    Map<String, ?> values =
-        Map.of(
-            "queues", paths(entries.stream().map(Entry::queue)),
-            "revisions", entries.stream().map(Entry::revision).toArray(Long[]::new),
-            "ids", entries.stream().map(Entry::id).toArray(String[]::new));
-    return REMOVE.last(connection, values).stream().map(row -> row.text(0)).collect(toSet());
+  static Set<String> removeAll(Db db, Sessions.Key session, List<Entry> entries)
+      throws SQLException {
+    return REMOVE_ALL.last(db, session.and(values(entries))).stream()
+        .map(row -> row.text(0))
+        .collect(toSet());
   }
 
-  static boolean exists(Connection connection, Entry entry) throws SQLException {
-    Map<String, ?> values =
-        Map.of("queue", entry.queue().path(), "revision", entry.revision(), "id", entry.id());
-    return !FIND.last(connection, values).isEmpty();
+  static Removal remove(Db db, Sessions.Key session, Entry entry) throws SQLException {
+    List<List<Row>> found = REMOVE_ONE.run(db, session.and(values(List.of(entry))));
+    session.checkHistory(found.get(2));
+    if (!found.get(0).isEmpty()) {
+      return Removal.REMOVED;
+    }
+    return found.get(1).isEmpty() ? Removal.WAS_GONE : Removal.KEPT;
   }
 
-  static boolean update(Connection connection, Entry entry, byte[] payload) throws SQLException {
+  private static Map<String, ?> values(List<Entry> entries) {
+    return Map.of(
+        "queues", paths(entries.stream().map(Entry::queue)),
+        "revisions", entries.stream().map(Entry::revision).toArray(Long[]::new),
+        "ids", entries.stream().map(Entry::id).toArray(String[]::new));
+  }
+
+  static boolean update(Db db, Sessions.Key session, Entry entry, byte[] payload)
+      throws SQLException {
     Map<String, ?> values =
         Map.of(
-            "queue",
-            entry.queue().path(),
-            "revision",
-            entry.revision(),
-            "id",
-            entry.id(),
-            "payload",
-            payload);
-    return !UPDATE.last(connection, values).isEmpty();
+            "queue", entry.queue().path(),
+            "revision", entry.revision(),
+            "id", entry.id(),
+            "payload", payload);
+    List<List<Row>> found = UPDATE.run(db, session.and(values));
+    session.checkHistory(found.get(1));
+    return !found.get(0).isEmpty();
   }
 }

@@ -4,18 +4,24 @@ import io.tenure.Subscription;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntryListener;
 import io.tenure.spi.EntrySpec;
+import io.tenure.spi.StoreException;
 import java.util.Set;
 
 /** A watch on one entry. Its state changes on the thread of {@link Watches} only. */
 final class EntryWatch implements Subscription {
-  final long session;
+  final PostgresSession session;
   final Entry entry;
   final boolean own;
   private final EntryListener listener;
   private final Set<EntryWatch> all;
   private boolean revoked;
 
-  EntryWatch(long session, Entry entry, boolean own, EntryListener listener, Set<EntryWatch> all) {
+  EntryWatch(
+      PostgresSession session,
+      Entry entry,
+      boolean own,
+      EntryListener listener,
+      Set<EntryWatch> all) {
     this.session = session;
     this.entry = entry;
     this.own = own;
@@ -23,21 +29,34 @@ final class EntryWatch implements Subscription {
     this.all = all;
   }
 
-  /** The notification of its departure or change. */
+  /** Returns the text of the notification that announces the entry's departure or change. */
   String news() {
     return entry.revision() + " " + entry.queue().path();
   }
 
-  /** Takes the session's state, whether the entry exists, and the payload of an own one. */
-  void seen(Row row) {
-    if (!row.has(0) || !row.flag(0)) {
-      end(() -> listener.failed(Sessions.ended(session, row.has(0))));
+  /**
+   * Takes the session's state, whether the entry exists, and its payload if it is the client's own.
+   *
+   * @return false if the row is from another history than the session's, and so says nothing
+   */
+  boolean seen(Row row) {
+    if (!row.has(0)) {
+      fail(Sessions.ended(session.key().id()));
+    } else if (!row.flag(0)) {
+      return false;
     } else if (!row.flag(1)) {
+      // No proof can have begun since the read, because proofs run on this thread too.
+      session.recent().expectAnswer().isGone(entry);
       end(listener::deleted);
     } else if (own && !revoked && EntrySpec.isRevoked(row.bytes(2))) {
       revoked = true;
       listener.revoked();
     }
+    return true;
+  }
+
+  void fail(StoreException cause) {
+    end(() -> listener.failed(cause));
   }
 
   private void end(Runnable report) {

@@ -1,12 +1,16 @@
 package io.tenure.postgres;
 
-import io.tenure.postgres.ExpiryQueries.Suspect;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.stream.Collectors.toMap;
+
+import io.tenure.internal.support.ExpiryRule;
+import io.tenure.internal.support.Warnings;
+import io.tenure.postgres.ExpiryQueries.SessionRow;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.QueueName;
-import java.sql.Connection;
+import io.tenure.spi.Ticker;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -14,191 +18,201 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Ends the sessions of others that are not renewed any more. PostgreSQL does not do that, and its
- * clock may jump. So each client watches the counters of heartbeats, and ends a session whose
- * counter has not changed for the session's TTL by the client's own monotonic clock.
+ * Ends the sessions of dead clients, because PostgreSQL expires nothing. {@link ExpiryRule} decides
+ * which sessions are dead.
  *
- * <p>A client that lives for a shorter time leaves in the session's row for how long it has seen no
- * change, and the next one continues from there: their times do not overlap, since each begins
- * after it has read the sum of the others.
+ * <p>A client observes the sessions that it waits for, and those whose entries or cells it has
+ * read. Only an occasional sweep reads all sessions. The rows arrive with the regular look of
+ * {@link Watches}, so observing costs no further round trip. Thread-safe.
  */
 final class Expiry {
   private static final ClientLog log = ClientLog.of(Expiry.class);
 
-  private static final Executor NEXT =
-      CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
+  /** The failover bound allows 3 seconds beyond the TTL, and this interval takes half of them. */
+  static final Duration LOOK_EVERY = Duration.ofMillis(1_500);
 
-  private static final Executor SOON =
-      CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS, Runnable::run);
+  /** The interval while an enqueue waits for the end of a session. */
+  private static final Duration LOOK_SOON = Duration.ofMillis(200);
 
-  private final Requests keeper;
   private final Requests requests;
   private final Tables tables;
-  private final Watches watches;
-  private final AtomicBoolean begun = new AtomicBoolean();
+  private final Blockers blockers;
+  private final ExpiryRule<Long> rule = new ExpiryRule<>(Ticker.system());
 
-  /** By session. Only the keeper's thread changes it. */
-  private final Map<Long, Observation> observed = new ConcurrentHashMap<>();
+  /** Sessions that nobody waits for. They stay here only while they seem to be late. */
+  private final Set<Long> followed = ConcurrentHashMap.newKeySet();
 
   /** The queues in which each late session was found, until it is renewed or has ended. */
   private final Map<Long, Set<QueueName>> blocking = new ConcurrentHashMap<>();
 
-  /**
-   * Completes when the last dead session of a round was tried. Only the keeper's thread uses it.
-   */
-  private CompletableFuture<Boolean> round = CompletableFuture.completedFuture(true);
+  /** The enqueues that wait, and the sessions that they wait for. */
+  private final Map<CompletableFuture<Boolean>, Set<Long>> enqueues = new ConcurrentHashMap<>();
 
-  /**
-   * A counter, for how long others have seen it, and when it was first seen here: after the answer,
-   * so at least as late as its change. In another history, later heartbeats may be missing.
-   */
-  private record Observation(Suspect read, long atNanos) {
-    boolean isOf(Suspect now) {
-      return read.beats() == now.beats() && read.history().equals(now.history());
-    }
+  /** Dead sessions with an attempt that is queued or running. */
+  private final Set<Long> ending = ConcurrentHashMap.newKeySet();
 
-    long seenMillis() {
-      return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - atNanos);
-    }
+  private final AtomicBoolean sweep = new AtomicBoolean();
+  private final AtomicLong dueNanos = new AtomicLong(System.nanoTime() + LOOK_EVERY.toNanos());
+  private volatile Map<Long, SessionRow> latest = Map.of();
+
+  /** Completes after the last queued attempt. Only the keeper's thread uses it. */
+  private CompletableFuture<Boolean> attempts = completedFuture(true);
+
+  /** What one look asks for, besides the sessions ahead of this client's entries. */
+  record Question(Set<Long> followed, boolean sweep) {
+    static final Question NONE = new Question(Set.of(), false);
   }
 
-  Expiry(Requests keeper, Requests requests, Tables tables, Watches watches) {
-    this.keeper = keeper;
+  Expiry(Requests requests, Tables tables, Warnings warnings) {
     this.requests = requests;
     this.tables = tables;
-    this.watches = watches;
+    this.blockers = new Blockers(warnings);
   }
 
-  /** Begins to watch. Idempotent. */
-  void begin() {
-    if (!begun.getAndSet(true)) {
-      NEXT.execute(this::look);
-    }
+  /** Includes sessions in the next look. */
+  void follow(Set<Long> sessions) {
+    followed.addAll(sessions);
   }
 
-  private void look() {
-    if (!keeper.isClosed()) {
-      keeper
-          .ask(this::read)
-          .whenComplete(
-              (done, error) -> {
-                if (error != null) {
-                  log.debug("PostgreSQL's sessions cannot be read; trying again", error);
-                }
-                NEXT.execute(this::look);
-              });
-    }
+  /** Includes all sessions that seem to be late in the next look. */
+  void sweep() {
+    sweep.set(true);
   }
 
-  private int read(Connection connection) throws SQLException {
-    if (!tables.exist(connection)) {
-      return 0;
-    }
-    Set<Long> present = new HashSet<>();
-    List<Suspect> dead = new ArrayList<>();
-    for (Suspect now : ExpiryQueries.suspects(connection, watches.sessions())) {
-      long session = now.session();
-      present.add(session);
-      Observation first = observed.get(session);
-      if (first == null || !first.isOf(now)) {
-        first = new Observation(now, System.nanoTime());
-        observed.put(session, first);
+  /** Tells whether there is a reason to look although nothing is watched. */
+  boolean hasQuestion() {
+    return sweep.get() || !followed.isEmpty();
+  }
+
+  boolean isDue(long nowNanos) {
+    return nowNanos - dueNanos.get() >= 0;
+  }
+
+  private void lookWithin(Duration time) {
+    long atNanos = System.nanoTime() + time.toNanos();
+    dueNanos.updateAndGet(due -> due - atNanos < 0 ? due : atNanos);
+  }
+
+  /** Begins a look, whose rows go to {@link #seen}. */
+  Question ask(long nowNanos) {
+    dueNanos.set(nowNanos + LOOK_EVERY.toNanos());
+    return new Question(Set.copyOf(followed), sweep.getAndSet(false));
+  }
+
+  /** Takes the rows of a look. Runs on the keeper's thread. */
+  void seen(Question question, List<SessionRow> rows) {
+    Map<Long, SessionRow> present = rows.stream().collect(toMap(SessionRow::id, row -> row));
+    latest = present;
+    followed.removeAll(question.followed());
+    rule.retainAll(present.keySet());
+    Set<Long> dead = new HashSet<>();
+    for (SessionRow row : rows) {
+      if (rule.observe(row.id(), row.sighting()) == ExpiryRule.Verdict.DEAD || row.ended()) {
+        dead.add(row.id());
+        expireInTurn(row);
+      } else {
+        rule.remaining(row.id()).ifPresent(this::lookWithin);
       }
-      if (!now.isLate()) {
-        blocking.remove(session);
-      }
-      if (now.ended() || first.read.silentMillis() + first.seenMillis() >= now.ttlMillis()) {
-        dead.add(now);
+      if (row.isSuspect() || dead.contains(row.id())) {
+        followed.add(row.id());
       }
     }
-    observed.keySet().retainAll(present);
-    blocking.keySet().retainAll(present);
-    expire(dead);
-    return present.size();
+    blockers.retainAll(dead);
+    Set<Long> settled = new HashSet<>(question.followed());
+    rows.stream().filter(SessionRow::isLate).forEach(row -> settled.remove(row.id()));
+    blocking.keySet().removeAll(settled);
+    rows.stream().filter(SessionRow::ended).forEach(row -> settled.add(row.id()));
+    enqueues.forEach(
+        (enqueue, late) -> {
+          if (settled.containsAll(late)) {
+            enqueue.complete(true);
+          } else {
+            followed.addAll(late);
+            lookWithin(LOOK_SOON);
+          }
+        });
   }
 
-  /**
-   * Ends dead sessions one after the other, unless the previous round is still running. Sessions
-   * whose rows are locked would otherwise occupy all threads that acquire and release names.
-   */
-  private void expire(List<Suspect> dead) {
-    if (!round.isDone()) {
-      return;
-    }
-    for (Suspect suspect : dead) {
-      round = round.thenCompose(previous -> expire(suspect));
+  /** Sessions are ended one at a time, so that they cannot occupy all of the client's threads. */
+  private void expireInTurn(SessionRow dead) {
+    if (ending.add(dead.id())) {
+      attempts =
+          attempts
+              .thenCompose(previous -> requests.ask(db -> expire(db, dead)))
+              .handle(
+                  (gone, error) -> {
+                    if (error != null) {
+                      log.debug("session {} cannot be ended yet", dead.id(), error);
+                    }
+                    return ending.remove(dead.id());
+                  });
     }
   }
 
-  private CompletableFuture<Boolean> expire(Suspect dead) {
-    return requests
-        .ask(
-            connection -> {
-              ExpiryQueries.expire(connection, dead.session(), dead.beats());
-              return true;
-            })
-        .exceptionally(
-            error -> {
-              log.debug("session {} cannot be ended yet", dead.session(), error);
-              return false;
-            });
+  private boolean expire(Db db, SessionRow dead) throws SQLException {
+    return tables.ifPresent(
+        db.impatient(),
+        true,
+        inSchema -> {
+          boolean gone = ExpiryQueries.expire(inSchema, dead);
+          if (!gone) {
+            blockers.terminate(inSchema, dead).ifPresent(this::lookWithin);
+          }
+          return gone;
+        });
   }
 
   /**
    * Waits until sessions that seem to be dead have ended or are renewed. A single attempt to
-   * acquire their lock would otherwise end at once, and if there are only such attempts, nothing
-   * would end them.
+   * acquire their lock would otherwise end at once, and if there were only such attempts, nothing
+   * would ever end the sessions.
    *
-   * @return whether that has happened in time
+   * @return whether that has happened in time; never fails
    */
-  CompletableFuture<Boolean> awaitEnd(Long[] late, long untilNanos) {
-    return keeper
-        .ask(
-            connection -> {
-              read(connection);
-              return !ExpiryQueries.isAnyLate(connection, late);
-            })
-        .thenCompose(
-            settled ->
-                settled || System.nanoTime() - untilNanos >= 0
-                    ? CompletableFuture.completedFuture(settled)
-                    : CompletableFuture.runAsync(() -> {}, SOON)
-                        .thenCompose(none -> awaitEnd(late, untilNanos)));
-  }
-
-  void blocks(Long[] late, Set<QueueName> queues) {
+  CompletableFuture<Boolean> awaitEnd(Set<Long> late, Set<QueueName> queues, Duration patience) {
     for (Long session : late) {
       blocking.computeIfAbsent(session, any -> ConcurrentHashMap.newKeySet()).addAll(queues);
     }
+    CompletableFuture<Boolean> settled = new CompletableFuture<>();
+    enqueues.put(settled, late);
+    followed.addAll(late);
+    lookWithin(Duration.ZERO);
+    return settled
+        .completeOnTimeout(false, patience.toNanos(), TimeUnit.NANOSECONDS)
+        .whenComplete((result, error) -> enqueues.remove(settled));
   }
 
-  /** How long it may take to end the late sessions of a queue, with time for the requests. */
+  /** Returns how long it may take to end the late sessions of a queue, including a reserve. */
   Duration pending(QueueName queue, Duration reserve) {
-    return observed.entrySet().stream()
-        .filter(one -> blocking.getOrDefault(one.getKey(), Set.of()).contains(queue))
-        .map(one -> reserve.plusMillis(one.getValue().read.ttlMillis()))
+    return latest.values().stream()
+        .filter(row -> blocking.getOrDefault(row.id(), Set.of()).contains(queue))
+        .map(row -> reserve.plus(row.ttl()))
         .max(Comparator.naturalOrder())
         .orElse(Duration.ZERO);
   }
 
-  /** Leaves what this client has seen of late sessions to the next one. */
-  CompletableFuture<Boolean> keep() {
-    if (observed.values().stream().noneMatch(seen -> seen.read.isLate())) {
-      return CompletableFuture.completedFuture(false);
+  /** Notes in the tables for how long late sessions have been silent, for the next client. */
+  CompletableFuture<Boolean> handOver(Requests keeper) {
+    if (latest.values().stream().noneMatch(SessionRow::isLate)) {
+      return completedFuture(false);
     }
+    // On the keeper's thread, the rows and the rule cannot be in the middle of a change.
     return keeper.ask(
-        connection -> {
-          for (Observation seen : observed.values()) {
-            if (seen.read.isLate()) {
-              ExpiryQueries.keep(connection, seen.read, seen.seenMillis());
-            }
-          }
-          return true;
-        });
+        (Requests.IdempotentWork<Boolean>)
+            db -> tables.ifPresent(db.impatient(), false, this::noteSilence));
+  }
+
+  private boolean noteSilence(Db db) throws SQLException {
+    for (SessionRow row : latest.values()) {
+      if (row.isLate()) {
+        ExpiryQueries.noteSilence(db, row, rule.silence(row.id()));
+      }
+    }
+    return true;
   }
 }

@@ -1,83 +1,130 @@
 package io.tenure.postgres;
 
-import java.sql.Connection;
+import io.tenure.internal.support.ExpiryRule;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
 /** What {@link Expiry} reads and changes in the tables. */
 final class ExpiryQueries {
-  /**
-   * The sessions to watch: those ahead of this client's entries, and those that seem to be late.
-   * The server's clock only saves reading the others. After a jump, in either direction, a live
-   * session is in this list until its next heartbeat, and a dead one stays.
-   */
-  private static final Sql SUSPECTS =
-      Sql.transaction(
-          """
-          SELECT id, beats, ttl_millis, ended, silent_millis, %s, %s FROM tenure_session
-          WHERE ended OR id = ANY (:watched) OR %s"""
-              .formatted(isLate(1), Tables.HISTORY, isLate(0.3)));
-
-  private static final Sql KEEP =
-      Sql.transaction(
-          """
-          UPDATE tenure_session SET silent_millis = silent_millis + :seen
-          WHERE id = :session AND beats = :beats AND silent_millis = :before""");
-
-  private static final Sql STILL_LATE =
-      Sql.transaction(
-          "SELECT 1 FROM tenure_session WHERE id = ANY (:late) AND NOT ended AND " + isLate(1));
+  /** SQL: whether a session is late enough to be observed although nobody waits for it. */
+  private static final String IS_SUSPECT = "(ended OR " + isLate(0.3) + ")";
 
   /**
-   * The session first, so that it cannot be renewed any more. An entry that a user's transaction
-   * keeps remains, and so does the session, until a later attempt.
+   * SQL: the sessions to observe. These are the sessions with the given ids, those with entries in
+   * the given ranges of queues, and during a sweep all that seem to be late. The server's clock
+   * only selects sessions and never decides, so it may jump.
    */
-  private static final String END =
-      String.join(
-          ";\n",
+  static final String OBSERVED =
+      """
+      SELECT id, beats, ttl_millis, ended, silent_millis, %1$s, %2$s, %3$s FROM tenure_session
+      WHERE id = ANY (:followed
+        || ARRAY (SELECT e.session FROM unnest(:ranges, :firsts, :lasts) r (queue, first, last),
+          LATERAL (SELECT session FROM tenure_entry
+            WHERE queue = r.queue AND revision BETWEEN r.first AND r.last OFFSET 0) e)
+        || ARRAY (SELECT id FROM tenure_session WHERE :sweep AND %1$s))"""
+          .formatted(IS_SUSPECT, isLate(1), History.CURRENT);
+
+  /** SQL: whether a session has not been renewed since it was read. */
+  private static final String IS_UNCHANGED =
+      "(beats = :beats AND :history = %s)".formatted(History.CURRENT);
+
+  private static final Sql NOTE_SILENCE =
+      Sql.transaction(
+          """
+          UPDATE tenure_session SET silent_millis = greatest(silent_millis, :silence)
+          WHERE id = :session AND
+          """
+              + IS_UNCHANGED);
+
+  /** Rows that another transaction has locked stay until a later attempt. */
+  private static final String REMOVE_ROWS =
+      """
+      WITH gone AS (
+        DELETE FROM tenure_entry WHERE (queue, revision) IN (
+          SELECT e.queue, e.revision FROM tenure_entry e JOIN tenure_session s ON s.id = e.session
+          WHERE s.id = :session AND s.ended FOR UPDATE OF e SKIP LOCKED)
+        RETURNING queue, revision)
+      SELECT %s FROM gone;
+      DELETE FROM tenure_cell WHERE key IN (
+        SELECT c.key FROM tenure_cell c JOIN tenure_session s ON s.id = c.session
+        WHERE s.id = :session AND s.ended FOR UPDATE OF c SKIP LOCKED)"""
+          .formatted(Entries.NOTIFY_WAITER);
+
+  private static final String IS_EMPTY =
+      """
+      ended AND NOT EXISTS (SELECT FROM tenure_entry WHERE session = :session)
+        AND NOT EXISTS (SELECT FROM tenure_cell WHERE session = :session)""";
+
+  /** After a restore, a client of the first version can have a new session with the same id. */
+  private static final Sql CLOSE =
+      Sql.transaction(
           """
           UPDATE tenure_session SET ended = true
-          WHERE id = :session AND NOT ended AND (beats = :beats OR :always)""",
-          """
-          WITH gone AS (
-            DELETE FROM tenure_entry WHERE (queue, revision) IN (
-              SELECT e.queue, e.revision FROM tenure_entry e JOIN tenure_session s ON s.id = e.session
-              WHERE s.id = :session AND s.ended FOR UPDATE OF e SKIP LOCKED)
-            RETURNING queue, revision)
-          SELECT %s FROM gone"""
-              .formatted(Entries.NOTIFY_WAITER),
-          """
-          DELETE FROM tenure_cell WHERE session IN (
-            SELECT id FROM tenure_session WHERE id = :session AND ended)""",
-          """
-          DELETE FROM tenure_session s WHERE id = :session AND ended
-            AND NOT EXISTS (SELECT FROM tenure_entry WHERE session = s.id)""");
+          WHERE id = :session AND NOT ended AND starts_with(history, '%s')"""
+              .formatted(History.PREFIX),
+          REMOVE_ROWS,
+          "DELETE FROM tenure_session WHERE id = :session AND " + IS_EMPTY);
 
-  private static final Sql CLOSE = Sql.transaction(END);
-
-  /** A frozen client can keep the rows of its session locked. The next round tries again. */
-  private static final Sql EXPIRE = Sql.transaction("SET LOCAL lock_timeout = '100ms'", END);
+  /**
+   * Marks the session first, so that it cannot be renewed any more. The row stays while a
+   * transaction of the session is open, so that {@link Blockers} can still find that transaction.
+   */
+  private static final Sql EXPIRE =
+      Sql.transaction(
+          """
+          UPDATE tenure_session SET ended = true WHERE id = (SELECT id FROM tenure_session
+            WHERE id = :session AND NOT ended AND %s FOR NO KEY UPDATE SKIP LOCKED)"""
+              .formatted(IS_UNCHANGED),
+          REMOVE_ROWS,
+          """
+          DELETE FROM tenure_session WHERE id = (SELECT id FROM tenure_session
+            WHERE id = :session AND %s FOR UPDATE SKIP LOCKED)
+          AND pg_try_advisory_xact_lock(:session)"""
+              .formatted(IS_EMPTY),
+          "SELECT 1 FROM tenure_session WHERE id = :session AND (ended OR %s)"
+              .formatted(IS_UNCHANGED));
 
   /**
    * The row of a session.
    *
-   * @param silentMillis for how long former clients have seen this counter
+   * @param notedSilence for how long earlier clients have seen this number of heartbeats
+   * @param isSuspect whether it has ended, or has missed a heartbeat by the server's clock
    * @param isLate whether it has not been renewed for its TTL, by the server's clock
-   * @param history the server's present one
+   * @param history the server's current history
    */
-  record Suspect(
-      long session,
+  record SessionRow(
+      long id,
       long beats,
-      long ttlMillis,
+      Duration ttl,
       boolean ended,
-      long silentMillis,
+      Duration notedSilence,
+      boolean isSuspect,
       boolean isLate,
-      String history) {}
+      String history) {
+    /** Reads a row of {@link #OBSERVED}. */
+    static SessionRow of(Row row) {
+      return new SessionRow(
+          row.number(0),
+          row.number(1),
+          Duration.ofMillis(row.number(2)),
+          row.flag(3),
+          Duration.ofMillis(row.number(4)),
+          row.flag(5),
+          row.flag(6),
+          row.text(7));
+    }
+
+    /** In another history, the same counter may hide later heartbeats that were lost. */
+    ExpiryRule.Sighting sighting() {
+      return new ExpiryRule.Sighting(List.of(beats, history), ttl, notedSilence);
+    }
+  }
 
   private ExpiryQueries() {}
 
-  /** SQL: whether a session seems not to be renewed for a part of its TTL, or to be from later. */
+  /** SQL: whether the last renewal is older than a part of the TTL, or lies in the future. */
   static String isLate(double part) {
     return "clock_timestamp() - renewed NOT BETWEEN interval '0'"
         + " AND ttl_millis * interval '"
@@ -85,43 +132,25 @@ final class ExpiryQueries {
         + " milliseconds'";
   }
 
-  static List<Suspect> suspects(Connection connection, Long[] watched) throws SQLException {
-    return SUSPECTS.last(connection, Map.of("watched", watched)).stream()
-        .map(
-            row ->
-                new Suspect(
-                    row.number(0),
-                    row.number(1),
-                    row.number(2),
-                    row.flag(3),
-                    row.number(4),
-                    row.flag(5),
-                    row.text(6)))
-        .toList();
+  /** Notes the silence of a session, unless it has been renewed since it was read. */
+  static void noteSilence(Db db, SessionRow read, Duration silence) throws SQLException {
+    Map<String, ?> values = Map.of("beats", read.beats(), "silence", silence.toMillis());
+    NOTE_SILENCE.run(db, new Sessions.Key(read.id(), read.history()).and(values));
   }
 
-  static boolean isAnyLate(Connection connection, Long[] sessions) throws SQLException {
-    return !STILL_LATE.last(connection, Map.of("late", sessions)).isEmpty();
-  }
-
-  /** Adds to the silence of a session, unless its row has changed since it was read. */
-  static void keep(Connection connection, Suspect read, long seenMillis) throws SQLException {
-    KEEP.run(
-        connection,
-        Map.of(
-            "session", read.session,
-            "beats", read.beats,
-            "before", read.silentMillis,
-            "seen", seenMillis));
-  }
-
-  /** Ends the session of another client, unless its counter has changed. */
-  static void expire(Connection connection, long session, long beats) throws SQLException {
-    EXPIRE.run(connection, Map.of("session", session, "beats", beats, "always", false));
+  /**
+   * Ends the session of another client, unless it has been renewed since it was read.
+   *
+   * @return false if the session is dead, but another transaction keeps some of its rows
+   */
+  static boolean expire(Db db, SessionRow read) throws SQLException {
+    Map<String, ?> values = Map.of("beats", read.beats());
+    return EXPIRE.last(db, new Sessions.Key(read.id(), read.history()).and(values)).isEmpty();
   }
 
   /** Ends a session of this client. */
-  static void close(Connection connection, long session) throws SQLException {
-    CLOSE.run(connection, Map.of("session", session, "beats", 0L, "always", true));
+  static boolean close(Db db, long session) throws SQLException {
+    CLOSE.run(db.onBehalfOf(session), Map.of("session", session));
+    return true;
   }
 }

@@ -3,10 +3,18 @@ package io.tenure.postgres;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.sql.SQLException;
+import java.util.concurrent.CompletionException;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.ServerErrorMessage;
 
 /** What a failed request means. */
 final class Failures {
+  static final String DROPPED = "Tenure's tables have been dropped";
+
   private static final String FOREIGN_KEY = "23503";
+  private static final String LOCK_TIMEOUT = "55P03";
+  private static final String NO_SCHEMA = "3F000";
+  private static final String NO_TABLE = "42P01";
 
   /** If it is the log's disk, the server stops at once, perhaps after it has written the commit. */
   private static final String DISK_FULL = "53100";
@@ -22,6 +30,10 @@ final class Failures {
    * @param sent whether a request was sent, and not only a connection opened
    */
   static StoreException of(SQLException e, boolean sent) {
+    if (isLockTimeout(e)) {
+      return new StoreException.InUse(
+          "another transaction holds a lock on Tenure's tables: " + e.getMessage());
+    }
     String state = e.getSQLState() == null ? "" : e.getSQLState();
     String server =
         isStandby(e)
@@ -30,9 +42,31 @@ final class Failures {
     return new StoreException(outcome(state, sent), server + e.getMessage(), e);
   }
 
-  /** How a standby refuses a transaction that may write. It may be promoted soon. */
+  /**
+   * Tells whether a standby has refused a transaction that may write. The state alone stands for
+   * any unsupported feature, and the message may be translated, so the routine decides.
+   */
   static boolean isStandby(SQLException e) {
-    return "0A000".equals(e.getSQLState());
+    if (!"0A000".equals(e.getSQLState())) {
+      return false;
+    }
+    ServerErrorMessage details =
+        e instanceof PSQLException driver ? driver.getServerErrorMessage() : null;
+    return details == null || "call_bool_check_hook".equals(details.getRoutine());
+  }
+
+  static boolean isLockTimeout(SQLException e) {
+    return LOCK_TIMEOUT.equals(e.getSQLState());
+  }
+
+  static boolean isMissingTable(SQLException e) {
+    return NO_TABLE.equals(e.getSQLState()) || NO_SCHEMA.equals(e.getSQLState());
+  }
+
+  /** Returns the failure that a dependent stage has wrapped. */
+  static Throwable unwrap(Throwable error) {
+    Throwable cause = error.getCause();
+    return error instanceof CompletionException && cause != null ? cause : error;
   }
 
   private static Outcome outcome(String state, boolean sent) {
@@ -43,7 +77,7 @@ final class Failures {
       return Outcome.UNKNOWN;
     }
     return switch (state.length() < 2 ? "" : state.substring(0, 2)) {
-      // Data, constraints, authentication, no database or schema, no rights or tables, and size.
+      // Data, constraints, authentication, no database or schema, permissions or tables, and size.
       case "22", "23", "28", "3D", "3F", "42", "54" -> Outcome.REFUSED;
       // Read only, conflicts, no resources, a lock or timeout: the server has rolled it back.
       case "0A", "25", "40", "53", "55" -> Outcome.NOT_DONE;

@@ -7,62 +7,150 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/** Ties a user's transaction to a lease. */
+/** Ties a user's transaction to a lease. Runs on the user's thread and connection. Thread-safe. */
 final class LeaseCheck {
   /**
-   * A row of the lease for each of its names. Who takes a name over must delete its row first, and
-   * waits for this lock. The server ends the transaction if its process does not continue within
-   * the session's TTL, unless the user has set a shorter time. In another history the row may be
-   * that of a waiter.
+   * Locks the lease's rows, one for each name. A client that takes a name over must delete its row
+   * first, and so has to wait for this transaction.
+   *
+   * <p>The server ends the transaction if it gets no statement for the lease's TTL, unless the user
+   * has set a shorter time. The advisory lock shows the transaction to {@link Blockers}.
+   *
+   * <p>The session must be in the current history, because after a failover the row may be that of
+   * a waiter. The session is read inside a savepoint, whose rollback releases the lock on its
+   * table. Otherwise a VACUUM FULL could wait for this transaction, and all renewals would wait
+   * behind it. The rollback would also undo the timeout, so the TTL comes from the entry.
    */
   private static final String KEEP =
       """
-      SELECT count(*) = max(together),
-        set_config('idle_in_transaction_session_timeout', least(max(ttl_millis), nullif(1000 *
-          extract(epoch FROM current_setting('idle_in_transaction_session_timeout')::interval),
-          0)::bigint)::text, true)
-      FROM (
-        SELECT e.together, s.ttl_millis FROM tenure_entry e JOIN tenure_session s ON s.id = e.session
-        WHERE e.revision + 0 = ? AND NOT s.ended AND s.history = %s FOR KEY SHARE OF e) kept"""
-          .formatted(Tables.HISTORY);
+      SELECT count(*) = max(together), pg_advisory_xact_lock_shared(max(session)),
+        CASE WHEN count(*) > 0 THEN set_config('idle_in_transaction_session_timeout', least(
+          max(substring(encode(payload, 'escape') FROM E'\\nttl=([0-9]+)')::bigint), nullif(1000 *
+            extract(epoch FROM current_setting('idle_in_transaction_session_timeout')::interval),
+            0)::bigint)::text, true) END
+      FROM (SELECT together, session, payload FROM tenure_entry
+        WHERE revision + 0 = ? FOR KEY SHARE) kept;
+      SAVEPOINT tenure_require;
+      SELECT history = %s FROM tenure_session WHERE NOT ended
+        AND id = (SELECT max(session + 0) FROM tenure_entry WHERE revision + 0 = ?);
+      ROLLBACK TO SAVEPOINT tenure_require;
+      RELEASE SAVEPOINT tenure_require"""
+          .formatted(History.CURRENT);
 
-  private static final String UNDEFINED_TABLE = "42P01";
+  private static final String FIND = "SELECT FROM tenure_entry WHERE revision + 0 = ?";
 
-  private LeaseCheck() {}
+  private final SchemaChoice choice;
 
-  static void require(Connection transaction, Lease lease) throws SQLException {
-    try (PreparedStatement statement = transaction.prepareStatement(KEEP)) {
-      // Only now: a pool for JTA may join the transaction with the first statement.
+  /** Where the last lease was found, for a backend whose own clients have chosen no schema. */
+  private volatile @Nullable Schema lastFound;
+
+  LeaseCheck(SchemaChoice choice) {
+    this.choice = choice;
+  }
+
+  void require(Connection transaction, Lease lease) throws SQLException {
+    // A pool for JTA may join the transaction only when the first statement is created.
+    try (Statement first = transaction.createStatement()) {
       if (transaction.getAutoCommit()) {
         throw new IllegalStateException(
             "the connection commits each statement by itself, so the lease on '"
                 + lease.name()
                 + "' would be kept for no later one: call setAutoCommit(false) before");
       }
-      lease.ensureHeld(Duration.ZERO);
-      statement.setLong(1, lease.token().revision());
-      try (ResultSet kept = statement.executeQuery()) {
-        kept.next();
-        if (!kept.getBoolean(1)) {
-          throw new LeaseLostException(
-              lease.name(),
-              lease.token(),
-              Optional.of(LossReason.SESSION_LOST),
-              "is not in the transaction's database: it was lost, or it is of another store");
+    }
+    lease.ensureHeld(Duration.ZERO);
+    Optional<Schema> expected = choice.known().or(() -> Optional.ofNullable(lastFound));
+    if (expected.isPresent() && keep(transaction, expected.get(), lease)) {
+      return;
+    }
+    if (choice.known().isEmpty()) {
+      List<Schema> schemas = schemas(transaction);
+      if (schemas.isEmpty()) {
+        throw noTables(lease, null);
+      }
+      Optional<Schema> found = find(transaction, schemas, lease);
+      if (found.isPresent() && keep(transaction, found.get(), lease)) {
+        return;
+      }
+    }
+    throw lost(
+        lease, "is not in the transaction's database: it was lost, or it is of another store");
+  }
+
+  /** See {@link PostgresBackend#isStoredIn}. */
+  boolean isStoredIn(Connection connection, Lease lease) throws SQLException {
+    if (find(connection, schemas(connection), lease).isPresent()) {
+      return true;
+    }
+    // A lease that is still held now had its row during the search, so the row is elsewhere.
+    lease.ensureHeld(Duration.ZERO);
+    return false;
+  }
+
+  private static List<Schema> schemas(Connection connection) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(SchemaChoice.WRITABLE)) {
+      statement.execute();
+      return Row.all(statement, 0).get(0).stream().map(row -> new Schema(row.text(0))).toList();
+    }
+  }
+
+  private Optional<Schema> find(Connection connection, List<Schema> schemas, Lease lease)
+      throws SQLException {
+    for (Schema schema : schemas) {
+      try (PreparedStatement statement = connection.prepareStatement(schema.qualify(FIND))) {
+        statement.setLong(1, lease.token().revision());
+        try (ResultSet rows = statement.executeQuery()) {
+          if (rows.next()) {
+            lastFound = schema;
+            return Optional.of(schema);
+          }
         }
       }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns false if the schema has no live lease with this token. */
+  private static boolean keep(Connection transaction, Schema schema, Lease lease)
+      throws SQLException {
+    List<List<Row>> found;
+    try (PreparedStatement statement = transaction.prepareStatement(schema.qualify(KEEP))) {
+      statement.setLong(1, lease.token().revision());
+      statement.setLong(2, lease.token().revision());
+      statement.execute();
+      found = Row.all(statement, 0);
     } catch (SQLException e) {
-      if (UNDEFINED_TABLE.equals(e.getSQLState())) {
-        throw new IllegalStateException(
-            "the transaction's database has no tables of Tenure: the lease on '"
-                + lease.name()
-                + "' is of another database or store",
-            e);
+      if (Failures.isMissingTable(e)) {
+        throw noTables(lease, e);
       }
       throw e;
     }
+    Row entries = found.get(0).get(0);
+    if (!entries.has(0) || !entries.flag(0) || found.get(1).isEmpty()) {
+      return false;
+    }
+    if (!found.get(1).get(0).flag(0)) {
+      throw lost(lease, "has not been confirmed since the server restarted or failed over");
+    }
+    return true;
+  }
+
+  private static LeaseLostException lost(Lease lease, String why) {
+    return new LeaseLostException(
+        lease.name(), lease.token(), Optional.of(LossReason.SESSION_LOST), why);
+  }
+
+  private static IllegalStateException noTables(Lease lease, @Nullable SQLException cause) {
+    return new IllegalStateException(
+        "the transaction's database has no tables of Tenure: the lease on '"
+            + lease.name()
+            + "' is of another database or store",
+        cause);
   }
 }

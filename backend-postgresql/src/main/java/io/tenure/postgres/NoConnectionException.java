@@ -1,13 +1,42 @@
 package io.tenure.postgres;
 
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
+import java.util.concurrent.CompletableFuture;
 
 /** A request was not sent, because the application's pool gave no connection in time. */
 final class NoConnectionException extends StoreException {
   private static final long serialVersionUID = 1L;
 
-  NoConnectionException(String message, Throwable cause) {
+  private final boolean exhausted;
+
+  /**
+   * Creates the exception.
+   *
+   * @param exhausted whether it is certain that the pool has no free connection, and that the cause
+   *     is not an outage
+   */
+  NoConnectionException(String message, boolean exhausted, Throwable cause) {
     super(Outcome.NOT_DONE, message, cause);
+    this.exhausted = exhausted;
+  }
+
+  boolean isCertain() {
+    return exhausted;
+  }
+
+  /**
+   * Turns an exhausted pool into a refusal, which ends an acquire. The acquire may be called in a
+   * transaction that has the pool's last connection, and would then wait for itself.
+   */
+  static <T> CompletableFuture<T> endingAcquire(CompletableFuture<T> request) {
+    return request.exceptionallyCompose(
+        error ->
+            failedFuture(
+                Failures.unwrap(error) instanceof NoConnectionException cause && cause.exhausted
+                    ? new StoreException(Outcome.REFUSED, String.valueOf(cause.getMessage()), cause)
+                    : error));
   }
 }

@@ -16,8 +16,13 @@ final class Notifications {
 
   private static final String NAME = "ApplicationName";
 
-  private @Nullable Connection listening;
+  private volatile @Nullable Connection listening;
   private @Nullable String formerName;
+
+  /** Tells whether {@link #stop} is still to be called. Any thread may ask. */
+  boolean isListening() {
+    return listening != null;
+  }
 
   /** Begins to listen; false if this connection does so already, and has missed nothing. */
   boolean listen(Connection connection) throws SQLException {

@@ -2,37 +2,99 @@ package io.tenure.postgres;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tenure.internal.postgres.PemSocketFactory;
+import io.tenure.internal.support.Warnings;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
 
-/**
- * Connections that the backend opens itself.
- *
- * @param user replaces the address's
- * @param password replaces the address's; called for each connection
- */
-record OwnConnections(
-    DatabaseAddress address, Optional<String> user, Optional<Supplier<char[]>> password)
-    implements Connector {
+/** Connections that the backend opens itself. Thread-safe. */
+final class OwnConnections implements Connector {
+  /** SQL states that say that the role cannot use a database, and not that the server is down. */
+  private static final Set<String> UNUSABLE_DATABASE = Set.of("3D000", "42501", "28000");
+
+  private final DatabaseAddress address;
+  private final Optional<String> user;
+  private final Optional<Supplier<char[]>> password;
+  private final Warnings warnings;
+
+  /** The encoded name of the database, once it is chosen. */
+  private final AtomicReference<@Nullable String> database = new AtomicReference<>();
+
+  /**
+   * Opens nothing yet.
+   *
+   * @param user replaces the address's user
+   * @param password replaces the address's password; called for each connection
+   */
+  OwnConnections(
+      DatabaseAddress address,
+      Optional<String> user,
+      Optional<Supplier<char[]>> password,
+      Warnings warnings) {
+    this.address = address;
+    this.user = user;
+    this.password = password;
+    this.warnings = warnings;
+  }
+
   @Override
   public Connection open(Duration timeout) throws SQLException {
+    if (database.get() == null) {
+      database.compareAndSet(null, chooseDatabase(timeout));
+    }
+    return open(requireNonNull(database.get()), timeout);
+  }
+
+  /** Earlier versions ignored {@code dbname}, and their replicas may still be running. */
+  private String chooseDatabase(Duration timeout) throws SQLException {
+    Optional<String> former = address.formerDatabase();
+    if (former.isEmpty() || !hasTables(former.get(), timeout)) {
+      return address.database();
+    }
+    warnings.report(
+        ("the address names the database '%s', but Tenure keeps using its tables in the database"
+                + " '%s': to move them, stop all replicas and put the new name into the path")
+            .formatted(address.database(), former.get()));
+    return former.get();
+  }
+
+  private boolean hasTables(String name, Duration timeout) throws SQLException {
+    try (Connection connection = open(name, timeout);
+        Statement statement = connection.createStatement();
+        ResultSet schemas = statement.executeQuery(SchemaChoice.WRITABLE)) {
+      return schemas.next();
+    } catch (SQLException e) {
+      if (UNUSABLE_DATABASE.contains(String.valueOf(e.getSQLState()))) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  private Connection open(String name, Duration timeout) throws SQLException {
     Properties properties = new Properties();
     String seconds = Long.toString(Math.max(1, timeout.toSeconds()));
     properties.setProperty("connectTimeout", seconds);
     properties.setProperty("socketTimeout", seconds);
     properties.setProperty("ApplicationName", "tenure");
     properties.putAll(address.properties());
-    user.ifPresent(name -> properties.setProperty("user", name));
+    user.ifPresent(role -> properties.setProperty("user", role));
     password.ifPresent(
         source ->
             properties.setProperty(
                 "password", new String(Settings.ask(source, "PostgreSQL password"))));
-    return requireNonNull(new Driver().connect(address.url(), properties));
+    PemSocketFactory.useIfNeeded(properties);
+    return requireNonNull(new Driver().connect(address.url(name), properties));
   }
 
   @Override

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.tenure.Lease;
 import io.tenure.LeaseLostException;
+import io.tenure.internal.support.Warnings;
 import io.tenure.spi.Backend;
-import io.tenure.spi.ClientLog;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.DaemonThread;
 import io.tenure.spi.StoreConnection;
@@ -27,18 +27,21 @@ import javax.sql.DataSource;
  * a whole time to live that the holder's session is not renewed. No deadline depends on a wall
  * clock, neither the database's nor a client's.
  *
- * <p><b>The tables</b> are created by the first client that writes, if its role may do that, in the
- * schema that comes first in its search path. {@link #tablesSql()} returns the SQL for others.
+ * <p><b>The tables</b> are created by the first client that writes, if its role may do that. {@link
+ * #tablesSql()} returns the SQL for other setups. {@link Builder#schema} says where they are.
  *
- * <p>Each client uses up to four connections for requests, and one of its own for renewals and
- * notifications.
+ * <p>Each client has at most five connections: one for renewals and notifications, up to three for
+ * requests, and one for checking on requests that the server has left unanswered.
  *
- * <p>When a standby takes over, or a dump is restored, all sessions end, since transactions may be
- * missing. Tokens continue to grow.
+ * <p>After a restart, a failover or a restore, a session continues only if the server still has all
+ * its writes. Tokens continue to grow in any case.
+ *
+ * <pre>{@code
+ * PostgresBackend backend = PostgresBackend.builder(dataSource).schema("locks").build();
+ * CoordinationClient client = CoordinationClient.create(backend);
+ * }</pre>
  */
 public final class PostgresBackend implements Backend {
-  private static final ClientLog log = ClientLog.of(PostgresBackend.class);
-
   private static final Traits TRAITS =
       new Traits(
           "PostgreSQL",
@@ -51,9 +54,11 @@ public final class PostgresBackend implements Backend {
           "sequence tenure_revision");
 
   private final Settings settings;
+  private final LeaseCheck leaseCheck;
 
   private PostgresBackend(Settings settings) {
     this.settings = settings;
+    this.leaseCheck = new LeaseCheck(settings.schema());
   }
 
   /**
@@ -72,8 +77,9 @@ public final class PostgresBackend implements Backend {
   /**
    * Creates a backend with default settings, which uses the application's connection pool.
    *
-   * <p>Each client keeps one connection of the pool, so that a renewal never waits for one. A
-   * request does: acquire a lock before a transaction begins, not inside it.
+   * <p>Each client keeps one connection of the pool while it has a session, so that a renewal never
+   * waits for the pool. Each request needs a second connection, so acquire a lock before a
+   * transaction begins, and not inside it. A pool with a single connection is refused.
    *
    * @param source gives connections to the primary; stays open
    * @return the backend
@@ -120,9 +126,10 @@ public final class PostgresBackend implements Backend {
    * longer by the rest of the transaction. <b>It does not cover</b> other databases and services,
    * for which the {@linkplain Lease#token() token} counts, and transactions without this call.
    *
-   * <p>The server ends the transaction if it gets no statement for the lease's time to live, but
-   * not one that is prepared for a two-phase commit. Call this first in the transaction, with a
-   * connection to the database that keeps the locks:
+   * <p>The server ends the transaction if it gets no statement for the lease's time to live. If the
+   * process freezes inside a statement, a waiting client terminates its backend after twice that
+   * time. Neither ends a transaction that is prepared for a two-phase commit. Call this first in
+   * the transaction, with a connection to the database that keeps the locks:
    *
    * <pre>{@code
    * try (Connection transaction = dataSource.getConnection()) {
@@ -136,17 +143,33 @@ public final class PostgresBackend implements Backend {
    * <p>The lease may be that of a lock, several locks, a shared lock, a latch, a schedule or a
    * shard. Release it after the commit: its row cannot be removed before.
    *
-   * @param transaction a connection that does not commit automatically, with the same search path
-   *     as the backend's connections; also one of Spring's or JTA's transaction
+   * @param transaction a connection that does not commit automatically, which may be that of a
+   *     Spring or JTA transaction. Its search path does not matter
    * @param lease a lease of a client of this backend
-   * @throws LeaseLostException if the lease is over, or is not one of this database
+   * @throws LeaseLostException if the lease is over or belongs to another database, or if the
+   *     server has just restarted and the client has not confirmed its session yet
    * @throws IllegalStateException if the connection commits each statement, or its database has no
    *     tables of Tenure
    * @throws SQLException if the database fails; at the isolation levels above READ COMMITTED also,
    *     with the state 40001, if the lease was lost after the transaction's first statement
    */
   public void require(Connection transaction, Lease lease) throws SQLException {
-    LeaseCheck.require(transaction, lease);
+    leaseCheck.require(transaction, lease);
+  }
+
+  /**
+   * Tells whether a lease is stored in a connection's database, so that {@link #require} can
+   * protect transactions there. This is for frameworks that do not know how the client was
+   * configured. It does I/O on the calling thread, and locks no row.
+   *
+   * @param connection a connection to any PostgreSQL database, in either commit mode
+   * @param lease a lease of any client and any store
+   * @return false if the lease is stored elsewhere, or the connection's role may not use its tables
+   * @throws LeaseLostException if the lease is over and its row is gone, so that nobody can tell
+   * @throws SQLException if the database fails
+   */
+  public boolean isStoredIn(Connection connection, Lease lease) throws SQLException {
+    return leaseCheck.isStoredIn(connection, lease);
   }
 
   @Override
@@ -181,7 +204,8 @@ public final class PostgresBackend implements Backend {
     private Optional<String> user = Optional.empty();
     private Optional<Supplier<char[]>> password = Optional.empty();
     private boolean listens = true;
-    private Duration pollEvery = Duration.ofSeconds(1);
+    private Optional<String> schema = Optional.empty();
+    private Duration pollEvery = Expiry.LOOK_EVERY;
     private Function<String, ThreadFactory> threads =
         job -> task -> DaemonThread.of("tenure-postgresql-" + job, task);
 
@@ -223,6 +247,24 @@ public final class PostgresBackend implements Backend {
     }
 
     /**
+     * Sets the schema of Tenure's tables, which must exist. Stop all replicas before you change it,
+     * because replicas with different schemas do not exclude each other.
+     *
+     * <p>By default, the schema is that of {@code ?schema=} in the address, or else the first
+     * schema of the search path that has the tables. If only another schema has tables, clients are
+     * refused instead of creating a second set, unless the search path comes from {@code
+     * currentSchema} or from the role.
+     *
+     * @param name the name as the catalog has it: case-sensitive, and without quotes
+     * @return this builder
+     * @throws IllegalArgumentException if the name is empty or longer than 63 bytes
+     */
+    public Builder schema(String name) {
+      this.schema = Optional.of(Schema.checkName(name));
+      return this;
+    }
+
+    /**
      * Makes waiting clients read the tables regularly, instead of waiting for notifications. Behind
      * a pooler that shares connections between transactions, such as PgBouncer in its transaction
      * mode, notifications do not arrive. In an address, {@code ?pollMillis=100} means the same.
@@ -258,21 +300,15 @@ public final class PostgresBackend implements Backend {
      * @return the backend
      */
     public PostgresBackend build() {
-      address.ifPresent(Builder::warnOfIgnoredProtections);
+      Warnings warnings = new Warnings(PostgresBackend.class);
+      // A refusal would stop applications that already run with such an address.
+      address.ifPresent(present -> present.warnings().forEach(warnings::report));
       Connector connector =
-          lent.orElseGet(() -> new OwnConnections(address.orElseThrow(), user, password));
-      return new PostgresBackend(new Settings(connector, listens, pollEvery, threads));
-    }
-
-    /** A refusal would stop applications that already run with such an address. */
-    private static void warnOfIgnoredProtections(DatabaseAddress address) {
-      for (String parameter : address.ignoredProtections()) {
-        log.warn(
-            "the parameter {} does not protect the connections to {}, because PostgreSQL's JDBC"
-                + " driver does not support it",
-            parameter,
-            address);
-      }
+          lent.orElseGet(() -> new OwnConnections(address.orElseThrow(), user, password, warnings));
+      SchemaChoice choice =
+          new SchemaChoice(schema, address.flatMap(DatabaseAddress::schema), warnings);
+      return new PostgresBackend(
+          new Settings(connector, choice, warnings, listens, pollEvery, threads));
     }
   }
 }

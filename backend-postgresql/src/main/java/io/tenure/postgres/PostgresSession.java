@@ -1,6 +1,7 @@
 package io.tenure.postgres;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.tenure.Subscription;
 import io.tenure.postgres.Enqueuing.Added;
@@ -16,7 +17,6 @@ import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
 import io.tenure.spi.WriteOutcome;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -25,33 +25,53 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** A session: a row that the heartbeats change. */
 final class PostgresSession implements StoreSession {
   private final Store store;
-  private final long key;
+  private final Schema schema;
+  private final long id;
   private final Duration ttl;
-  private final Watches watches;
-  private final Enqueuing enqueuing;
-  private final Changes changes;
+  private final RecentWrites recent = new RecentWrites();
+  private final Renewals renewals;
+  private final Enqueuing enqueuing = new Enqueuing();
+  private final Changes changes = new Changes(this, enqueuing);
+  private final CompletableFuture<StoreException> ended = new CompletableFuture<>();
+  private final AtomicReference<Use> use = new AtomicReference<>(Use.NONE_YET);
 
-  PostgresSession(Store store, long key, Duration ttl, Watches watches) {
-    this.store = store;
-    this.key = key;
-    this.ttl = ttl;
-    this.watches = watches;
-    this.enqueuing = new Enqueuing(key);
-    this.changes = new Changes(store, enqueuing);
+  /** Whether a request of the session has ever had a connection besides the keeper's. */
+  private enum Use {
+    NONE_YET,
+    USED,
+    GIVEN_UP
   }
 
-  long key() {
-    return key;
+  /** A request of a session, which records in {@code answer} what it has learned. */
+  interface Work<T> {
+    T run(Db db, Sessions.Key key, RecentWrites.Answer answer) throws SQLException;
+  }
+
+  PostgresSession(Store store, Schema schema, Sessions.Key key, Duration ttl) {
+    this.store = store;
+    this.schema = schema;
+    this.id = key.id();
+    this.ttl = ttl;
+    this.renewals = new Renewals(key, recent);
+  }
+
+  Sessions.Key key() {
+    return renewals.key();
+  }
+
+  RecentWrites recent() {
+    return recent;
   }
 
   @Override
   public String id() {
-    return Long.toString(key);
+    return Long.toString(id);
   }
 
   @Override
@@ -59,20 +79,115 @@ final class PostgresSession implements StoreSession {
     return ttl;
   }
 
-  /** Others count from when they see the counter, which is later. */
+  /** Other clients count from the moment at which they see the row, which is later. */
   @Override
   public Duration validityFromOpen() {
     return ttl;
   }
 
   @Override
-  public CompletionStage<Duration> heartbeat() {
-    return store.askKeeper(this::renew);
+  public CompletionStage<StoreException> ended() {
+    return ended;
   }
 
-  private Duration renew(Connection connection) throws SQLException {
-    Sessions.renew(connection, key);
-    return ttl;
+  @Override
+  public CompletionStage<Duration> heartbeat() {
+    return store.askKeeper(
+        db ->
+            run(
+                db,
+                (own, key, answer) -> {
+                  renewals.renew(own);
+                  return ttl;
+                }));
+  }
+
+  /** See {@link Renewals#resume}. Runs on the keeper's thread. */
+  boolean resume(Db db) throws SQLException {
+    return run(
+        db,
+        (own, key, answer) -> {
+          renewals.resume(own);
+          return true;
+        });
+  }
+
+  private <T> T run(Db db, Work<T> work) throws SQLException {
+    try {
+      // The answer is expected first, so that it cannot miss a change of the key.
+      RecentWrites.Answer answer = recent.expectAnswer();
+      return work.run(db.in(schema).onBehalfOf(id), key(), answer);
+    } catch (SQLException e) {
+      if (Failures.isMissingTable(e)) {
+        throw regressed(new StoreException(Outcome.STORE_REGRESSED, Failures.DROPPED, e));
+      }
+      throw e;
+    } catch (StoreException e) {
+      throw e.outcome() == Outcome.STORE_REGRESSED ? regressed(e) : e;
+    }
+  }
+
+  private StoreException regressed(StoreException evidence) {
+    store.regressed();
+    ended.complete(evidence);
+    return evidence;
+  }
+
+  /** Sends a request that the core does not repeat if its outcome is unknown. */
+  private <T> CompletableFuture<T> ask(Work<T> work) {
+    return askAcrossRestart(db -> use(db, work));
+  }
+
+  <T> CompletableFuture<T> askIdempotent(Work<T> work) {
+    return askAcrossRestart((Requests.IdempotentWork<T>) db -> use(db, work));
+  }
+
+  private <T> T use(Db db, Work<T> work) throws SQLException {
+    if (use.compareAndExchange(Use.NONE_YET, Use.USED) == Use.GIVEN_UP) {
+      throw Sessions.ended(id);
+    }
+    return run(db, work);
+  }
+
+  /** If the server is in another history, the session moves there and the request is repeated. */
+  private <T> CompletableFuture<T> askAcrossRestart(Requests.Work<T> work) {
+    return store
+        .ask(work)
+        .exceptionallyCompose(
+            error -> {
+              if (Failures.unwrap(error) instanceof NoConnectionException starved) {
+                return failedFuture(giveUpIfUnused(starved));
+              }
+              return Failures.unwrap(error) instanceof History.Changed
+                  ? store
+                      .askKeeper(this::resume)
+                      .exceptionally(PostgresSession::notResumed)
+                      .thenCompose(resumed -> store.ask(work))
+                  : failedFuture(error);
+            });
+  }
+
+  /** The request itself was not applied, even if the outcome of the move is unknown. */
+  private static boolean notResumed(Throwable error) {
+    Throwable cause = Failures.unwrap(error);
+    throw cause instanceof StoreException known && known.outcome() != Outcome.UNKNOWN
+        ? known
+        : new StoreException(Outcome.NOT_DONE, String.valueOf(cause.getMessage()), cause);
+  }
+
+  /**
+   * Ends a session that has nothing to protect, because its renewals may occupy the pool's only
+   * connection.
+   */
+  private StoreException giveUpIfUnused(NoConnectionException starved) {
+    if (!use.compareAndSet(Use.NONE_YET, Use.GIVEN_UP)) {
+      return starved;
+    }
+    return store.giveUp(this, starved);
+  }
+
+  boolean isGivenUp() {
+    return use.get() == Use.GIVEN_UP;
   }
 
   @Override
@@ -94,16 +209,16 @@ final class PostgresSession implements StoreSession {
   }
 
   private CompletableFuture<Added> addAll(Map<QueueName, EntrySpec> specs) {
-    return store.askIdempotent(connection -> enqueuing.all(connection, specs));
+    return askIdempotent(
+        (db, key, answer) -> enqueuing.all(db, key, specs).recordWithQueuesIn(answer));
   }
 
   /** Gives the entries of sessions that seem to be dead the time to end. */
   private CompletableFuture<Added> withoutDead(
       Map<QueueName, EntrySpec> specs, CompletableFuture<Added> request) {
-    return store
-        .ofAcquire(request)
+    return NoConnectionException.endingAcquire(request)
         .thenCompose(
-            added -> added.late().length == 0 ? completedFuture(added) : afterEnd(specs, added));
+            added -> added.late().isEmpty() ? completedFuture(added) : afterEnd(specs, added));
   }
 
   /** The entries exist, so a failure from here on must not be reported as not done. */
@@ -120,48 +235,88 @@ final class PostgresSession implements StoreSession {
   @Override
   public CompletionStage<QueueView> readAgain(
       Entry own, Entry predecessor, StoreConnection unused) {
-    return store.askIdempotent(
-        connection ->
-            Entries.readAgain(connection, key, own.queue(), enqueuing.floor(own.queue())));
+    return askIdempotent(
+        (db, key, answer) -> {
+          QueueView view = Entries.readAgain(db, key, own.queue(), enqueuing.floor(own.queue()));
+          answer.shows(view, id);
+          return view;
+        });
   }
 
   @Override
   public CompletionStage<Boolean> remove(Entry own) {
-    return store.remove(own, () -> changes.remove(own), System.nanoTime());
+    recent.mayBeRemoved(own);
+    long sinceNanos = System.nanoTime();
+    return changes
+        .remove(own)
+        .thenCompose(
+            removed ->
+                removed
+                    ? completedFuture(true)
+                    : store.removeWhenFree(() -> removeAlone(own), sinceNanos));
+  }
+
+  private CompletableFuture<Entries.Removal> removeAlone(Entry own) {
+    return askIdempotent(
+        (db, key, answer) -> {
+          Entries.Removal result = Entries.remove(db, key, own);
+          if (result != Entries.Removal.KEPT) {
+            answer.isGone(own);
+          }
+          return result;
+        });
   }
 
   @Override
   public CompletionStage<Boolean> withdraw(QueueName queue, String entryId) {
-    return store.ask(connection -> enqueuing.withdraw(connection, queue, entryId));
+    return ask(
+        (db, key, answer) -> {
+          boolean found = enqueuing.withdraw(db, key, queue, entryId);
+          answer.cannotBeProved();
+          return found;
+        });
   }
 
   @Override
   public CompletionStage<@Nullable Void> update(Entry own, byte[] payload) {
-    return store
-        .ask(connection -> Entries.update(connection, own, payload))
-        .thenApply(
-            found -> {
-              if (!found) {
-                throw new StoreException(Outcome.NOT_DONE, "entry " + own + " is gone");
-              }
-              return null;
-            });
+    return ask((db, key, answer) -> {
+          if (!Entries.update(db, key, own, payload)) {
+            throw new StoreException(Outcome.NOT_DONE, "entry " + own + " is gone");
+          }
+          answer.cannotBeProved();
+          return true;
+        })
+        .thenApply(done -> null);
   }
 
   /** The version is not needed: the row is there, or it is gone for good. */
   @Override
   public Subscription watch(Entry entry, long fromVersion, EntryListener listener) {
-    return watches.entry(key, entry, false, listener);
+    return store.watches().entry(this, entry, false, listener);
   }
 
   @Override
   public Subscription watchOwn(Entry own, long fromVersion, EntryListener listener) {
-    return watches.entry(key, own, true, listener);
+    return store.watches().entry(this, own, true, listener);
+  }
+
+  /** Returns the revision below which a queue is known to be empty. */
+  long floor(QueueName queue) {
+    return enqueuing.floor(queue);
   }
 
   @Override
   public CompletionStage<WriteOutcome> write(Optional<Entry> guard, List<Mutation> writes) {
-    return store.ask(connection -> Cells.write(connection, key, guard, writes));
+    return ask(
+        (db, key, answer) -> {
+          WriteOutcome outcome = Cells.write(db, key, guard, writes);
+          if (outcome instanceof WriteOutcome.Applied applied) {
+            for (int i = 0; i < writes.size(); i++) {
+              answer.wroteCell(writes.get(i).key(), applied.versions().get(i));
+            }
+          }
+          return outcome;
+        });
   }
 
   @Override

@@ -1,9 +1,11 @@
 package io.tenure.postgres;
 
 import io.tenure.spi.Backend;
+import io.tenure.spi.PemFiles;
 import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreProvider;
 import java.nio.file.Path;
+import java.util.Locale;
 
 /**
  * Reads {@code postgresql://host:5432/database?sslmode=verify-full}. Found by {@link
@@ -24,27 +26,45 @@ public class PostgresStoreProvider implements StoreProvider {
   }
 
   @Override
+  public boolean hasLoginInAddress() {
+    return true;
+  }
+
+  @Override
   public Backend connect(String address, StoreAccess access) {
-    if (access.certificate().isPresent()) {
-      throw new IllegalArgumentException(
-          "PostgreSQL's driver takes a client certificate from the address: ?sslcert=…&sslkey=…");
-    }
     PostgresBackend.Builder builder = PostgresBackend.builder("postgresql://" + address);
-    access.root().ifPresent(schema -> builder.property("currentSchema", schema));
-    access
-        .user()
-        .ifPresent(
-            user -> builder.user(user, access.password().map(String::toCharArray).orElseThrow()));
-    if (access.tls() || access.trust().isPresent()) {
-      builder.property("sslmode", "verify-full");
-      access
-          .trust()
-          .map(Path::toString)
-          .ifPresentOrElse(
-              file -> builder.property("sslrootcert", file),
-              () -> builder.property("sslfactory", "org.postgresql.ssl.DefaultJavaSSLFactory"));
+    access.root().ifPresent(root -> setSchema(builder, root));
+    access.pollEvery().ifPresent(builder::pollEvery);
+    access.user().ifPresent(user -> builder.property("user", user));
+    access.password().ifPresent(password -> builder.property("password", password));
+    if (access.tls() || access.trust().isPresent() || access.certificate().isPresent()) {
+      setTls(builder, access);
     }
     return builder.build();
+  }
+
+  /** The root is written like a search path, so anything but a single name stays a search path. */
+  private static void setSchema(PostgresBackend.Builder builder, String root) {
+    if (root.matches("[A-Za-z_][A-Za-z0-9_]*")) {
+      builder.schema(root.toLowerCase(Locale.ROOT));
+    } else if (root.matches("\"([^\"]|\"\")+\"") && !root.equals("\"$user\"")) {
+      builder.schema(root.substring(1, root.length() - 1).replace("\"\"", "\""));
+    } else {
+      builder.property("currentSchema", root);
+    }
+  }
+
+  private static void setTls(PostgresBackend.Builder builder, StoreAccess access) {
+    builder.property("sslmode", "verify-full");
+    builder.property("sslrootcert", access.trust().map(Path::toString).orElse("system"));
+    if (access.certificate().isPresent()) {
+      Path certificate = access.certificate().get();
+      Path key = access.key().orElse(certificate);
+      // A mistake in the files is reported now, and not by each attempt to connect.
+      PemFiles.keyManagers(certificate, key);
+      builder.property("sslcert", certificate.toString());
+      builder.property("sslkey", key.toString());
+    }
   }
 
   /** Reads {@code postgres://…}, which means the same. */

@@ -5,10 +5,7 @@ import io.tenure.spi.ClientLog;
 import io.tenure.spi.RequestTimeouts;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLTransientConnectionException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -18,10 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 
 /**
  * Runs requests on a few threads with a connection each. Threads and connections exist only while
@@ -31,21 +27,14 @@ final class Requests {
   private static final ClientLog log = ClientLog.of(Requests.class);
   private static final long IDLE_SECONDS = 10;
 
-  /** So that a late answer still finds its connection. */
-  private static final int EXTRA_MILLIS = 500;
-
   private final Connector connector;
-  private final boolean returned;
-  private final boolean listens;
+  private final AbandonedBackends.Quota quota;
   private final int maxThreads;
+  private final BooleanSupplier pinned;
   private final ThreadFactory threads;
   private final Duration timeout;
   private final RequestTimeouts timeouts;
-
-  /** Threads that wait for a connection, and how many connections they have got so far. */
-  private final AtomicInteger opening = new AtomicInteger();
-
-  private final AtomicLong obtained = new AtomicLong();
+  private final PoolDiagnosis pool;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition ended = lock.newCondition();
@@ -71,16 +60,14 @@ final class Requests {
   @GuardedBy("lock")
   private boolean closed;
 
-  private volatile boolean failing;
-
   /** What to do with a connection. */
   interface Work<T> {
-    T run(Connection connection) throws SQLException;
+    T run(Db db) throws SQLException;
   }
 
   /**
    * Work that may be repeated if its connection turns out to be dead. It skips the check of an idle
-   * connection, for which the driver waits a millisecond.
+   * connection, for which the driver waits a millisecond and drops notifications.
    */
   interface IdempotentWork<T> extends Work<T> {}
 
@@ -90,40 +77,34 @@ final class Requests {
   /**
    * Starts nothing yet.
    *
-   * @param listens whether the connections get notifications, and are kept though they are lent
+   * @param pinned tells whether idle connections must be kept, even if a pool has lent them
    */
   Requests(
       Connector connector,
-      boolean listens,
+      AbandonedBackends abandoned,
       int maxThreads,
+      BooleanSupplier pinned,
       ThreadFactory threads,
       Duration timeout) {
     this.connector = connector;
-    this.listens = listens;
-    this.returned = !listens && connector.isLent();
+    this.quota = abandoned.quota(maxThreads);
     this.maxThreads = maxThreads;
+    this.pinned = pinned;
     this.threads = threads;
     this.timeout = timeout;
-    // Before the core's, which has a less useful message.
+    this.pool = new PoolDiagnosis(timeout);
+    // This timeout comes before the core's, which has a less useful message.
     this.timeouts = new RequestTimeouts(timeout.multipliedBy(9).dividedBy(10));
   }
 
   <T> CompletableFuture<T> ask(Work<T> work) {
     Request<T> request =
         new Request<>(work, timeouts.limit(new CompletableFuture<>()), new AtomicBoolean());
-    long obtainedBefore = obtained.get();
+    long obtainedBefore = pool.obtained();
     CompletableFuture<T> answer =
-        request.answer.handle(
-            (value, error) -> {
-              if (error == null) {
-                failing = false;
-                return value;
-              }
-              StoreException failure = failure(error, request, obtainedBefore);
-              if (!(failure instanceof NoConnectionException)) {
-                failing = true;
-              }
-              throw failure;
+        request.answer.exceptionally(
+            error -> {
+              throw failure(error, request, obtainedBefore);
             });
     add(request);
     return answer;
@@ -161,50 +142,28 @@ final class Requests {
       return new StoreException(
           Outcome.NOT_DONE, "getting a connection from " + connector + " failed: " + cause, cause);
     }
-    // Blame the pool only if it failed or stalled, and not for a wait behind other requests.
-    boolean starved =
-        cause instanceof SQLException || (opening.get() > 0 && obtained.get() == obtainedBefore);
-    return connector.isLent() && starved
-        ? new NoConnectionException(
-            "the DataSource gave no connection in time: if its pool is exhausted, by transactions"
-                + " that wait for this lock for example, acquire the lock before the transaction"
-                + " begins, or enlarge the pool",
-            cause)
-        : new StoreException(
-            Outcome.NOT_DONE,
-            "no connection to PostgreSQL was free within " + timeout.toMillis() + " ms",
-            cause);
+    return pool.explain(obtainedBefore, cause)
+        .orElseGet(
+            () ->
+                new StoreException(
+                    Outcome.NOT_DONE,
+                    "no connection to PostgreSQL was free within " + timeout.toMillis() + " ms",
+                    cause));
   }
 
-  /** A connection, and what it had before: not every pool restores that for its next user. */
-  private record Opened(Connection connection, boolean autoCommit, int networkMillis) {
-    static Opened of(Connection connection) throws SQLException {
-      try {
-        return new Opened(connection, connection.getAutoCommit(), connection.getNetworkTimeout());
-      } catch (SQLException e) {
-        connection.close();
-        throw e;
-      }
-    }
-
-    void close() {
-      try (connection) {
-        connection.setNetworkTimeout(Runnable::run, networkMillis);
-        connection.setAutoCommit(autoCommit);
-      } catch (SQLException e) {
-        log.debug("a connection to PostgreSQL was lost before it was closed", e);
-      }
-    }
+  private OpenConnection open() throws SQLException {
+    return OpenConnection.of(
+        connector.isLent() ? pool.borrow(connector) : connector.open(timeout), timeout);
   }
 
   /** The life of a thread. */
   private void work() {
-    Optional<Opened> connection = Optional.empty();
-    for (Optional<Request<?>> next = next(); next.isPresent(); next = next()) {
-      connection = run(next.get(), connection);
+    ConnectionSlot slot = new ConnectionSlot(quota, this::open);
+    for (Optional<Request<?>> next = next(slot); next.isPresent(); next = next(slot)) {
+      run(next.get(), slot);
     }
     try {
-      connection.ifPresent(Opened::close);
+      slot.close();
     } finally {
       lock.lock();
       try {
@@ -217,10 +176,10 @@ final class Requests {
   }
 
   /** Waits for a request; empty if the thread is not needed any more. */
-  private Optional<Request<?>> next() {
+  private Optional<Request<?>> next(ConnectionSlot slot) {
     lock.lock();
     try {
-      awaitRequest();
+      awaitRequest(slot);
       Optional<Request<?>> next = Optional.ofNullable(waiting.poll());
       if (next.isEmpty()) {
         running--;
@@ -232,14 +191,20 @@ final class Requests {
   }
 
   @GuardedBy("lock")
-  private void awaitRequest() {
-    long leftNanos = TimeUnit.SECONDS.toNanos(IDLE_SECONDS);
+  private void awaitRequest(ConnectionSlot slot) {
+    long idleNanos = TimeUnit.SECONDS.toNanos(IDLE_SECONDS);
+    long leftNanos = idleNanos;
     Condition needed = lock.newCondition();
     try {
-      while (waiting.isEmpty() && !closed && leftNanos > 0) {
-        idle.push(needed);
+      while (waiting.isEmpty() && !closed && (leftNanos > 0 || pinned.getAsBoolean())) {
+        // A thread that has lost its connection may be unable to open another, so it comes last.
+        if (slot.isEmpty() && !connector.isLent()) {
+          idle.addLast(needed);
+        } else {
+          idle.push(needed);
+        }
         try {
-          leftNanos = needed.awaitNanos(leftNanos);
+          leftNanos = needed.awaitNanos(leftNanos > 0 ? leftNanos : idleNanos);
         } finally {
           idle.remove(needed);
         }
@@ -249,90 +214,33 @@ final class Requests {
     }
   }
 
-  /** Returns the connection for the next request, if it can be used again. */
-  private <T> Optional<Opened> run(Request<T> request, Optional<Opened> present) {
-    if (request.answer.isDone()) {
-      return present;
-    }
-    Optional<Opened> used = present;
+  private <T> void run(Request<T> request, ConnectionSlot slot) {
     boolean sent = false;
-    boolean keeps = !returned;
+    boolean wrongServer = false;
     try {
-      used = request.work instanceof IdempotentWork ? present : present.filter(this::isOpen);
-      Opened opened = used.isPresent() ? used.get() : open();
-      used = Optional.of(opened);
-      if (request.taken.compareAndSet(false, true)) {
-        sent = true;
-        request.answer.complete(request.work.run(opened.connection));
+      if (!request.answer.isDone()) {
+        if (!(request.work instanceof IdempotentWork)) {
+          slot.closeIfEndedByServer();
+        }
+        Db db = slot.open();
+        sent = request.taken.compareAndSet(false, true);
+        if (sent) {
+          request.answer.complete(request.work.run(db));
+        }
       }
     } catch (SQLException e) {
-      // A pool's own timeout is handled like ours, unless it names a failure to connect.
-      boolean exhausted =
-          used.isEmpty() && e instanceof SQLTransientConnectionException && e.getCause() == null;
-      request.answer.completeExceptionally(exhausted ? e : Failures.of(e, sent));
-      used = used.filter(Requests::rollBack);
-      // The server's name may lead to the primary next time.
-      keeps &= !Failures.isStandby(e);
+      request.answer.completeExceptionally(Failures.of(e, sent));
+      slot.rollBack();
+      wrongServer = Failures.isStandby(e);
     } catch (RuntimeException | Error e) {
       request.answer.completeExceptionally(e);
-      used = used.filter(Requests::rollBack);
+      slot.rollBack();
+      wrongServer = e instanceof History.Changed && !pinned.getAsBoolean();
     }
-    if (!keeps) {
-      used.ifPresent(Opened::close);
-      return Optional.empty();
+    // The server's name may lead to the primary next time.
+    if (wrongServer || (connector.isLent() && !pinned.getAsBoolean())) {
+      slot.close();
     }
-    return used;
-  }
-
-  /** A connection that listens is not checked: it would lose its notifications. */
-  private boolean isOpen(Opened opened) {
-    try {
-      if (!listens) {
-        Notifications.checkOpen(opened.connection);
-      }
-      return true;
-    } catch (SQLException e) {
-      log.debug("the server has ended a connection", e);
-      opened.close();
-      return false;
-    }
-  }
-
-  private Opened open() throws SQLException {
-    Opened opened;
-    opening.incrementAndGet();
-    try {
-      opened = Opened.of(connector.open(timeout));
-      obtained.incrementAndGet();
-    } finally {
-      opening.decrementAndGet();
-    }
-    Connection connection = opened.connection;
-    try {
-      connection.setAutoCommit(true);
-      connection.setNetworkTimeout(Runnable::run, (int) timeout.toMillis() + EXTRA_MILLIS);
-      return opened;
-    } catch (SQLException | RuntimeException e) {
-      opened.close();
-      throw e;
-    }
-  }
-
-  /** Ends a transaction that has failed; false if the connection is lost. */
-  private static boolean rollBack(Opened opened) {
-    try (Statement statement = opened.connection.createStatement()) {
-      statement.execute("ROLLBACK");
-      return true;
-    } catch (SQLException e) {
-      log.debug("a connection to PostgreSQL is lost", e);
-      opened.close();
-      return false;
-    }
-  }
-
-  /** Whether the last request failed, apart from those for which the pool had no connection. */
-  boolean isFailing() {
-    return failing;
   }
 
   boolean isClosed() {

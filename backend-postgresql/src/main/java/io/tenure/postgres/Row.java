@@ -5,6 +5,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A row of an answer. Columns count from 0. */
@@ -62,6 +63,10 @@ record Row(@Nullable Object[] values) {
 
   String text(int column) {
     return (String) value(column);
+  }
+
+  Optional<String> optionalText(int column) {
+    return Optional.ofNullable((String) values[column]);
   }
 
   byte[] bytes(int column) {

@@ -1,66 +1,142 @@
 package io.tenure.postgres;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toMap;
+
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
-import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 
-/**
- * The rows of sessions. Each is valid in the {@linkplain Tables#HISTORY history} that it began in.
- */
+/** The statements for the rows of a client's own sessions. */
 final class Sessions {
-  private static final String IS_CURRENT = "history = " + Tables.HISTORY;
-
-  /** SQL: no row if the session has ended, and false if it is of another history. */
-  static final String STATE = state(":session");
+  /** SQL: no row if the session has ended, and false if the server is in another history. */
+  static final String STATE = state(":session", ":history");
 
   private static final Sql OPEN =
       Sql.transaction(
-          Tables.ADOPT,
+          History.ADVANCE,
           """
           INSERT INTO tenure_session (id, client, ttl_millis, history)
-          SELECT nextval('tenure_revision'), :client, :ttl, %s RETURNING id"""
-              .formatted(Tables.HISTORY));
+          SELECT nextval('tenure_revision'), :client, :ttl, %s
+          WHERE EXISTS (SELECT FROM tenure_server) RETURNING id, history"""
+              .formatted(History.CURRENT));
 
+  /** It touches no other table, so maintenance of those tables cannot delay it. */
   private static final Sql HEARTBEAT =
       Sql.transaction(
           """
           UPDATE tenure_session SET beats = beats + 1, silent_millis = 0, renewed = clock_timestamp()
-          WHERE id = :session AND NOT ended RETURNING
+          WHERE id = :session AND NOT ended AND beats >= :beats
+            AND history = :history AND history = %s
+          RETURNING beats"""
+              .formatted(History.CURRENT));
+
+  private static final Sql INSPECT =
+      Sql.transaction(
+          "SELECT history, beats, %s FROM tenure_session WHERE id = :session AND NOT ended"
+              .formatted(History.CURRENT),
+          "SELECT queue, revision, session FROM tenure_entry WHERE queue = ANY (:queues)",
+          "SELECT key, version FROM tenure_cell WHERE key = ANY (:keys)");
+
+  private static final Sql MOVE =
+      Sql.transaction(
+          History.ADVANCE,
           """
-              + IS_CURRENT);
+          UPDATE tenure_session SET history = :history
+          WHERE id = :session AND NOT ended AND :history = %s RETURNING id"""
+              .formatted(History.CURRENT));
 
-  private Sessions() {}
+  /** A session, and the history in which a request expects it. */
+  record Key(long id, String history) {
+    /** Adds the parameters of {@link #STATE} to those of a statement. */
+    Map<String, ?> and(Map<String, ?> others) {
+      Map<String, Object> values = new HashMap<>(others);
+      values.put("session", id);
+      values.put("history", history);
+      return values;
+    }
 
-  /** Like {@link #STATE}, for an expression. */
-  static String state(String id) {
-    return "SELECT " + IS_CURRENT + " FROM tenure_session WHERE NOT ended AND id = " + id;
-  }
+    /** Throws unless the answer to {@link #STATE} says that the session is live. */
+    void check(List<Row> state) {
+      if (state.isEmpty()) {
+        throw ended(id);
+      }
+      checkHistory(state);
+    }
 
-  static long open(Connection connection, ClientSpec spec) throws SQLException {
-    Map<String, ?> values = Map.of("client", spec.candidate(), "ttl", spec.ttl().toMillis());
-    return OPEN.last(connection, values).get(0).number(0);
-  }
-
-  static void renew(Connection connection, long session) throws SQLException {
-    check(session, HEARTBEAT.last(connection, Map.of("session", session)));
-  }
-
-  /** Throws unless the answer to {@link #STATE} says that the session is live. */
-  static void check(long session, List<Row> state) {
-    if (state.isEmpty() || !state.get(0).flag(0)) {
-      throw ended(session, !state.isEmpty());
+    /** Like {@link #check}, for requests that are harmless after the session has ended. */
+    void checkHistory(List<Row> state) {
+      if (!state.isEmpty() && !state.get(0).flag(0)) {
+        throw new History.Changed();
+      }
     }
   }
 
-  static StoreException ended(long session, boolean isOfAnotherHistory) {
-    return isOfAnotherHistory
-        ? new StoreException(
-            Outcome.STORE_REGRESSED,
-            "session " + session + " is from before a standby took over, or a dump was restored")
-        : new StoreException(Outcome.SESSION_GONE, "session " + session + " has ended");
+  /** A session's row, and what the tables contain of its recent writes. */
+  record Inspection(
+      String storedHistory, long beats, String currentHistory, RecentWrites.Contents contents) {}
+
+  private Sessions() {}
+
+  /** Like {@link #STATE}, for other expressions. */
+  static String state(String id, String history) {
+    return "SELECT history = %s AND history = %s FROM tenure_session WHERE NOT ended AND id = %s"
+        .formatted(history, History.CURRENT, id);
+  }
+
+  /**
+   * Opens a session.
+   *
+   * @param regressed whether this client has seen that the server lost writes
+   * @return empty if the tables were emptied
+   */
+  static Optional<Key> open(Db db, ClientSpec spec, boolean regressed) throws SQLException {
+    Map<String, ?> values =
+        Map.of("client", spec.candidate(), "ttl", spec.ttl().toMillis(), "regressed", regressed);
+    return OPEN.last(db, values).stream()
+        .map(row -> new Key(row.number(0), row.text(1)))
+        .findFirst();
+  }
+
+  /** Returns the new number of heartbeats, or empty if the row is not as the client knows it. */
+  static OptionalLong renew(Db db, Key session, long beats) throws SQLException {
+    return HEARTBEAT.last(db, session.and(Map.of("beats", beats))).stream()
+        .mapToLong(row -> row.number(0))
+        .findFirst();
+  }
+
+  /** Reads the row of a live session, and the queues and cells that it has used recently. */
+  static Inspection inspect(Db db, long session, RecentWrites.Proof proof) throws SQLException {
+    List<List<Row>> found =
+        INSPECT.run(db, Map.of("session", session, "queues", proof.queues(), "keys", proof.keys()));
+    Row row = found.get(0).stream().findFirst().orElseThrow(() -> ended(session));
+    return new Inspection(
+        row.text(0),
+        row.number(1),
+        row.text(2),
+        new RecentWrites.Contents(
+            found.get(1).stream()
+                .collect(
+                    groupingBy(
+                        entry -> entry.text(0),
+                        toMap(entry -> entry.number(1), entry -> entry.number(2)))),
+            found.get(2).stream().collect(toMap(cell -> cell.text(0), cell -> cell.number(1)))));
+  }
+
+  /** Moves a session to the history in its key, if that is still the current history. */
+  static void move(Db db, Key session) throws SQLException {
+    if (MOVE.last(db, session.and(Map.of("regressed", false))).isEmpty()) {
+      throw new History.Changed();
+    }
+  }
+
+  static StoreException ended(long session) {
+    return new StoreException(Outcome.SESSION_GONE, "session " + session + " has ended");
   }
 }

@@ -2,6 +2,7 @@ package io.tenure.postgres;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tenure.internal.support.Warnings;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.time.Duration;
@@ -13,12 +14,16 @@ import java.util.function.Supplier;
  * The settings of a backend.
  *
  * @param connector where connections come from
+ * @param schema which schema has the tables
+ * @param warnings the problems of the settings, which all clients of the backend report
  * @param listens whether to wait for notifications
  * @param pollEvery how often to read what is watched
  * @param threads the thread factory for each job
  */
 record Settings(
     Connector connector,
+    SchemaChoice schema,
+    Warnings warnings,
     boolean listens,
     Duration pollEvery,
     Function<String, ThreadFactory> threads) {

@@ -20,31 +20,36 @@ import org.postgresql.util.PGobject;
  */
 final class Sql {
   /**
-   * What others have set for the connection or its user does not matter: at a stricter isolation, a
-   * statement after a lock would not see what was committed before the lock was free; and without
-   * the synchronous commit, a crash would undo what was answered. The tables are tiny by their
-   * statistics, but may be full of deleted rows: so each statement is planned once, for an index,
-   * and the cost that this puts on other plans must not start the compiler. A standby refuses the
-   * first line, also for reads, which could be stale there.
+   * Begins each transaction, and overrides the settings of the connection and its role.
+   *
+   * <ul>
+   *   <li>A standby refuses READ WRITE, so even a read cannot return stale data.
+   *   <li>At a stricter isolation, a statement that follows a lock would not see what was committed
+   *       before the lock was free.
+   *   <li>Without a synchronous commit, a crash could undo an acknowledged write.
+   *   <li>The statistics say that the tables are tiny, but they may be full of deleted rows. Each
+   *       statement is therefore planned once, for an index, and without the JIT compiler.
+   *   <li>A partition can begin between two packets of a request, and the transaction then keeps
+   *       its locks. PostgreSQL 17 has a timeout for that. Earlier versions get TCP keepalives,
+   *       which give up after about the same time.
+   *   <li>Two advisory locks show in {@code pg_locks} which connection and which session the
+   *       transaction belongs to, even behind a pooler.
+   * </ul>
    */
   private static final String BEGIN =
       """
       BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE;
-      SELECT set_config('statement_timeout', '10000', true), set_config('lock_timeout', '0', true),
+      SELECT set_config('statement_timeout', '10000', true),
+        set_config('lock_timeout', :patience, true),
         set_config('plan_cache_mode', 'force_generic_plan', true),
         set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true),
         set_config('synchronous_commit', CASE current_setting('synchronous_commit')
-          WHEN 'off' THEN 'on' ELSE current_setting('synchronous_commit') END, true)
-      """;
-
-  /**
-   * One more setting, known from PostgreSQL 17 on. If a partition begins between two packets of a
-   * request, no other timeout ends its transaction, which would keep its locks.
-   */
-  private static final String LIMITED =
-      """
-      , CASE WHEN current_setting('transaction_timeout', true) IS NOT NULL
-          THEN set_config('transaction_timeout', '15000', true) END
+          WHEN 'off' THEN 'on' ELSE current_setting('synchronous_commit') END, true),
+        CASE WHEN current_setting('transaction_timeout', true) IS NULL
+          THEN set_config('tcp_keepalives_idle', '6', true)
+            || set_config('tcp_keepalives_interval', '1', true)
+          ELSE set_config('transaction_timeout', '15000', true) END,
+        pg_advisory_xact_lock_shared(:tag), pg_advisory_xact_lock_shared(nullif(:owner, 0))
       """;
 
   private static final Pattern PARAMETER = Pattern.compile("(each\\()?(?<!:):([a-z]+)");
@@ -57,8 +62,14 @@ final class Sql {
   private final int skipped;
 
   private record Parameter(String name, boolean isEach) {
-    Object in(Map<String, ?> values) {
-      Object value = values.get(name);
+    Object in(Db db, Map<String, ?> values) {
+      Object value =
+          switch (name) {
+            case "patience" -> Long.toString(Math.max(1, db.lockTimeout().toMillis()));
+            case "tag" -> db.tag();
+            case "owner" -> db.session();
+            default -> values.get(name);
+          };
       if (value == null) {
         throw new IllegalArgumentException("no value for " + name);
       }
@@ -87,7 +98,7 @@ final class Sql {
 
   /** A {@link #transaction} that begins with a query for locks, whose rows are left out. */
   static Sql locked(String locks, String... statements) {
-    return new Sql(BEGIN + LIMITED + ";" + locks + ";\n" + committed(statements), 2);
+    return new Sql(BEGIN + ";" + locks + ";\n" + committed(statements), 2);
   }
 
   /** The beginning of a transaction that {@link #end} continues on the same connection. */
@@ -104,12 +115,23 @@ final class Sql {
     return String.join(";\n", statements) + ";\nCOMMIT";
   }
 
+  /** SQL: the key of an advisory lock in a row of {@code pg_locks}, or NULL for other locks. */
+  static String advisoryKey(String row) {
+    return """
+        CASE WHEN %1$s.locktype = 'advisory' AND %1$s.objsubid = 1
+          THEN (%1$s.classid::bigint << 32) | %1$s.objid::bigint END"""
+        .formatted(row);
+  }
+
   /** Returns the rows of each statement that returns some. */
-  List<List<Row>> run(Connection connection, Map<String, ?> values) throws SQLException {
-    boolean isOne = isOne(values);
-    try (PreparedStatement statement = connection.prepareStatement(isOne ? forOne : forMany)) {
+  List<List<Row>> run(Db db, Map<String, ?> values) throws SQLException {
+    boolean isOne = isOne(db, values);
+    String text = isOne ? forOne : forMany;
+    Connection connection = db.connection();
+    try (PreparedStatement statement =
+        connection.prepareStatement(db.schema().map(schema -> schema.qualify(text)).orElse(text))) {
       for (int i = 0; i < parameters.size(); i++) {
-        Object value = parameters.get(i).in(values);
+        Object value = parameters.get(i).in(db, values);
         boolean isElement = isOne && parameters.get(i).isEach;
         statement.setObject(
             i + 1, converted(connection, isElement ? ((Object[]) value)[0] : value));
@@ -119,9 +141,9 @@ final class Sql {
     }
   }
 
-  private boolean isOne(Map<String, ?> values) {
+  private boolean isOne(Db db, Map<String, ?> values) {
     for (Parameter parameter : parameters) {
-      if (parameter.isEach && ((Object[]) parameter.in(values)).length != 1) {
+      if (parameter.isEach && ((Object[]) parameter.in(db, values)).length != 1) {
         return false;
       }
     }
@@ -129,8 +151,8 @@ final class Sql {
   }
 
   /** Returns the rows of the last statement that returns some. */
-  List<Row> last(Connection connection, Map<String, ?> values) throws SQLException {
-    List<List<Row>> answers = run(connection, values);
+  List<Row> last(Db db, Map<String, ?> values) throws SQLException {
+    List<List<Row>> answers = run(db, values);
     return answers.get(answers.size() - 1);
   }
 

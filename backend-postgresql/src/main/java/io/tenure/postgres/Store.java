@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.tenure.Subscription;
 import io.tenure.Versioned;
+import io.tenure.internal.support.Warnings;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.Detail;
@@ -16,20 +17,23 @@ import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
 import io.tenure.spi.WriteOutcome;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -37,81 +41,117 @@ import java.util.stream.Stream;
 /** The database, as one client sees it. */
 final class Store implements StoreConnection {
   private static final ClientLog log = ClientLog.of(Store.class);
-  private static final int MOST_REQUESTS_AT_ONCE = 4;
+
+  /** The keeper has a fourth connection, and {@link AbandonedBackends} needs the fifth. */
+  private static final int MAX_CONCURRENT_REQUESTS = 3;
 
   private static final Executor SOON =
       CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS, Runnable::run);
 
-  private final Tables tables = new Tables();
+  private static final Executor NEXT_SWEEP =
+      CompletableFuture.delayedExecutor(15, TimeUnit.SECONDS, Runnable::run);
+
   private final Settings settings;
   private final ClientSpec spec;
+  private final Tables tables;
+  private final Warnings warnings = new Warnings(PostgresBackend.class);
   private final Requests requests;
 
-  /** One connection of its own, so that no request and no exhausted pool delays a renewal. */
+  /** Has a connection of its own, so that no request and no exhausted pool delays a renewal. */
   private final Requests keeper;
 
   private final Watches watches;
   private final Expiry expiry;
   private final Set<PostgresSession> sessions = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean sweeping = new AtomicBoolean();
+
+  /** Whether the server has lost writes since this client last opened a session. */
+  private volatile boolean regressed;
+
+  /** Whether the pool's latest failure came while the keeper protected nothing. */
+  private final AtomicBoolean poolSeemsTooSmall = new AtomicBoolean();
+
+  /** The history for which this client has advanced the sequence without a session. */
+  private volatile String history = "";
 
   Store(Settings settings, ClientSpec spec) {
     this.settings = settings;
     this.spec = spec;
-    this.requests =
-        new Requests(
-            settings.connector(),
-            false,
-            MOST_REQUESTS_AT_ONCE,
-            settings.threads().apply("request"),
-            spec.requestTimeout());
-    this.keeper =
-        new Requests(
-            settings.connector(),
-            true,
-            1,
-            settings.threads().apply("keeper"),
-            spec.requestTimeout());
-    this.watches = new Watches(keeper, tables, settings.listens(), settings.pollEvery());
-    this.expiry = new Expiry(keeper, requests, tables, watches);
+    this.tables = new Tables(settings.schema());
+    AbandonedBackends abandoned = new AbandonedBackends();
+    this.requests = threads("request", abandoned, MAX_CONCURRENT_REQUESTS, () -> false);
+    this.keeper = threads("keeper", abandoned, 1, this::needsKeeper);
+    this.expiry = new Expiry(requests, tables, warnings);
+    this.watches = new Watches(keeper, tables, expiry, this::mayListen, settings.pollEvery());
+  }
+
+  private Requests threads(
+      String job, AbandonedBackends abandoned, int count, BooleanSupplier pinned) {
+    ThreadFactory factory = settings.threads().apply(job);
+    return new Requests(
+        settings.connector(), abandoned, count, pinned, factory, spec.requestTimeout());
+  }
+
+  private boolean needsKeeper() {
+    return !sessions.isEmpty() || watches.isListening();
+  }
+
+  private boolean mayListen() {
+    return settings.listens() && !(poolSeemsTooSmall.get() && sessions.isEmpty());
+  }
+
+  Watches watches() {
+    return watches;
   }
 
   <T> CompletableFuture<T> ask(Requests.Work<T> work) {
-    expiry.begin();
-    return requests.ask(work);
+    return requests
+        .ask(work)
+        .whenComplete(
+            (value, error) -> {
+              if (error == null && !sessions.isEmpty()) {
+                poolSeemsTooSmall.set(false);
+              } else if (error != null && Failures.unwrap(error) instanceof StoreException.InUse) {
+                // The lock may be that of a dead client which nobody observes yet.
+                sweep();
+              }
+            });
   }
 
-  /** Like {@link #ask}, for a request that the core repeats if its outcome is unknown. */
-  <T> CompletableFuture<T> askIdempotent(Requests.IdempotentWork<T> work) {
-    return ask(work);
-  }
-
-  /**
-   * Marks a request as one of an acquire. If the application's pool gives no connection, though the
-   * server answers, that ends the acquire: it may be called in a transaction that has the last one,
-   * and would wait for itself.
-   */
-  <T> CompletableFuture<T> ofAcquire(CompletableFuture<T> request) {
-    return request.handle(
-        (value, error) -> {
-          if (error == null) {
-            return value;
-          }
-          Throwable failure = error instanceof CompletionException ? error.getCause() : error;
-          if (failure instanceof NoConnectionException cause && !keeper.isFailing()) {
-            throw new StoreException(Outcome.REFUSED, String.valueOf(cause.getMessage()), cause);
-          }
-          throw new CompletionException(failure);
-        });
-  }
-
-  <T> CompletableFuture<T> askKeeper(Requests.Work<T> work) {
+  /** The keeper's connection is never checked first, because it would lose its notifications. */
+  <T> CompletableFuture<T> askKeeper(Requests.IdempotentWork<T> work) {
     return keeper.ask(work);
   }
 
+  private void sweep() {
+    expiry.sweep();
+    watches.start();
+  }
+
+  /** Removes dead sessions that block nobody, as long as this client has a session itself. */
+  private void sweepRegularly() {
+    if (!sessions.isEmpty() && !keeper.isClosed() && sweeping.compareAndSet(false, true)) {
+      sweep();
+      NEXT_SWEEP.execute(
+          () -> {
+            sweeping.set(false);
+            sweepRegularly();
+          });
+    }
+  }
+
+  private void follow(Set<Long> owners) {
+    if (!owners.isEmpty()) {
+      expiry.follow(owners);
+      watches.start();
+    }
+  }
+
   /** See {@link Expiry#awaitEnd}. */
-  CompletableFuture<Boolean> awaitEnd(Set<QueueName> queues, Long[] late) {
-    expiry.blocks(late, queues);
-    return expiry.awaitEnd(late, System.nanoTime() + patience().toNanos());
+  CompletableFuture<Boolean> awaitEnd(Set<QueueName> queues, Set<Long> late) {
+    CompletableFuture<Boolean> settled = expiry.awaitEnd(late, queues, patience());
+    watches.start();
+    return settled;
   }
 
   @Override
@@ -119,7 +159,7 @@ final class Store implements StoreConnection {
     return expiry.pending(queue, spec.requestTimeout().plusSeconds(2));
   }
 
-  /** How long a request waits for others, so that it is still answered in time. */
+  /** How long a request waits for other clients, so that it is still answered in time. */
   private Duration patience() {
     return spec.requestTimeout().dividedBy(2);
   }
@@ -127,102 +167,181 @@ final class Store implements StoreConnection {
   /**
    * Repeats a removal while a transaction keeps the row.
    *
-   * @param request tries it once, and answers whether it has removed the row
+   * @return whether the entry was there
    */
-  CompletableFuture<Boolean> remove(
-      Entry entry, Supplier<CompletableFuture<Boolean>> request, long sinceNanos) {
-    return request
+  CompletableFuture<Boolean> removeWhenFree(
+      Supplier<CompletableFuture<Entries.Removal>> attempt, long sinceNanos) {
+    return attempt
         .get()
         .thenCompose(
-            removed -> removed ? completedFuture(true) : removeIfKept(entry, request, sinceNanos));
-  }
-
-  CompletableFuture<Boolean> removeOnce(Entry entry) {
-    return ask(connection -> !Entries.remove(connection, List.of(entry)).isEmpty());
-  }
-
-  private CompletableFuture<Boolean> removeIfKept(
-      Entry entry, Supplier<CompletableFuture<Boolean>> request, long sinceNanos) {
-    return ask(connection -> Entries.exists(connection, entry))
-        .thenCompose(
-            kept -> {
-              if (!kept) {
-                return completedFuture(false);
+            result -> {
+              if (result != Entries.Removal.KEPT) {
+                return completedFuture(result == Entries.Removal.REMOVED);
               }
               if (System.nanoTime() - sinceNanos > patience().toNanos()) {
                 throw new StoreException.InUse(
                     "a transaction still requires the lease: release it after the commit");
               }
               return CompletableFuture.runAsync(() -> {}, SOON)
-                  .thenCompose(none -> remove(entry, request, sinceNanos));
+                  .thenCompose(none -> removeWhenFree(attempt, sinceNanos));
             });
   }
 
-  /** The keeper takes its connection before anything is granted: the pool may be empty later. */
+  /** The keeper opens the session, so every session has a connection for its renewals. */
   @Override
   public CompletionStage<StoreSession> openSession() {
-    expiry.begin();
-    return ofAcquire((settings.connector().isLent() ? keeper : requests).ask(this::open));
+    return NoConnectionException.endingAcquire(askKeeper(this::open));
   }
 
-  private StoreSession open(Connection connection) throws SQLException {
-    tables.prepare(connection);
+  private StoreSession open(Db db) throws SQLException {
+    Requests.Work<Optional<Sessions.Key>> insert = it -> Sessions.open(it, spec, regressed);
+    Optional<Sessions.Key> key = tables.prepared(db, insert);
+    if (key.isEmpty()) {
+      regressed();
+      key = tables.prepared(db, insert);
+    }
     PostgresSession session =
-        new PostgresSession(this, Sessions.open(connection, spec), spec.ttl(), watches);
+        new PostgresSession(
+            this,
+            settings.schema().known().orElseThrow(),
+            key.orElseThrow(
+                () -> new StoreException(Outcome.NOT_DONE, "Tenure's tables were emptied")),
+            spec.ttl());
+    regressed = false;
     sessions.add(session);
+    sweepRegularly();
     return session;
+  }
+
+  /** Notes that the server has lost writes, so that the next session checks everything again. */
+  void regressed() {
+    regressed = true;
+    tables.forget();
+  }
+
+  /**
+   * Ends a session for which the pool had no second connection, and returns the keeper's connection
+   * to the pool. An outage can cause this once, but only a pool that is too small causes it twice
+   * in a row, because the pool has given a connection for each session.
+   *
+   * @return the failure to report
+   */
+  StoreException giveUp(PostgresSession session, NoConnectionException starved) {
+    boolean again = poolSeemsTooSmall.getAndSet(true);
+    end(session).whenComplete((done, error) -> sessions.remove(session));
+    return again || starved.isCertain()
+        ? new NoConnectionException(
+            "the DataSource gave no second connection: Tenure keeps one for renewals and needs"
+                + " another for each request. Enlarge the pool, and acquire the lock before the"
+                + " transaction begins",
+            true,
+            starved)
+        : starved;
   }
 
   /** Ends a session with its entries and ephemeral cells. */
   CompletableFuture<Boolean> end(PostgresSession session) {
-    return requests.ask(
-        connection -> {
-          ExpiryQueries.close(connection, session.key());
+    if (!sessions.contains(session)) {
+      return completedFuture(true);
+    }
+    Requests.Work<Boolean> close =
+        db -> {
+          tables.ifPresent(db, true, inSchema -> ExpiryQueries.close(inSchema, session.key().id()));
           sessions.remove(session);
           return true;
-        });
+        };
+    return session.isGivenUp() ? askKeeper(close::run) : requests.ask(close);
   }
 
   @Override
   public CompletionStage<QueueView> read(QueueName queue, Detail detail) {
     return ask(
-        connection ->
-            tables.exist(connection) ? Entries.read(connection, queue, detail) : Entries.NONE);
+        db -> {
+          // The core may grant a waiting entry on the basis of this view.
+          Map<Long, RecentWrites.Answer> answers = new HashMap<>();
+          sessions.forEach(own -> answers.put(own.key().id(), own.recent().expectAnswer()));
+          QueueView view =
+              tables.ifPresent(db, Entries.NONE, it -> Entries.read(it, queue, detail));
+          answers.forEach((session, answer) -> answer.shows(view, session));
+          follow(Entries.owners(view));
+          return view;
+        });
   }
 
   @Override
   public Subscription watch(
       QueueName queue, Detail detail, Consumer<QueueView> onView, Consumer<Throwable> onEnd) {
-    expiry.begin();
-    return watches.queue(queue, detail, onView);
+    AtomicBoolean first = new AtomicBoolean(settings.connector().isLent());
+    return watches.queue(
+        queue,
+        detail,
+        view -> {
+          if (first.getAndSet(false) && sessions.isEmpty()) {
+            stopListeningIfPoolIsEmpty();
+          }
+          onView.accept(view);
+        });
+  }
+
+  /** A client that only observes must not keep the application's only connection. */
+  private void stopListeningIfPoolIsEmpty() {
+    boolean listening = watches.isListening();
+    requests
+        .ask(db -> true)
+        .whenComplete(
+            (done, error) -> {
+              if (listening && error != null) {
+                poolSeemsTooSmall.set(Failures.unwrap(error) instanceof NoConnectionException);
+              }
+            });
   }
 
   @Override
   public CompletionStage<Optional<Versioned>> get(String key) {
     return ask(
-        connection -> tables.exist(connection) ? Cells.read(connection, key) : Optional.empty());
+        db ->
+            tables.ifPresent(
+                db, Optional.empty(), it -> Cells.read(it, key, owner -> follow(Set.of(owner)))));
   }
 
   @Override
   public CompletionStage<WriteOutcome> write(List<Mutation> writes) {
-    return ask(
-        connection -> {
-          tables.prepare(connection);
-          return Cells.write(connection, 0, Optional.empty(), writes);
-        });
+    return ask(db -> tables.prepared(db, inSchema -> writeWithoutSession(inSchema, writes)));
+  }
+
+  private WriteOutcome writeWithoutSession(Db db, List<Mutation> writes) throws SQLException {
+    if (!history.isEmpty()) {
+      try {
+        return Cells.write(db, new Sessions.Key(0, history), Optional.empty(), writes);
+      } catch (History.Changed e) {
+        db.rollBack();
+      }
+    }
+    history = History.enter(db);
+    return Cells.write(db, new Sessions.Key(0, history), Optional.empty(), writes);
   }
 
   @Override
   public CompletionStage<List<String>> queues(String directory) {
-    return ask(
-        connection -> tables.exist(connection) ? Entries.queues(connection, directory) : List.of());
+    return ask(db -> tables.ifPresent(db, List.of(), it -> Entries.queues(it, directory)));
   }
 
   @Override
   public CompletionStage<Boolean> change(Entry entry, Optional<byte[]> payload) {
-    return payload.isPresent()
-        ? ask(connection -> Entries.update(connection, entry, payload.get()))
-        : remove(entry, () -> removeOnce(entry), System.nanoTime());
+    if (payload.isPresent()) {
+      Requests.Work<Boolean> update =
+          db -> Entries.update(db, Entries.NO_SESSION, entry, payload.get());
+      return ask(db -> tables.ifPresent(db, false, update));
+    }
+    Requests.Work<Entries.Removal> remove = db -> Entries.remove(db, Entries.NO_SESSION, entry);
+    return removeWhenFree(
+        () -> ask(db -> tables.ifPresent(db, Entries.Removal.WAS_GONE, remove)), System.nanoTime());
+  }
+
+  @Override
+  public List<String> problems() {
+    return Stream.concat(settings.warnings().sentences().stream(), warnings.sentences().stream())
+        .toList();
   }
 
   @Override
@@ -231,7 +350,7 @@ final class Store implements StoreConnection {
     long boundNanos = spec.requestTimeout().toNanos();
     CompletableFuture<?> ended =
         CompletableFuture.allOf(
-            Stream.concat(sessions.stream().map(this::end), Stream.of(expiry.keep()))
+            Stream.concat(sessions.stream().map(this::end), Stream.of(expiry.handOver(keeper)))
                 .toArray(CompletableFuture[]::new));
     try {
       ended.get(boundNanos, TimeUnit.NANOSECONDS);

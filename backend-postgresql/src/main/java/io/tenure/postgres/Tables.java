@@ -1,149 +1,224 @@
 package io.tenure.postgres;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import org.postgresql.PGConnection;
-import org.postgresql.jdbc.PreferQueryMode;
+import java.util.Optional;
 
-/** The tables of a client: checked before its first request, and created before its first write. */
+/**
+ * The tables of a client. They are checked before its first request, created before its first
+ * write, and checked again when a request finds them dropped or emptied. Thread-safe.
+ */
 final class Tables {
   static final int FORMAT = 1;
 
-  /**
-   * Which server's history, and which tables, a session belongs to. It changes when a standby takes
-   * over, since a new timeline begins, and when a dump is restored, since the table is another one.
-   */
-  static final String HISTORY =
-      """
-      (SELECT system_identifier || '/' || left(pg_walfile_name(pg_current_wal_lsn()), 8) || '/'
-        || current_database() || '/' || 'tenure_entry'::regclass::oid FROM pg_control_system())""";
+  private static final Sql BEGIN = Sql.begin("SELECT");
 
-  /**
-   * Transactions may be missing in a new history, and the sequence may be behind what was given
-   * out. So it continues from the microseconds since 1970, which it never overtakes: they fit into
-   * 54 bits until 2540.
-   */
-  static final String ADOPT =
-      """
-      WITH moved AS (
-        UPDATE tenure_server SET id = %1$s WHERE id <> %1$s RETURNING id)
-      SELECT setval('tenure_revision', greatest(nextval('tenure_revision'),
-        (extract(epoch FROM clock_timestamp()) * 1000000)::bigint)) FROM moved"""
-          .formatted(HISTORY);
-
-  /** They speak the protocol, but their locks, snapshots and sequences differ. */
-  private static final Map<String, String> OTHERS =
-      Map.of("CockroachDB", "CockroachDB", "-YB-", "YugabyteDB");
-
-  private static final Sql FIND =
-      Sql.transaction("SELECT to_regclass('tenure_server') IS NOT NULL");
-  private static final Sql VERSION = Sql.single("SELECT version()");
-  private static final Sql READ_FORMAT = Sql.single("SELECT format FROM tenure_server");
-
-  /** Several replicas may start at once on an empty database. */
-  private static final Sql LOCK =
+  /** Several replicas may start at once on an empty database. The lock covers all its schemas. */
+  private static final Sql BEGIN_EXCLUSIVELY =
       Sql.begin(
           "SET LOCAL idle_in_transaction_session_timeout = '10s'",
-          "SELECT pg_advisory_xact_lock(74656)",
-          "SELECT 1 FROM pg_tables WHERE schemaname = current_schema AND tablename = 'tenure_server'");
+          "SELECT pg_advisory_xact_lock(74656)");
 
-  private volatile boolean prepared;
+  private static final Sql EXIST =
+      Sql.single(
+          """
+          SELECT to_regclass('tenure_server') IS NOT NULL,
+            num_nulls(to_regclass('tenure_session'), to_regclass('tenure_entry'),
+              to_regclass('tenure_withdrawn'), to_regclass('tenure_cell'),
+              to_regclass('tenure_revision')) = 0""");
 
-  /** The statements that create the tables. */
+  private static final Sql FORMATS =
+      Sql.single("SELECT row_security_active('tenure_server'); SELECT format FROM tenure_server");
+
+  private static final Sql RESTORE_ROW =
+      Sql.single("INSERT INTO tenure_server (id, format) VALUES ('', " + FORMAT + ")");
+
+  private static final Sql MAY_ADVANCE =
+      Sql.single("SELECT has_sequence_privilege('tenure_revision', 'UPDATE'), current_user::text");
+
+  private final SchemaChoice choice;
+
+  /** What the last check has found. */
+  private volatile State state = State.MISSING;
+
+  private enum State {
+    /** At least one table does not exist. */
+    MISSING,
+    /** The tables exist, but {@code tenure_server} has lost its row. */
+    EMPTIED,
+    COMPLETE,
+    /** The tables are complete, and the connection and the role are fit for writing. */
+    WRITABLE
+  }
+
+  Tables(SchemaChoice choice) {
+    this.choice = choice;
+  }
+
+  /** Returns the statements that create the tables. */
   static String sql() {
-    try (InputStream in = Tables.class.getResourceAsStream("tables.sql")) {
-      return new String(Objects.requireNonNull(in).readAllBytes(), UTF_8);
+    return resource("tables.sql");
+  }
+
+  private static String resource(String name) {
+    try (InputStream in = Tables.class.getResourceAsStream(name)) {
+      return new String(requireNonNull(in).readAllBytes(), UTF_8);
     } catch (IOException e) {
-      throw new UncheckedIOException("the SQL of the tables cannot be read", e);
+      throw new UncheckedIOException("the file " + name + " cannot be read", e);
     }
   }
 
-  /** Creates missing tables. */
-  static void create(Connection connection) throws SQLException {
-    // Creating an index again would wait for the clients that are at work already.
-    boolean missing = LOCK.last(connection, Map.of()).isEmpty();
-    try (Statement statement = connection.createStatement()) {
-      statement.execute((missing ? sql() : "") + "COMMIT");
+  /** Runs work that needs no tables to be created, and returns a default if there are none. */
+  <T> T ifPresent(Db db, T otherwise, Requests.Work<T> work) throws SQLException {
+    return againIfDropped(
+        db, same -> exist(db) ? work.run(db.in(choice.known().orElseThrow())) : otherwise);
+  }
+
+  /** Runs work that writes, after creating or repairing the tables if necessary. */
+  <T> T prepared(Db db, Requests.Work<T> work) throws SQLException {
+    return againIfDropped(
+        db,
+        same -> {
+          prepare(db);
+          return work.run(db.in(choice.known().orElseThrow()));
+        });
+  }
+
+  private <T> T againIfDropped(Db db, Requests.Work<T> work) throws SQLException {
+    try {
+      return work.run(db);
+    } catch (SQLException e) {
+      if (!Failures.isMissingTable(e)) {
+        throw e;
+      }
+      forget();
+      db.rollBack();
+      return work.run(db);
     }
   }
 
-  /** Comes before a write: checks the connection, and creates the tables unless they exist. */
-  void prepare(Connection connection) throws SQLException {
-    if (connection.isWrapperFor(PGConnection.class)
-        && connection.unwrap(PGConnection.class).getPreferQueryMode() == PreferQueryMode.SIMPLE) {
+  /** Makes the next request check the tables again. */
+  void forget() {
+    state = State.MISSING;
+  }
+
+  private boolean exist(Db db) throws SQLException {
+    if (state != State.MISSING) {
+      return true;
+    }
+    Compatibility.checkServer(db);
+    Compatibility.checkDriverForReads(db.connection());
+    BEGIN.run(db, Map.of());
+    Optional<Schema> schema = choice.propose(db);
+    State found = schema.isEmpty() ? State.MISSING : inspect(db.in(schema.get()));
+    db.rollBack();
+    if (found != State.MISSING) {
+      choice.settle(schema.orElseThrow());
+      state = found;
+    }
+    return found != State.MISSING;
+  }
+
+  private void prepare(Db db) throws SQLException {
+    if (state == State.WRITABLE) {
+      return;
+    }
+    Compatibility.checkDriverForWrites(db.connection());
+    if (!exist(db) || state == State.EMPTIED) {
+      repairOrExplain(db);
+    }
+    checkSequence(db.in(choice.known().orElseThrow()));
+    state = State.WRITABLE;
+  }
+
+  private static State inspect(Db db) throws SQLException {
+    Row exist = EXIST.last(db, Map.of()).get(0);
+    // The format is checked first, because a later format may have other tables.
+    boolean hasRow = exist.flag(0) && hasRowOfThisFormat(db);
+    if (!exist.flag(0) || !exist.flag(1)) {
+      return State.MISSING;
+    }
+    return hasRow ? State.COMPLETE : State.EMPTIED;
+  }
+
+  private static boolean hasRowOfThisFormat(Db db) throws SQLException {
+    List<List<Row>> found = FORMATS.run(db, Map.of());
+    List<Row> formats = found.get(1);
+    if (formats.isEmpty() && found.get(0).get(0).flag(0)) {
       throw new StoreException(
           Outcome.REFUSED,
-          "with preferQueryMode=simple the driver sends a transaction in parts, and arrays without"
-              + " their types: give Tenure connections with another mode. Behind PgBouncer,"
-              + " prepareThreshold=0 is enough");
+          "row-level security may hide the rows of tenure_server from this role: disable it for"
+              + " Tenure's tables, or add a policy that shows the role all rows");
     }
-    if (!exist(connection)) {
-      createOrExplain(connection);
-      checkFormat(connection);
-    }
-  }
-
-  /** Whether there are tables, which it checks. Asks only until it has found them. */
-  boolean exist(Connection connection) throws SQLException {
-    if (!prepared) {
-      checkServer(VERSION.last(connection, Map.of()).get(0).text(0));
-      if (FIND.last(connection, Map.of()).get(0).flag(0)) {
-        checkFormat(connection);
-      }
-    }
-    return prepared;
-  }
-
-  private void checkFormat(Connection connection) throws SQLException {
-    List<Row> format = READ_FORMAT.last(connection, Map.of());
-    if (format.size() != 1 || format.get(0).number(0) != FORMAT) {
+    if (formats.stream().anyMatch(row -> row.number(0) != FORMAT)) {
       throw new StoreException(
           Outcome.REFUSED,
           "the tables in this database have another format than "
               + FORMAT
               + ", the only one that this version of Tenure knows");
     }
-    prepared = true;
+    return !formats.isEmpty();
   }
 
-  static void checkServer(String version) {
-    OTHERS.forEach(
-        (mark, name) -> {
-          if (version.contains(mark)) {
-            throw new StoreException(
-                Outcome.REFUSED,
-                "this is "
-                    + name
-                    + ", on which Tenure's locks would not exclude each other: use PostgreSQL");
-          }
-        });
+  /** The permission is rarely used, so its absence would otherwise show only in a failover. */
+  private static void checkSequence(Db db) throws SQLException {
+    Row answer = MAY_ADVANCE.last(db, Map.of()).get(0);
+    if (!answer.flag(0)) {
+      throw new StoreException(
+          Outcome.REFUSED,
+          ("the role '%s' cannot keep tokens growing after a failover: grant it USAGE, SELECT and"
+                  + " UPDATE on the sequence tenure_revision")
+              .formatted(answer.text(1)));
+    }
   }
 
-  private static void createOrExplain(Connection connection) throws SQLException {
+  /** Chooses the schema under the lock, so that only one of two rival sets is created. */
+  private void repairOrExplain(Db db) throws SQLException {
+    BEGIN_EXCLUSIVELY.run(db, Map.of());
+    Schema schema =
+        choice
+            .propose(db)
+            .orElseThrow(
+                () ->
+                    new StoreException(
+                        Outcome.REFUSED,
+                        "Tenure's tables cannot be created, because no schema of the search path"
+                            + " exists"));
+    switch (inspect(db.in(schema))) {
+      case MISSING -> createOrExplain(db, schema);
+      case EMPTIED -> RESTORE_ROW.run(db.in(schema), Map.of());
+      case COMPLETE, WRITABLE -> {}
+    }
+    db.execute("COMMIT");
+    choice.settle(schema);
+  }
+
+  private static void createOrExplain(Db db, Schema schema) throws SQLException {
     try {
-      create(connection);
+      db.execute(
+          "SET LOCAL search_path = " + schema.quoted() + ";\n" + sql() + resource("tables-2.sql"));
     } catch (SQLException e) {
       if (Failures.of(e, true).outcome() != Outcome.REFUSED) {
         throw e;
       }
       throw new StoreException(
           Outcome.REFUSED,
-          "this database has no tables for Tenure, and they cannot be created: "
+          "the schema "
+              + schema
+              + " has no tables for Tenure, and they cannot be created: "
               + e.getMessage()
               + ". Run this SQL as a role that may, or give it to Flyway or Liquibase: the cause of"
               + " this error has it, and PostgresBackend.tablesSql() returns it",
-          // A message of ours is one line of bounded length.
+          // The message of a StoreException is one line of bounded length.
           new SQLException(sql(), e.getSQLState(), e));
     }
   }

@@ -4,14 +4,20 @@
  * <p>{@link io.tenure.postgres.PostgresBackend} is the public API. JDBC blocks, so requests run on
  * a few threads of the backend.
  *
- * <p>Behind it are two halves. One decides when to ask, and has no query and no class of the
- * driver: {@code Store} and {@code PostgresSession} implement the SPI, {@code Changes} groups
- * enqueues and removals, {@code Requests} has the threads and connections, {@code Watches} follows
- * entries, and {@code Expiry} ends dead sessions. The other one is PostgreSQL's dialect, which a
- * backend for another database would replace: {@code Tables}, {@code Sessions}, {@code Enqueuing},
- * {@code Entries}, {@code Cells}, {@code ExpiryQueries} and {@code LeaseCheck} have the statements,
- * {@code Sql} sends them, and {@code Notifications}, {@code Failures}, {@code DatabaseAddress} and
- * {@code OwnConnections} know the driver.
+ * <p>{@code Store} and {@code PostgresSession} implement the SPI. The other classes form four
+ * groups:
+ *
+ * <ul>
+ *   <li><b>Connections.</b> {@code Requests} has the threads, {@code AbandonedBackends} limits
+ *       their connections, and {@code PoolDiagnosis} explains a pool that gives no connection.
+ *   <li><b>Statements.</b> {@code Sql} sends those of {@code Sessions}, {@code Enqueuing}, {@code
+ *       Entries}, {@code Cells} and {@code Look}. {@code SchemaChoice} and {@code Tables} find or
+ *       create the tables. {@code LeaseCheck} runs in the user's transaction.
+ *   <li><b>Restarts and failovers.</b> {@code History} notices them. {@code Renewals} lets a
+ *       session continue if the server has all its {@code RecentWrites}.
+ *   <li><b>Other clients.</b> {@code Watches} follows their entries, {@code Expiry} ends their dead
+ *       sessions, and {@code Blockers} terminates the transactions that they left behind.
+ * </ul>
  */
 @NullMarked
 package io.tenure.postgres;

@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -28,6 +29,11 @@ final class Database implements AutoCloseable {
     }
   }
 
+  /** Wraps a test's connection for the backend's statements. */
+  static Db db(Connection connection) {
+    return Db.of(connection, 1, Duration.ofMinutes(1));
+  }
+
   /** Runs statements without parameters. */
   synchronized void execute(String sql) {
     try (Statement statement = connection.createStatement()) {
@@ -40,7 +46,7 @@ final class Database implements AutoCloseable {
   /** Runs a statement, and returns its rows. */
   synchronized List<Row> query(String sql, Map<String, ?> values) {
     try {
-      return Sql.single(sql).last(connection, values);
+      return Sql.single(sql).last(db(connection), values);
     } catch (SQLException e) {
       throw new IllegalStateException(sql, e);
     }
@@ -55,9 +61,13 @@ final class Database implements AutoCloseable {
     return query(sql, Map.of()).get(0).text(0);
   }
 
+  boolean flag(String sql) {
+    return query(sql, Map.of()).get(0).flag(0);
+  }
+
   /** Waits until a query answers true. */
   void await(String sql) {
-    eventually(() -> assertThat(query(sql, Map.of()).get(0).flag(0)).as(sql).isTrue());
+    eventually(() -> assertThat(flag(sql)).as(sql).isTrue());
   }
 
   /** Waits until a session is renewed. */

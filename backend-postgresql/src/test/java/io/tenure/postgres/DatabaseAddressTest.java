@@ -3,6 +3,7 @@ package io.tenure.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.tenure.CoordinationClient;
 import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreAddress;
 import java.util.Map;
@@ -23,9 +24,18 @@ class DatabaseAddressTest {
           postgres://db:5433/app                  | jdbc:postgresql://db:5433/app
           jdbc:postgresql://one,two:5433/app?ssl  | jdbc:postgresql://one,two:5433/app
           postgresql://[::1]:5432/my%20app        | jdbc:postgresql://[::1]:5432/my%20app
+          postgresql://me@db:5432/app/            | jdbc:postgresql://db:5432/app
+          postgresql://db/app/?sslmode=require    | jdbc:postgresql://db/app
+          postgresql://db?dbname=my%20app         | jdbc:postgresql://db/my+app
+          postgresql:///app?host=db&port=6432     | jdbc:postgresql://db:6432/app
+          postgresql://me:pw@/app?host=db         | jdbc:postgresql://db/app
+          jdbc:postgresql:///app?cloudSqlInstance=p:r:i | jdbc:postgresql:///app
+          postgresql://db/app?sslrootcert=system  | jdbc:postgresql://db/app
           """)
   void addressesWorkAsPeopleHaveThem(String address, String url) {
-    assertThat(DatabaseAddress.parse(address).url()).isEqualTo(url);
+    DatabaseAddress parsed = DatabaseAddress.parse(address);
+    assertThat(parsed.url(parsed.database())).isEqualTo(url);
+    assertThat(parsed.warnings()).isEmpty();
   }
 
   @Test
@@ -103,6 +113,8 @@ class DatabaseAddressTest {
     "db?pollMillis=1s, pollMillis must be",
     "db?pollMillis=5, pollMillis must be",
     "db:99999, port",
+    "/app?host=/cloudsql/p:r:i, cloudSqlInstance",
+    "db?schema=, 1 to 63 bytes",
     "me:%secret@db, %25"
   })
   void aWrongPartIsRefusedByName(String address, String name) {
@@ -118,5 +130,30 @@ class DatabaseAddressTest {
         .containsValue("a b");
     assertThat(DatabaseAddress.parse("postgresql://db/app?password=a+b").properties())
         .containsValue("a+b");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "sslcrl=a.crl, sslcrl does not protect",
+    "sslmode=require&sslrootcert=ca.pem, add sslmode=verify-full",
+    "port=6432, port is ignored"
+  })
+  void aParameterWithoutEffectIsAProblemInHealth(String parameters, String problem) {
+    try (CoordinationClient client =
+        CoordinationClient.create(PostgresBackend.connect("postgresql://db/app?" + parameters))) {
+      assertThat(client.health().problems()).singleElement().asString().contains(problem);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"postgres://me:secret@db/app", "postgresql://db/app?password=secret"})
+  void onlyAConfidentialSettingMayContainAPassword(String url) {
+    StoreAddress address = StoreAddress.parseConfidential("store", url, "");
+    assertThat(address.toString() + address.connect(StoreAccess.NONE)).doesNotContain("secret");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> StoreAddress.parse("--store", url, ""))
+        .withMessageNotContaining("secret");
+    assertThat(StoreAddress.parse("--store", "postgres://me@db:5432/app", "").provider())
+        .isPresent();
   }
 }

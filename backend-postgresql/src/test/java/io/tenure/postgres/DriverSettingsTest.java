@@ -11,7 +11,6 @@ import io.tenure.testkit.server.NeedsStore;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetAddress;
 import java.net.Socket;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -19,9 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import javax.net.SocketFactory;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -47,21 +44,22 @@ public class DriverSettingsTest extends WithDatabase {
       int before = Counting.flushes.get();
       // The driver changes its way after some executions.
       for (int i = 0; i < 20; i++) {
-        sql.run(connection, values);
+        sql.run(Database.db(connection), values);
       }
       assertThat(Counting.flushes).hasValue(before + 20);
     }
   }
 
-  @Test
-  void theSimpleProtocolIsRefusedByName() {
-    assertThat(failure(patient.client(url + "&preferQueryMode=simple").lock("x").acquireAsync()))
+  @ParameterizedTest
+  @ValueSource(strings = {"preferQueryMode=simple", "prepareThreshold=-1"})
+  void aSettingThatCannotWorkIsRefusedByName(String setting) {
+    assertThat(failure(patient.client(url + "&" + setting).lock("x").acquireAsync()))
         .isInstanceOf(BackendRefusedException.class)
-        .hasMessageContaining("preferQueryMode=simple");
+        .hasMessageContaining(setting);
   }
 
   /** The driver flushes before it waits for an answer. */
-  public static final class Counting extends SocketFactory {
+  public static final class Counting extends DriverSockets {
     static final AtomicInteger flushes = new AtomicInteger();
 
     @Override
@@ -78,28 +76,6 @@ public class DriverSettingsTest extends WithDatabase {
           };
         }
       };
-    }
-
-    @Override
-    public Socket createSocket(String host, int port) throws IOException {
-      throw new IOException("the driver connects its sockets itself");
-    }
-
-    @Override
-    public Socket createSocket(String host, int port, InetAddress local, int localPort)
-        throws IOException {
-      return createSocket(host, port);
-    }
-
-    @Override
-    public Socket createSocket(InetAddress host, int port) throws IOException {
-      return createSocket(host.getHostAddress(), port);
-    }
-
-    @Override
-    public Socket createSocket(InetAddress host, int port, InetAddress local, int localPort)
-        throws IOException {
-      return createSocket(host, port);
     }
   }
 }

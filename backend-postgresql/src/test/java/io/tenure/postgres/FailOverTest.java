@@ -79,13 +79,15 @@ class FailOverTest {
 
   /** The new primary has the rows of both, and does not know that the second has held. */
   @Test
-  void sessionsOfTheFormerPrimaryCanDoNothing() throws Exception {
+  void aSessionThatHasLostAWriteCanDoNothing() throws Exception {
     PostgresBackend backend = PostgresBackend.connect(url);
     Lease lease = new FrozenLease(patient.unaware(backend).lock("x").acquire());
     StoreSession session = answer(patient.store(url).openSession());
     EntrySpec spec = Patient.entry();
     Enqueued second = answer(session.enqueue(WithDatabase.X, spec));
     endReplication();
+    lease.close();
+    answer(session.enqueue(new QueueName("default/lock/lost"), Patient.entry()));
     failOver();
 
     try (Connection transaction = Database.connect(standby.url())) {
@@ -121,6 +123,21 @@ class FailOverTest {
     assertThat(failure(request))
         .isInstanceOfSatisfying(
             StoreException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.STORE_REGRESSED));
+  }
+
+  @Test
+  void aHolderWhoseWritesHaveAllReachedTheStandbyKeepsItsLease() throws Exception {
+    PostgresBackend backend = PostgresBackend.connect(url);
+    CoordinationClient client = patient.unaware(backend);
+    Lease lease = client.lock("x").acquire();
+    endReplication();
+    failOver();
+
+    assertThat(answer(client.lock("y").acquireAsync()).token().isNewerThan(lease.token())).isTrue();
+    try (Connection transaction = Database.connect(standby.url())) {
+      transaction.setAutoCommit(false);
+      backend.require(transaction, lease);
+    }
   }
 
   @Test

@@ -41,9 +41,10 @@ class GroupsTest extends WithDatabase {
 
     try (Connection connection = Database.connect(url)) {
       Map<String, Added> added =
-          new Enqueuing(Long.parseLong(session.id()))
+          new Enqueuing()
               .each(
-                  connection,
+                  Database.db(connection),
+                  ((PostgresSession) session).key(),
                   Map.of(A, Patient.entry(), B, repeated, C, withdrawn, X, Patient.entry()));
 
       assertThat(added).containsOnlyKeys(A.path(), X.path());
@@ -60,7 +61,8 @@ class GroupsTest extends WithDatabase {
     database.execute("BEGIN; SELECT FROM tenure_entry WHERE queue LIKE '%c' FOR KEY SHARE");
 
     try (Connection connection = Database.connect(url)) {
-      assertThat(Entries.remove(connection, entries)).containsOnly(A.path(), X.path());
+      assertThat(Entries.removeAll(Database.db(connection), Entries.NO_SESSION, entries))
+          .containsOnly(A.path(), X.path());
     }
     database.execute("COMMIT");
     assertThat(database.text("SELECT string_agg(queue, ' ') FROM tenure_entry"))

@@ -1,15 +1,18 @@
 package io.tenure.postgres;
 
+import static io.tenure.postgres.DataSources.proxy;
 import static io.tenure.testkit.Eventually.answer;
 import static io.tenure.testkit.Eventually.eventually;
 import static io.tenure.testkit.Eventually.failure;
 import static io.tenure.testkit.Eventually.throughout;
+import static io.tenure.testkit.Eventually.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.pool.HikariPool;
 import io.tenure.BackendRefusedException;
+import io.tenure.Candidate;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.internal.testkit.StoreAnswers;
@@ -20,22 +23,28 @@ import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
 import io.tenure.testkit.server.NeedsStore;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The application's pool as the source of connections. */
 @NeedsStore("postgresql")
@@ -62,17 +71,9 @@ class LentConnectionsTest extends WithDatabase {
                   connections.add(taken);
                   return null;
                 }
-                try {
-                  return call.invoke(taken, values);
-                } catch (InvocationTargetException e) {
-                  throw e.getCause();
-                }
+                return DataSources.forward(taken, call, values);
               });
         });
-  }
-
-  private static <T> T proxy(Class<T> type, InvocationHandler calls) {
-    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, calls));
   }
 
   private static BlockingQueue<Connection> connections(String address) throws SQLException {
@@ -91,7 +92,9 @@ class LentConnectionsTest extends WithDatabase {
     for (Connection connection : connections) {
       assertThat(connection.getAutoCommit()).isFalse();
       assertThat(connection.getNetworkTimeout()).isZero();
-      assertThat(Sql.single("SELECT pg_listening_channels()").last(connection, Map.of())).isEmpty();
+      assertThat(
+              Sql.single("SELECT pg_listening_channels()").last(Database.db(connection), Map.of()))
+          .isEmpty();
       assertThat(connection.getClientInfo("ApplicationName")).isEqualTo("billing");
       connection.close();
     }
@@ -227,7 +230,7 @@ class LentConnectionsTest extends WithDatabase {
                     Duration.ofMinutes(1),
                     Duration.ofSeconds(1),
                     Duration.ofSeconds(1),
-                    Duration.ofMillis(300)));
+                    Duration.ofMillis(100)));
     eventually(
         () ->
             assertThat(failure(store.openSession()))
@@ -236,5 +239,63 @@ class LentConnectionsTest extends WithDatabase {
                     StoreException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.REFUSED)));
     none.addAll(connections(url));
     store.close();
+  }
+
+  /** The pool answers later than Tenure's requests time out, as with the default settings. */
+  private CoordinationClient hastyClient(DataSource source) {
+    return patient.client(
+        Patient.builder(PostgresBackend.using(source)).requestTimeout(Duration.ofSeconds(1)));
+  }
+
+  @Test
+  @Tag("full")
+  void aPoolOfOneIsRefusedAndTheApplicationGetsItsConnectionBack() throws Exception {
+    try (HikariDataSource pool = pool(1);
+        CoordinationClient client = hastyClient(pool)) {
+      assertThat(failure(client.lock("x").acquireAsync()))
+          .isInstanceOf(BackendRefusedException.class)
+          .hasMessageContaining("no second connection");
+      pool.getConnection().close();
+      assertThat(database.number("SELECT count(*) FROM tenure_session")).isZero();
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void aClientThatOnlyObservesSharesAPoolOfOne() throws Exception {
+    try (HikariDataSource pool = pool(1);
+        CoordinationClient client = hastyClient(pool)) {
+      List<Optional<Candidate>> leaders = new CopyOnWriteArrayList<>();
+      client.election("x").observe(leaders::add);
+      until("the first view arrives", () -> !leaders.isEmpty());
+      pool.getConnection().close();
+      patient.client(url).leaderLatch("x").start();
+      eventually(() -> assertThat(leaders).anyMatch(Optional::isPresent));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("full")
+  void anOutageOfThePoolIsNoRefusal(boolean hasSession) throws Exception {
+    AtomicReference<CountDownLatch> outage = new AtomicReference<>(new CountDownLatch(0));
+    DataSource source =
+        DataSources.of(
+            () -> {
+              if (!outage.get().await(1_500, TimeUnit.MILLISECONDS)) {
+                throw new SQLTransientConnectionException(
+                    "request timed out", "08001", new SQLException("Connection refused"));
+              }
+              return Database.connect(url);
+            });
+    CoordinationClient client = hastyClient(source);
+    if (hasSession) {
+      client.lock("first").acquire();
+    }
+    outage.set(new CountDownLatch(1));
+    CompletableFuture<Lease> acquire = client.lock("x").acquireAsync();
+    patient.awaitRetry("request timed out");
+    outage.get().countDown();
+    assertThat(answer(acquire).isHeld()).isTrue();
   }
 }

@@ -1,8 +1,10 @@
 package io.tenure.postgres;
 
 import static io.tenure.testkit.Eventually.answer;
+import static io.tenure.testkit.Eventually.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.CoordinationClient;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
 import io.tenure.spi.QueueName;
@@ -11,13 +13,17 @@ import io.tenure.spi.StoreSession;
 import io.tenure.testkit.server.NeedsStore;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
@@ -40,7 +46,7 @@ class LoadTest extends WithDatabase {
   void aDepartureNotifiesOnlyIfAClientWaits() throws Exception {
     StoreConnection store = patient.store(url);
     try (Connection listener = Database.connect(url)) {
-      Sql.single("LISTEN tenure").run(listener, Map.of());
+      Sql.single("LISTEN tenure").run(Database.db(listener), Map.of());
       for (BiFunction<StoreSession, Entry, CompletionStage<?>> departure :
           List.<BiFunction<StoreSession, Entry, CompletionStage<?>>>of(
               StoreSession::remove,
@@ -123,5 +129,53 @@ class LoadTest extends WithDatabase {
         answer(session.withdraw(one.self().queue(), one.self().id()));
       }
     }
+  }
+
+  /** A slow machine can only lower the count. */
+  @Test
+  @Tag("full")
+  void anIdleReplicaSendsFewerThan100000StatementsADayHoweverManyAreAhead() throws Exception {
+    database.execute(Tables.sql());
+    for (int i = 0; i < 10; i++) {
+      patient.unaware(PostgresBackend.connect(url)).leaderLatch("x").start();
+    }
+    AtomicInteger statements = new AtomicInteger();
+    CoordinationClient replica =
+        patient.client(
+            CoordinationClient.builder(PostgresBackend.using(counting(statements)))
+                .leaseTtl(Duration.ofMinutes(10))
+                .renewEvery(Duration.ofMillis(2_500)));
+    replica.leaderLatch("x").start();
+    replica.election("x").observe(leader -> {});
+    until("the replica is in the queue", () -> replica.health().waiting() == 1 && entries() == 11);
+    String beats = "SELECT beats FROM tenure_session WHERE client = '" + replica.candidate() + "'";
+    database.await("SELECT (" + beats + ") >= 2");
+
+    long begunNanos = System.nanoTime();
+    int before = statements.get();
+    database.await("SELECT (" + beats + ") >= 7");
+    int sent = statements.get() - before;
+    double days = (System.nanoTime() - begunNanos) / (double) TimeUnit.DAYS.toNanos(1);
+    // The period may begin and end with a heartbeat and with a look.
+    assertThat(sent).isBetween(5, (int) (100_000 * days) + 2);
+  }
+
+  private long entries() {
+    return database.number("SELECT count(*) FROM tenure_entry");
+  }
+
+  private DataSource counting(AtomicInteger statements) {
+    return DataSources.of(
+        () -> {
+          Connection real = Database.connect(url);
+          return DataSources.proxy(
+              Connection.class,
+              (connection, method, arguments) -> {
+                if (method.getName().endsWith("Statement")) {
+                  statements.incrementAndGet();
+                }
+                return DataSources.forward(real, method, arguments);
+              });
+        });
   }
 }

@@ -33,7 +33,7 @@ class OrderTest {
         Connection older = Database.connect(url)) {
       client.lock("first").acquire().close();
       older.setAutoCommit(false);
-      Sql.single(Entries.LOCK).run(older, Map.of("queues", new String[] {QUEUE}));
+      Sql.single(Entries.LOCK).run(Database.db(older), Map.of("queues", new String[] {QUEUE}));
       try (Statement statement = older.createStatement()) {
         statement.execute(
             """

@@ -53,12 +53,13 @@ class OthersSettingsTest extends WithDatabase {
 
   /** No other timeout ends a transaction of which only the first packets have arrived. */
   @Test
-  void aTransactionWithTheLocksOfQueuesHasALimitWhereTheServerKnowsOne() throws SQLException {
+  @Tag("safety")
+  void eachTransactionHasATimeoutOrTcpKeepalives() throws SQLException {
     boolean known = database.number("SELECT current_setting('server_version_num')::int") >= 170_000;
-    Sql show =
-        Sql.locked("SELECT", "SELECT coalesce(current_setting('transaction_timeout', true), '')");
+    Sql show = Sql.transaction(known ? "SHOW transaction_timeout" : "SHOW tcp_keepalives_idle");
     try (Connection connection = Database.connect(url)) {
-      assertThat(show.last(connection, Map.of()).get(0).text(0)).isEqualTo(known ? "15s" : "");
+      assertThat(show.last(Database.db(connection), Map.of()).get(0).text(0))
+          .isEqualTo(known ? "15s" : "6");
     }
   }
 

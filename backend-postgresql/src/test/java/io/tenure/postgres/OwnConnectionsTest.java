@@ -7,6 +7,7 @@ import io.tenure.CasResult;
 import io.tenure.CoordinationClient;
 import io.tenure.Expected;
 import io.tenure.Lease;
+import io.tenure.internal.support.Warnings;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.DaemonThread;
 import io.tenure.spi.Entry;
@@ -15,6 +16,7 @@ import io.tenure.testkit.server.NeedsStore;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
@@ -27,9 +29,16 @@ class OwnConnectionsTest extends WithDatabase {
   /** The driver waits a millisecond in each check, which is longer than the request takes. */
   @Test
   void anAcquireAndAReleaseDoNotCheckTheirConnectionFirst() {
+    Warnings warnings = new Warnings(getClass());
+    SchemaChoice schema = new SchemaChoice(Optional.empty(), Optional.empty(), warnings);
     Settings settings =
         new Settings(
-            new Counted(), true, Duration.ofSeconds(1), job -> task -> DaemonThread.of(job, task));
+            new Counted(),
+            schema,
+            warnings,
+            true,
+            Duration.ofSeconds(1),
+            job -> task -> DaemonThread.of(job, task));
     Duration patience = Duration.ofMinutes(10);
     try (Store store =
         new Store(settings, new ClientSpec("a", patience, patience, patience, patience))) {

@@ -41,7 +41,7 @@ class PgBouncerTest extends WithDatabase {
           assertThat(
                   Sql.single(
                           "SELECT pg_listening_channels()::text UNION SELECT name FROM pg_settings WHERE source = 'session' AND name ~ 'timeout|commit|plan|scan|jit'")
-                      .last(transaction, Map.of()))
+                      .last(Database.db(transaction), Map.of()))
               .isEmpty();
           backend.require(transaction, held);
           transaction.commit();

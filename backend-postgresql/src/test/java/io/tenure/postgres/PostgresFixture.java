@@ -1,5 +1,6 @@
 package io.tenure.postgres;
 
+import io.tenure.internal.testkit.DiskSnapshot;
 import io.tenure.spi.Backend;
 import io.tenure.spi.DaemonThread;
 import io.tenure.spi.QueueName;
@@ -10,8 +11,6 @@ import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -42,12 +41,7 @@ final class PostgresFixture implements BackendFixture {
   private final Database database = new Database(server.url());
 
   PostgresFixture() {
-    try (Connection connection = Database.connect(server.url())) {
-      Tables.create(connection);
-    } catch (SQLException e) {
-      throw new IllegalStateException(e);
-    }
-    database.execute(COUNT_HEARTBEATS + ALLOW_FOREIGN);
+    database.execute(Tables.sql() + COUNT_HEARTBEATS + ALLOW_FOREIGN);
   }
 
   /** The server's URL for other processes. */
@@ -173,6 +167,15 @@ final class PostgresFixture implements BackendFixture {
   @Override
   public boolean isClientThread(Thread thread) {
     return false;
+  }
+
+  @Override
+  public Runnable backUp() {
+    DiskSnapshot snapshot = DiskSnapshot.of(server);
+    return () -> {
+      snapshot.restore();
+      database.reconnect();
+    };
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.tenure.postgres;
 
 import static io.tenure.testkit.Eventually.answer;
 import static io.tenure.testkit.Eventually.failure;
+import static io.tenure.testkit.Eventually.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -29,7 +30,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A user's transaction that depends on a lease. */
 @NeedsStore("postgresql")
@@ -112,10 +116,9 @@ class RequiredLeaseTest extends WithDatabase {
   void aFrozenTransactionEndsBeforeAnotherClientHolds() throws Exception {
     Lease lease = client.lock("x").acquire();
     debit();
-    // Only this transaction sees the short TTL, so the session does not expire before the check.
-    Sql.single(
-            "CREATE TEMPORARY TABLE tenure_session AS TABLE tenure_session; UPDATE tenure_session SET ttl_millis = 500")
-        .run(transaction, Map.of());
+    // The check reads the TTL from the entry, so the session does not expire before the check.
+    database.execute(
+        "UPDATE tenure_entry SET payload = replace(encode(payload, 'escape'), 'ttl=600000', 'ttl=500')::bytea");
     backend.require(transaction, lease);
     endSessionOf(lease);
     // No statement follows, as if the process were stopped here.
@@ -150,7 +153,11 @@ class RequiredLeaseTest extends WithDatabase {
     Entry kept = answer(store.read(X, Detail.NAMES)).entries().get(0);
     long longAgoNanos = System.nanoTime() - Duration.ofHours(1).toNanos();
 
-    assertThat(failure(store.remove(kept, () -> store.removeOnce(kept), longAgoNanos)))
+    assertThat(
+            failure(
+                store.removeWhenFree(
+                    () -> store.ask(db -> Entries.remove(db, Entries.NO_SESSION, kept)),
+                    longAgoNanos)))
         .isInstanceOf(StoreException.InUse.class);
   }
 
@@ -170,12 +177,13 @@ class RequiredLeaseTest extends WithDatabase {
     Lease lease = client.lock("x").acquire();
     Sql show = Sql.single("SHOW idle_in_transaction_session_timeout");
     backend.require(transaction, lease);
-    assertThat(show.last(transaction, Map.of()).get(0).text(0)).isEqualTo("10min");
+    assertThat(show.last(Database.db(transaction), Map.of()).get(0).text(0)).isEqualTo("10min");
     transaction.commit();
-    assertThat(show.last(transaction, Map.of()).get(0).text(0)).isEqualTo("0");
-    Sql.single("SET idle_in_transaction_session_timeout = '5min'").run(transaction, Map.of());
+    assertThat(show.last(Database.db(transaction), Map.of()).get(0).text(0)).isEqualTo("0");
+    Sql.single("SET idle_in_transaction_session_timeout = '5min'")
+        .run(Database.db(transaction), Map.of());
     backend.require(transaction, lease);
-    assertThat(show.last(transaction, Map.of()).get(0).text(0)).isEqualTo("5min");
+    assertThat(show.last(Database.db(transaction), Map.of()).get(0).text(0)).isEqualTo("5min");
   }
 
   @Test
@@ -205,14 +213,61 @@ class RequiredLeaseTest extends WithDatabase {
     }
   }
 
-  @Test
-  void aCopyOfTheTablesIsAnotherDatabase() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theSearchPathOfTheTransactionDoesNotMatter(boolean backendWithoutClients) throws Exception {
     Lease lease = client.lock("x").acquire();
-    database.execute(
-        "CREATE SCHEMA copy; CREATE TABLE copy.tenure_session AS TABLE tenure_session; CREATE TABLE copy.tenure_entry AS TABLE tenure_entry");
-    transaction.setSchema("copy");
-    assertThatThrownBy(() -> backend.require(transaction, lease))
-        .hasMessageContaining("is not in the transaction's database");
+    database.execute("CREATE SCHEMA tenant; SET search_path = tenant;" + Tables.sql());
+    transaction.setSchema("tenant");
+    (backendWithoutClients ? PostgresBackend.connect(url) : backend).require(transaction, lease);
+
+    assertThatThrownBy(() -> database.execute("SELECT FROM public.tenure_entry FOR UPDATE NOWAIT"))
+        .hasStackTraceContaining("could not obtain lock");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "VACUUM FULL tenure_session",
+        "VACUUM FULL tenure_entry",
+        "ALTER TABLE tenure_session ADD COLUMN note text",
+        "ALTER TABLE tenure_entry ADD COLUMN note text",
+        "ALTER TABLE tenure_server REPLICA IDENTITY FULL"
+      })
+  @Tag("full")
+  void maintenanceThatWaitsForTheTransactionDelaysNoRenewal(String maintenance) throws Exception {
+    // With these timeouts, a read that waited for the table would hold up renewals for minutes.
+    CoordinationClient waiter =
+        patient.client(Patient.builder(backend).requestTimeout(Duration.ofSeconds(10)));
+    backend.require(transaction, client.lock("x").acquire());
+    waiter.lock("x").acquireAsync();
+    database.await("SELECT count(*) = 2 FROM tenure_entry");
+    try (Database administrator = new Database(url)) {
+      CompletableFuture<Void> done =
+          CompletableFuture.runAsync(() -> administrator.execute(maintenance));
+      until("the maintenance ends or waits", () -> done.isDone() || blocked() > 0);
+      if (!maintenance.contains("tenure_entry")) {
+        answer(done);
+      }
+
+      String beats = "SELECT beats FROM tenure_session WHERE client = '" + waiter.candidate() + "'";
+      database.await("SELECT (" + beats + ") >= " + (database.number(beats) + 12));
+      transaction.commit();
+      answer(done);
+    }
+  }
+
+  @Test
+  void aFrameworkCanAskWhetherALeaseIsInItsDatabase() throws Exception {
+    PostgresBackend unrelated = PostgresBackend.connect("postgresql://unused");
+    Lease lease = client.lock("x").acquire();
+    try (Connection elsewhere = Database.connect(SharedServer.newDatabase())) {
+      assertThat(unrelated.isStoredIn(transaction, lease)).isTrue();
+      assertThat(unrelated.isStoredIn(elsewhere, lease)).isFalse();
+    }
+    lease.close();
+    assertThatThrownBy(() -> unrelated.isStoredIn(transaction, lease))
+        .isInstanceOf(LeaseLostException.class);
   }
 
   @Test

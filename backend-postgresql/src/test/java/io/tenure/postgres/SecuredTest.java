@@ -3,11 +3,13 @@ package io.tenure.postgres;
 import static io.tenure.testkit.Eventually.answer;
 import static io.tenure.testkit.Eventually.eventually;
 import static io.tenure.testkit.Eventually.failure;
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.BackendRefusedException;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.spi.Backend;
 import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreAddress;
 import io.tenure.spi.StoreConnection;
@@ -50,6 +52,8 @@ class SecuredTest {
         Files.writeString(
             directory.resolve("hba.conf"),
             """
+        hostssl all certified 127.0.0.1/32 trust clientcert=verify-ca
+        host all certified 127.0.0.1/32 reject
         hostssl all +secured 127.0.0.1/32 scram-sha-256
         host all +secured 127.0.0.1/32 reject
         host all all 127.0.0.1/32 trust
@@ -62,12 +66,14 @@ class SecuredTest {
                 "--ssl=on",
                 "--ssl_cert_file=" + tls.certificate(),
                 "--ssl_key_file=" + tls.key(),
+                "--ssl_ca_file=" + tls.authority(),
                 "--hba_file=" + rules)
             .start();
     database = new Database(server.url());
     database.execute(
         """
         CREATE ROLE secured;
+        CREATE USER certified SUPERUSER;
         CREATE USER app SUPERUSER PASSWORD 'p@ss' IN ROLE secured;
         CREATE USER rotated SUPERUSER PASSWORD 'first' IN ROLE secured""");
   }
@@ -110,6 +116,38 @@ class SecuredTest {
     assertThat(failure(acquire("sslmode=disable")))
         .isInstanceOf(BackendRefusedException.class)
         .hasMessageContaining("no encryption");
+  }
+
+  /** PowerShell writes UTF-16, which the driver cannot read. The user has no password. */
+  @Test
+  void pemFilesWorkAsForTheOtherStores(@TempDir Path directory) throws Exception {
+    Path trust =
+        Files.writeString(directory.resolve("ca"), Files.readString(tls.authority()), UTF_16);
+    String identity = Files.readString(tls.key()) + Files.readString(tls.certificate());
+    Path both = Files.writeString(directory.resolve("own"), identity, UTF_16);
+    StoreAccess access =
+        new StoreAccess() {
+          @Override
+          public Optional<Path> trust() {
+            return Optional.of(trust);
+          }
+
+          @Override
+          public Optional<Path> certificate() {
+            return Optional.of(both);
+          }
+        };
+    String address = "postgresql://certified@" + server.address();
+    String verified = address + "?sslmode=verify-full&sslrootcert=" + trust;
+
+    for (Backend backend :
+        List.of(
+            StoreAddress.parse("store", address, "").connect(access),
+            PostgresBackend.connect(verified + "&sslcert=" + both + "&sslkey=" + both))) {
+      answer(patient.client(backend).lock("x").acquireAsync()).close();
+    }
+    assertThat(failure(patient.client(verified).lock("x").acquireAsync()))
+        .hasMessageContaining("requires a valid client certificate");
   }
 
   @Test

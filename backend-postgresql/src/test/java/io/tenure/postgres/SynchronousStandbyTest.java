@@ -2,9 +2,13 @@ package io.tenure.postgres;
 
 import static io.tenure.internal.testkit.StoreAnswers.outcome;
 import static io.tenure.testkit.Eventually.answer;
+import static io.tenure.testkit.Eventually.eventually;
+import static io.tenure.testkit.Eventually.throughout;
 import static io.tenure.testkit.Eventually.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.CoordinationClient;
+import io.tenure.Lease;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.QueueName;
@@ -13,10 +17,14 @@ import io.tenure.spi.StoreSession;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -64,6 +72,63 @@ class SynchronousStandbyTest {
       database.execute("ALTER SYSTEM RESET synchronous_standby_names");
       database.execute("SELECT pg_reload_conf()");
       assertThat(answer(retry).ahead()).isEmpty();
+    }
+  }
+
+  @Test
+  void aClientKeepsToFiveBackendsAndRecoversWhenTheStandbyIsBack() throws Exception {
+    try (StoreServer server = Servers.postgresql().unsafeNoFsync().processes().start();
+        Database database = new Database(server.url());
+        Database witness = new Database(server.url());
+        Patient patient = new Patient()) {
+      database.execute("SET synchronous_commit = local");
+      database.execute("CREATE TABLE witness (id int)");
+      CoordinationClient client =
+          patient.client(
+              Patient.builder(PostgresBackend.connect(server.url()))
+                  .requestTimeout(Duration.ofMillis(500)));
+      answer(client.lock("first").acquireAsync());
+      requireStandby(database, witness);
+      List<CompletableFuture<Lease>> locks =
+          IntStream.range(0, 8).mapToObj(i -> client.lock("x" + i).acquireAsync()).toList();
+
+      patient.awaitRetry("opens no further connection");
+      throughout(Duration.ofSeconds(3), () -> assertThat(waiting(database)).isLessThanOrEqualTo(4));
+      database.execute("ALTER SYSTEM RESET synchronous_standby_names");
+      database.execute("SELECT pg_reload_conf()");
+      assertThat(locks).allMatch(lock -> answer(lock).isHeld());
+    }
+  }
+
+  @Test
+  void aTransactionThatWaitsForTheStandbyIsNotTerminated() throws Exception {
+    try (StoreServer server = Servers.postgresql().unsafeNoFsync().processes().start();
+        Database database = new Database(server.url());
+        Database witness = new Database(server.url());
+        Database holder = new Database(server.url());
+        Patient patient = new Patient()) {
+      database.execute("SET synchronous_commit = local");
+      database.execute("CREATE TABLE witness (id int)");
+      patient.unaware(PostgresBackend.connect(server.url())).lock("x").acquire();
+      requireStandby(database, witness);
+      // These are the locks of require() in the first version.
+      CompletableFuture<Void> commit =
+          CompletableFuture.runAsync(
+              () -> holder.execute("SELECT FROM tenure_entry FOR KEY SHARE"));
+      database.await("SELECT count(*) = 1 " + WAITING);
+      long pid = database.number("SELECT pid " + WAITING);
+      database.execute("UPDATE tenure_session SET ttl_millis = 500");
+      CoordinationClient waiter =
+          patient.client(server.url() + "&options=-c%20synchronous_commit=local");
+      CompletableFuture<Lease> next = waiter.lock("x").acquireAsync();
+
+      eventually(
+          () -> assertThat(waiter.health().problems()).anyMatch(it -> it.contains("pid " + pid)));
+      assertThat(List.of(commit, next)).noneMatch(CompletableFuture::isDone);
+      database.execute("ALTER SYSTEM RESET synchronous_standby_names");
+      database.execute("SELECT pg_reload_conf()");
+      answer(commit);
+      answer(next);
     }
   }
 

@@ -92,9 +92,9 @@ class TablesTest extends WithDatabase {
 
   @Test
   void otherStoresThatSpeakTheProtocolAreRefusedByName() {
-    assertThatThrownBy(() -> Tables.checkServer("CockroachDB CCL v24.1.0"))
+    assertThatThrownBy(() -> Compatibility.checkServer("CockroachDB CCL v24.1.0"))
         .hasMessageContaining("this is CockroachDB");
-    assertThatThrownBy(() -> Tables.checkServer("PostgreSQL 11.2-YB-2.20.1.0-b0 on x86_64"))
+    assertThatThrownBy(() -> Compatibility.checkServer("PostgreSQL 11.2-YB-2.20.1.0-b0 on x86_64"))
         .hasMessageContaining("this is YugabyteDB");
   }
 

@@ -1,0 +1,132 @@
+package io.tenure.postgres;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Keeps a client within its five connections while the server makes its transactions wait.
+ *
+ * <p>A backend that waits for a synchronous standby or a lock does not notice that its client has
+ * given up and closed the socket. Such a backend therefore still counts, until a check shows that
+ * it no longer waits. Requests and renewals have four connections together. The fifth connection is
+ * for the check, and takes the place of a backend that the check has cleared. So recovery from a
+ * partition or a failover costs at most one more round trip. Thread-safe.
+ */
+final class AbandonedBackends {
+  /** Limits the rate of connections while the server is stalled. */
+  private static final long RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  private static final Sql STILL_WAITING =
+      Sql.transaction(
+          """
+          SELECT %1$s FROM pg_locks l JOIN pg_stat_activity a USING (pid)
+          WHERE %1$s = ANY (:tags) AND (a.wait_event = 'SyncRep' OR a.wait_event_type = 'Lock')"""
+              .formatted(Sql.advisoryKey("l")));
+
+  /** The quota of each abandoned backend, by the tag of its connection. */
+  private final Map<Long, Quota> abandoned = new ConcurrentHashMap<>();
+
+  private final ReentrantLock fifthConnection = new ReentrantLock();
+
+  @GuardedBy("fifthConnection")
+  private long checkedAtNanos = System.nanoTime() - RECHECK_NANOS;
+
+  /** Opens a connection. */
+  interface Opener {
+    OpenConnection open() throws SQLException;
+  }
+
+  Quota quota(int connections) {
+    return new Quota(connections);
+  }
+
+  /** The connections of one group of threads. Other groups cannot use them up. */
+  final class Quota {
+    private final Semaphore free;
+
+    private Quota(int connections) {
+      this.free = new Semaphore(connections);
+    }
+
+    /**
+     * Opens a connection that counts until {@link #closed} or {@link #abandoned} is called.
+     *
+     * @throws StoreException if abandoned backends use up the quota
+     */
+    OpenConnection open(Opener opener) throws SQLException {
+      if (!free.tryAcquire()) {
+        Optional<OpenConnection> checked = checkAndReserve(opener);
+        if (checked.isPresent()) {
+          return checked.get();
+        }
+      }
+      try {
+        return opener.open();
+      } catch (SQLException | RuntimeException | Error e) {
+        free.release();
+        throw e;
+      }
+    }
+
+    /** Returns the connection of the check, or empty if another thread's check has made room. */
+    private Optional<OpenConnection> checkAndReserve(Opener opener) throws SQLException {
+      fifthConnection.lock();
+      try {
+        if (free.tryAcquire()) {
+          return Optional.empty();
+        }
+        if (System.nanoTime() - checkedAtNanos >= RECHECK_NANOS) {
+          OpenConnection connection = opener.open();
+          boolean reserved = false;
+          try {
+            check(connection.db());
+            reserved = free.tryAcquire();
+          } finally {
+            if (!reserved) {
+              connection.rollBackAndClose();
+            }
+          }
+          if (reserved) {
+            return Optional.of(connection);
+          }
+          checkedAtNanos = System.nanoTime();
+        }
+        throw new StoreException(
+            Outcome.NOT_DONE,
+            "PostgreSQL: this client's earlier transactions still wait for a synchronous standby"
+                + " or a lock, so the client opens no further connection");
+      } finally {
+        fifthConnection.unlock();
+      }
+    }
+
+    void closed() {
+      free.release();
+    }
+
+    /** The connection was lost during a request, so its backend may still be there. */
+    void abandoned(OpenConnection connection) {
+      abandoned.put(connection.db().tag(), this);
+    }
+  }
+
+  private void check(Db db) throws SQLException {
+    Set<Long> finished = new HashSet<>(abandoned.keySet());
+    STILL_WAITING
+        .last(db, Map.of("tags", finished.toArray(Long[]::new)))
+        .forEach(row -> finished.remove(row.number(0)));
+    finished.forEach(tag -> requireNonNull(abandoned.remove(tag)).closed());
+  }
+}

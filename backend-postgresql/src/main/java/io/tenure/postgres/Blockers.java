@@ -1,0 +1,155 @@
+package io.tenure.postgres;
+
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toSet;
+
+import io.tenure.internal.support.ExpiryRule;
+import io.tenure.internal.support.Warnings;
+import io.tenure.postgres.ExpiryQueries.SessionRow;
+import io.tenure.spi.ClientLog;
+import io.tenure.spi.Ticker;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Terminates backends that keep the rows of a dead session locked while they wait for its client.
+ *
+ * <p>No timeout of the server covers a client that freezes in a batch or a large read after {@code
+ * require}. A backend is terminated only after it has waited for its client, within the same
+ * statement, for the session's whole TTL. A backend that works or waits for a standby is left
+ * alone, and is named in the client's health. One thread at a time calls {@link #terminate}.
+ */
+final class Blockers {
+  private static final ClientLog log = ClientLog.of(PostgresBackend.class);
+  private static final String NO_PERMISSION = "42501";
+
+  /** SQL: changes with each transaction and each statement. NULL if the role may not see it. */
+  private static final String PROGRESS =
+      "extract(epoch FROM a.xact_start) || ' ' || extract(epoch FROM a.state_change)";
+
+  /**
+   * Row locks are not listed in {@code pg_locks}. So each transaction of a session, and each call
+   * of {@code require}, takes an advisory lock on the session's id. The first version does not, and
+   * its transactions are found through the rows, which name their only locker.
+   */
+  private static final Sql FIND =
+      Sql.transaction(
+          """
+          SELECT a.pid, coalesce(a.usename::text, '?'), %s, a.wait_event_type = 'Client'
+          FROM pg_stat_activity a WHERE a.datname = current_database() AND (
+            a.pid IN (SELECT pid FROM pg_locks l WHERE granted AND %s = :session)
+            OR a.backend_xid = ANY (
+              ARRAY (SELECT xmax FROM tenure_session WHERE id = :session)
+              || ARRAY (SELECT xmax FROM tenure_entry WHERE session = :session)
+              || ARRAY (SELECT xmax FROM tenure_cell WHERE session = :session)))"""
+              .formatted(PROGRESS, Sql.advisoryKey("l")));
+
+  private static final Sql TERMINATE =
+      Sql.transaction(
+          """
+          SELECT pg_terminate_backend(a.pid, 1000) FROM pg_stat_activity a
+          WHERE a.pid = :pid AND %s = :progress AND a.wait_event_type = 'Client'"""
+              .formatted(PROGRESS));
+
+  private final Warnings warnings;
+
+  /** By the id of the dead session. */
+  private final Map<Long, Blocked> blocked = new ConcurrentHashMap<>();
+
+  /** A backend that makes no progress is judged like a session that is not renewed. */
+  private record Blocked(long sinceNanos, ExpiryRule<Long> backends) {}
+
+  Blockers(Warnings warnings) {
+    this.warnings = warnings;
+  }
+
+  /**
+   * Looks at the backends that block a dead session, and terminates those that are due.
+   *
+   * @return when the next backend can be due, if any backend waits for its client. Zero means that
+   *     a backend was terminated
+   */
+  Optional<Duration> terminate(Db db, SessionRow dead) throws SQLException {
+    Blocked state =
+        blocked.computeIfAbsent(
+            dead.id(), id -> new Blocked(System.nanoTime(), new ExpiryRule<>(Ticker.system())));
+    List<Row> backends = FIND.last(db, Map.of("session", dead.id()));
+    List<Row> stalled = backends.stream().filter(Blockers::waitsForClient).toList();
+    state.backends().retainAll(stalled.stream().map(row -> row.number(0)).collect(toSet()));
+    List<Duration> due = new ArrayList<>();
+    for (Row backend : stalled) {
+      long pid = backend.number(0);
+      ExpiryRule.Sighting sighting =
+          new ExpiryRule.Sighting(backend.text(2), dead.ttl(), Duration.ZERO);
+      if (state.backends().observe(pid, sighting) != ExpiryRule.Verdict.DEAD) {
+        state.backends().remaining(pid).ifPresent(due::add);
+      } else if (terminate(db, backend, dead)) {
+        return Optional.of(Duration.ZERO);
+      }
+    }
+    if (due.isEmpty() && System.nanoTime() - state.sinceNanos() >= dead.ttl().toNanos()) {
+      warnings.report(key(dead.id()), describe(dead, backends));
+    }
+    return due.stream().min(Comparator.naturalOrder());
+  }
+
+  private static boolean waitsForClient(Row backend) {
+    return backend.has(2) && backend.has(3) && backend.flag(3);
+  }
+
+  private static boolean terminate(Db db, Row backend, SessionRow dead) throws SQLException {
+    try {
+      Map<String, ?> values = Map.of("pid", backend.number(0), "progress", backend.text(2));
+      if (TERMINATE.last(db, values).isEmpty()) {
+        return false;
+      }
+    } catch (SQLException e) {
+      if (!NO_PERMISSION.equals(e.getSQLState())) {
+        throw e;
+      }
+      db.rollBack();
+      return false;
+    }
+    log.warn(
+        "terminated PostgreSQL's backend {}, which kept the names of the dead session {} locked and"
+            + " had waited for its client for {}",
+        backend.number(0),
+        dead.id(),
+        dead.ttl());
+    return true;
+  }
+
+  private static String describe(SessionRow dead, List<Row> backends) {
+    String culprits =
+        backends.isEmpty()
+            ? "a transaction, which may be listed in pg_prepared_xacts,"
+            : backends.stream()
+                .map(row -> "pid %d of the role '%s'".formatted(row.number(0), row.text(1)))
+                .collect(joining(" and ", "PostgreSQL's backend with ", ""));
+    return ("%s keeps the names of the dead session %d locked. Tenure does not terminate a backend"
+            + " that is working, or that its role may not see or terminate: if the client is gone,"
+            + " call pg_terminate_backend")
+        .formatted(culprits, dead.id());
+  }
+
+  /** Forgets the sessions that are no longer dead and blocked. */
+  void retainAll(Set<Long> dead) {
+    for (Long session : blocked.keySet()) {
+      if (!dead.contains(session)) {
+        blocked.remove(session);
+        warnings.clear(key(session));
+      }
+    }
+  }
+
+  private static String key(long session) {
+    return "blocked session " + session;
+  }
+}

@@ -1,0 +1,47 @@
+package io.tenure.postgres;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * A connection for the duration of one request, with the values that each transaction needs.
+ *
+ * @param tag marks the connection's transactions for {@link AbandonedBackends}
+ * @param lockTimeout how long a statement may wait for a lock
+ * @param schema qualifies the names of tables; empty until it is known
+ * @param session the session on whose behalf the request runs, or 0
+ */
+record Db(
+    Connection connection, long tag, Duration lockTimeout, Optional<Schema> schema, long session) {
+
+  static Db of(Connection connection, long tag, Duration lockTimeout) {
+    return new Db(connection, tag, lockTimeout, Optional.empty(), 0);
+  }
+
+  Db in(Schema other) {
+    return new Db(connection, tag, lockTimeout, Optional.of(other), session);
+  }
+
+  Db onBehalfOf(long other) {
+    return new Db(connection, tag, lockTimeout, schema, other);
+  }
+
+  /** Shortens the wait for locks to a tenth, for requests that other requests wait behind. */
+  Db impatient() {
+    return new Db(connection, tag, lockTimeout.dividedBy(10), schema, session);
+  }
+
+  /** Runs statements that have no parameters and need no schema. */
+  void execute(String sql) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(sql);
+    }
+  }
+
+  void rollBack() throws SQLException {
+    execute("ROLLBACK");
+  }
+}

@@ -1,0 +1,104 @@
+package io.tenure.postgres;
+
+import static java.util.stream.Collectors.groupingBy;
+
+import io.tenure.postgres.ExpiryQueries.SessionRow;
+import io.tenure.spi.Detail;
+import io.tenure.spi.QueueName;
+import io.tenure.spi.QueueView;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * One round trip that reads everything a client follows: entries, whole queues, and the sessions of
+ * other clients.
+ *
+ * @param entries a row for each entry, as {@link EntryWatch#seen} takes it
+ * @param queues the entries of each queue, by the position of its watch, counting from 1
+ */
+record Look(List<Row> entries, Map<Long, List<Row>> queues, List<SessionRow> sessions) {
+  private static final String ENTRIES =
+      """
+      SELECT (%s), e.revision IS NOT NULL, CASE WHEN w.own THEN e.payload END
+      FROM unnest(:queues, :revisions, :sessions, :histories, :own)
+        WITH ORDINALITY w (queue, revision, session, expected, own, nth)
+      LEFT JOIN LATERAL (SELECT revision, payload FROM tenure_entry
+        WHERE queue = w.queue AND revision = w.revision OFFSET 0) e ON true
+      ORDER BY w.nth"""
+          .formatted(Sessions.state("w.session", "w.expected"));
+
+  private static final String QUEUES =
+      """
+      SELECT e.queue, e.revision, e.id, e.kind, e.session, CASE WHEN w.payloads THEN e.payload END,
+        w.nth
+      FROM unnest(:observed, :payloads) WITH ORDINALITY w (queue, payloads, nth),
+        LATERAL (SELECT * FROM tenure_entry WHERE queue = w.queue OFFSET 0) e
+      ORDER BY e.revision""";
+
+  private static final Sql ONLY_ENTRIES = Sql.transaction(ENTRIES);
+  private static final Sql EVERYTHING = Sql.transaction(ENTRIES, QUEUES, ExpiryQueries.OBSERVED);
+
+  /** The entries of a queue whose sessions a client observes. */
+  private record Range(long first, long last) {
+    Range span(Range other) {
+      return new Range(Math.min(first, other.first), Math.max(last, other.last));
+    }
+  }
+
+  /**
+   * Reads the tables.
+   *
+   * @param question empty if the sessions of other clients are not due
+   */
+  static Look take(
+      Db db, List<EntryWatch> entries, List<QueueWatch> queues, Optional<Expiry.Question> question)
+      throws SQLException {
+    Map<String, Object> values = new HashMap<>();
+    values.put("queues", Entries.paths(entries.stream().map(watch -> watch.entry.queue())));
+    values.put("revisions", entries.stream().map(it -> it.entry.revision()).toArray(Long[]::new));
+    List<Sessions.Key> keys = entries.stream().map(watch -> watch.session.key()).toList();
+    values.put("sessions", keys.stream().map(Sessions.Key::id).toArray(Long[]::new));
+    values.put("histories", keys.stream().map(Sessions.Key::history).toArray(String[]::new));
+    values.put("own", entries.stream().map(watch -> watch.own).toArray(Boolean[]::new));
+    if (queues.isEmpty() && question.isEmpty()) {
+      return new Look(ONLY_ENTRIES.last(db, values), Map.of(), List.of());
+    }
+    values.put("observed", Entries.paths(queues.stream().map(watch -> watch.queue)));
+    values.put(
+        "payloads",
+        queues.stream().map(it -> it.detail == Detail.PAYLOADS).toArray(Boolean[]::new));
+    Map<QueueName, Range> ranges = question.isPresent() ? ranges(entries, queues) : Map.of();
+    values.put("ranges", Entries.paths(ranges.keySet().stream()));
+    values.put("firsts", ranges.values().stream().map(Range::first).toArray(Long[]::new));
+    values.put("lasts", ranges.values().stream().map(Range::last).toArray(Long[]::new));
+    values.put("followed", question.orElse(Expiry.Question.NONE).followed().toArray(Long[]::new));
+    values.put("sweep", question.orElse(Expiry.Question.NONE).sweep());
+    List<List<Row>> found = EVERYTHING.run(db, values);
+    return new Look(
+        found.get(0),
+        found.get(1).stream().collect(groupingBy(row -> row.number(6))),
+        found.get(2).stream().map(SessionRow::of).toList());
+  }
+
+  /** A waiter observes all sessions ahead of it, because several clients can die together. */
+  private static Map<QueueName, Range> ranges(List<EntryWatch> entries, List<QueueWatch> queues) {
+    Map<QueueName, Range> ranges = new HashMap<>();
+    for (EntryWatch watch : entries) {
+      if (!watch.own) {
+        QueueName queue = watch.entry.queue();
+        Range ahead = new Range(watch.session.floor(queue), watch.entry.revision());
+        ranges.merge(queue, ahead, Range::span);
+      }
+    }
+    queues.forEach(watch -> ranges.put(watch.queue, new Range(0, Long.MAX_VALUE)));
+    return ranges;
+  }
+
+  /** Returns the view of the watch at a position of the list that was passed to {@link #take}. */
+  QueueView view(int position) {
+    return new QueueView(Entries.entries(queues.getOrDefault(position + 1L, List.of())), 0);
+  }
+}

@@ -1,0 +1,108 @@
+package io.tenure.postgres;
+
+import io.tenure.spi.StoreException;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out why the application's pool gives no connection.
+ *
+ * <p>A pool that is exhausted and a pool that cannot reach the server both block their callers,
+ * usually for longer than Tenure's request timeout. Only the pool's own exception tells the two
+ * cases apart, and it arrives after the request has failed. So it is kept for later requests.
+ * Thread-safe.
+ */
+final class PoolDiagnosis {
+  /** With the default request timeout, this outlasts the 30 seconds that common pools wait. */
+  private static final int TIMEOUTS_WITHOUT_ANSWER = 8;
+
+  private static final String EXHAUSTED =
+      "the DataSource gave no connection in time: if its pool is exhausted, by transactions"
+          + " that wait for this lock for example, acquire the lock before the transaction"
+          + " begins, or enlarge the pool";
+
+  private final long timeoutNanos;
+
+  /** When each thread that waits for the pool began to wait. */
+  private final Map<Thread, Long> waiting = new ConcurrentHashMap<>();
+
+  private final AtomicLong obtained = new AtomicLong();
+
+  /** The pool's latest failure, unless it has given a connection since. */
+  private volatile @Nullable Failure failure;
+
+  private record Failure(SQLException exception, boolean exhausted) {}
+
+  PoolDiagnosis(Duration requestTimeout) {
+    this.timeoutNanos = requestTimeout.toNanos();
+  }
+
+  /**
+   * Borrows a connection, and notes how that has ended.
+   *
+   * @throws NoConnectionException if the pool says that it is exhausted
+   */
+  Connection borrow(Connector pool) throws SQLException {
+    long sinceNanos = System.nanoTime();
+    waiting.put(Thread.currentThread(), sinceNanos);
+    try {
+      Connection connection = pool.open(Duration.ofNanos(timeoutNanos));
+      obtained.incrementAndGet();
+      failure = null;
+      return connection;
+    } catch (SQLException e) {
+      boolean timedOut =
+          e instanceof SQLTransientConnectionException
+              || System.nanoTime() - sinceNanos >= timeoutNanos;
+      boolean exhausted = timedOut && !namesFailureToConnect(e);
+      failure = new Failure(e, exhausted);
+      if (exhausted) {
+        throw new NoConnectionException(EXHAUSTED, true, e);
+      }
+      throw e;
+    } finally {
+      waiting.remove(Thread.currentThread());
+    }
+  }
+
+  private static boolean namesFailureToConnect(SQLException e) {
+    return e.getSQLState() != null
+        || e.getCause() instanceof SQLException
+        || e.getCause() instanceof IOException;
+  }
+
+  /** Returns how many connections the pool has given so far. */
+  long obtained() {
+    return obtained.get();
+  }
+
+  /**
+   * Explains why a request has timed out before it was sent.
+   *
+   * @param obtainedBefore the result of {@link #obtained} when the request was made
+   * @return empty if the request has only waited behind other requests
+   */
+  Optional<StoreException> explain(long obtainedBefore, Throwable timeout) {
+    if (waiting.isEmpty() || obtained.get() != obtainedBefore) {
+      return Optional.empty();
+    }
+    Failure latest = failure;
+    if (latest != null && !latest.exhausted()) {
+      return Optional.of(Failures.of(latest.exception(), false));
+    }
+    long nowNanos = System.nanoTime();
+    boolean neverAnswers =
+        waiting.values().stream()
+            .anyMatch(since -> nowNanos - since >= TIMEOUTS_WITHOUT_ANSWER * timeoutNanos);
+    return Optional.of(
+        new NoConnectionException(EXHAUSTED, latest != null || neverAnswers, timeout));
+  }
+}

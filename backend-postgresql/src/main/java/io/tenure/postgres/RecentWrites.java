@@ -1,0 +1,196 @@
+package io.tenure.postgres;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.tenure.spi.Entry;
+import io.tenure.spi.QueueView;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * What a session has written, or has relied on, since its last acknowledged heartbeat.
+ *
+ * <p>A restart, a failover or a restore can lose only the end of the write-ahead log. So a server
+ * that has a heartbeat also has everything that was acknowledged before the heartbeat was sent.
+ * This class keeps one fact for each later answer. If the heartbeat is there and all facts hold,
+ * the session has lost nothing.
+ *
+ * <p>A fact can also fail because another client has changed the row since. The session then ends
+ * without need, which is safe. Thread-safe.
+ */
+final class RecentWrites {
+  /** Bounds the memory. A session with more facts cannot prove anything until its next renewal. */
+  private static final int MAX_FACTS = 50_000;
+
+  @GuardedBy("this")
+  private final Map<Subject, Fact> facts = new HashMap<>();
+
+  @GuardedBy("this")
+  private long recorded;
+
+  /** Changes when a proof begins and when it ends, so it is odd during a proof. */
+  private volatile long epoch;
+
+  /**
+   * The rows that a server has.
+   *
+   * @param queues for each queue, the session of each revision
+   * @param cells the version of each cell
+   */
+  record Contents(Map<String, Map<Long, Long>> queues, Map<String, Long> cells) {
+    Map<Long, Long> queue(String path) {
+      return queues.getOrDefault(path, Map.of());
+    }
+  }
+
+  private enum Kind {
+    ENTRY,
+    ENTRIES_AHEAD,
+    CELL,
+    UNPROVABLE
+  }
+
+  /** What a fact is about. A later fact about the same subject replaces the earlier fact. */
+  private record Subject(Kind kind, String path, long revision) {}
+
+  private record Fact(long number, Predicate<Contents> holds) {}
+
+  /** Starts collecting facts from the answer to a request that is about to be sent. */
+  Answer expectAnswer() {
+    return new Answer(epoch);
+  }
+
+  /** Records what one answer says. Each method throws if the answer has missed a proof. */
+  final class Answer {
+    private final long epochOfRequest;
+
+    private Answer(long epochOfRequest) {
+      this.epochOfRequest = epochOfRequest;
+    }
+
+    void exists(Entry entry) {
+      long session = Long.parseLong(entry.locator());
+      String path = entry.queue().path();
+      record(
+          subject(entry), rows -> Objects.equals(rows.queue(path).get(entry.revision()), session));
+    }
+
+    void isGone(Entry entry) {
+      record(
+          subject(entry), rows -> !rows.queue(entry.queue().path()).containsKey(entry.revision()));
+    }
+
+    /** A view may lead to a grant, so the entries that it lacks must not come back. */
+    void shows(QueueView view, long session) {
+      List<Entry> entries = view.entries();
+      for (int i = 0; i < entries.size(); i++) {
+        Entry own = entries.get(i);
+        if (own.locator().equals(Long.toString(session))) {
+          hasAtMostAhead(own, i);
+        }
+      }
+    }
+
+    void hasAtMostAhead(Entry own, int count) {
+      String path = own.queue().path();
+      long revision = own.revision();
+      record(
+          new Subject(Kind.ENTRIES_AHEAD, path, revision),
+          rows ->
+              rows.queue(path).keySet().stream().filter(one -> one < revision).count() <= count);
+    }
+
+    /** An empty version means that the cell was deleted. */
+    void wroteCell(String key, OptionalLong version) {
+      record(
+          new Subject(Kind.CELL, key, 0),
+          rows -> rows.cells().getOrDefault(key, -1L) == version.orElse(-1));
+    }
+
+    /** For rare writes that are not worth a fact of their own. */
+    void cannotBeProved() {
+      record(new Subject(Kind.UNPROVABLE, "", 0), rows -> false);
+    }
+
+    private void record(Subject subject, Predicate<Contents> holds) {
+      synchronized (RecentWrites.this) {
+        if (epochOfRequest != epoch || epoch % 2 != 0) {
+          throw new StoreException(
+              Outcome.UNKNOWN, "the answer may be from a server that has been replaced since");
+        }
+        if (facts.size() >= MAX_FACTS) {
+          facts.clear();
+          cannotBeProved();
+        }
+        facts.put(subject, new Fact(++recorded, holds));
+      }
+    }
+  }
+
+  private static Subject subject(Entry entry) {
+    return new Subject(Kind.ENTRY, entry.queue().path(), entry.revision());
+  }
+
+  /** Call this before a heartbeat is sent, and pass the result to {@link #confirm}. */
+  synchronized long position() {
+    return recorded;
+  }
+
+  /** Drops the facts that an acknowledged heartbeat implies. */
+  synchronized void confirm(long position) {
+    facts.values().removeIf(fact -> fact.number() <= position);
+  }
+
+  /** Drops the fact that an entry exists, because a removal may be applied without an answer. */
+  synchronized void mayBeRemoved(Entry entry) {
+    facts.remove(subject(entry));
+  }
+
+  /** Begins a proof. Until it is closed, no answer is accepted. One thread at a time calls this. */
+  synchronized Proof beginProof() {
+    epoch = epoch + 1;
+    return new Proof(Map.copyOf(facts));
+  }
+
+  /** The facts that a server must confirm. */
+  final class Proof implements AutoCloseable {
+    private final Map<Subject, Fact> required;
+
+    private Proof(Map<Subject, Fact> required) {
+      this.required = required;
+    }
+
+    String[] queues() {
+      return paths(Set.of(Kind.ENTRY, Kind.ENTRIES_AHEAD));
+    }
+
+    String[] keys() {
+      return paths(Set.of(Kind.CELL));
+    }
+
+    private String[] paths(Set<Kind> kinds) {
+      return required.keySet().stream()
+          .filter(subject -> kinds.contains(subject.kind()))
+          .map(Subject::path)
+          .distinct()
+          .toArray(String[]::new);
+    }
+
+    boolean holdsFor(Contents contents) {
+      return required.values().stream().allMatch(fact -> fact.holds().test(contents));
+    }
+
+    @Override
+    public void close() {
+      synchronized (RecentWrites.this) {
+        epoch = epoch + 1;
+      }
+    }
+  }
+}

@@ -1,0 +1,148 @@
+package io.tenure.postgres;
+
+import io.tenure.internal.support.Warnings;
+import io.tenure.spi.ClientLog;
+import io.tenure.spi.Printable;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the schema of a backend's tables, once for all its clients.
+ *
+ * <p>The search path of a pooled connection is not reliable: a rollback can undo the pool's
+ * setting, and a tenant's setting can stay behind. Two replicas that created a set of tables each
+ * would both lead. So tables are created beside another set only if a setting names the schema.
+ * Thread-safe.
+ */
+final class SchemaChoice {
+  private static final ClientLog log = ClientLog.of(PostgresBackend.class);
+
+  private static final String REMEDY =
+      "name the schema with PostgresBackend.Builder.schema, with ?schema= in the address, or with"
+          + " tenure.schema in Spring Boot";
+
+  private static final String PATH =
+      """
+      SELECT current_schema::text,
+        (SELECT n.nspname::text FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+          WHERE c.oid = to_regclass('tenure_server')),
+        (SELECT source IN ('client', 'user', 'database user') FROM pg_settings
+          WHERE name = 'search_path')""";
+
+  /** SQL: the schemas whose tables this role can write. The search path's set comes first. */
+  static final String WRITABLE =
+      """
+      SELECT n.nspname::text FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+      WHERE c.relname = 'tenure_entry' AND c.relkind = 'r' AND c.relpersistence <> 't'
+        AND has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'UPDATE')
+      ORDER BY pg_table_is_visible(c.oid) DESC, 1""";
+
+  private static final Sql SURVEY =
+      Sql.single(String.join(";\n", PATH, "SET LOCAL search_path TO DEFAULT", PATH, WRITABLE));
+
+  private final Optional<String> inAddress;
+  private final Warnings warnings;
+  private final AtomicReference<@Nullable Schema> chosen = new AtomicReference<>();
+  private final AtomicBoolean logged = new AtomicBoolean();
+
+  /**
+   * A search path.
+   *
+   * @param first the first schema that exists
+   * @param withTables the first schema that has Tenure's tables
+   * @param named whether it comes from the address or from the role
+   */
+  private record SearchPath(Optional<String> first, Optional<String> withTables, boolean named) {
+    static SearchPath of(List<Row> answer) {
+      Row row = answer.get(0);
+      return new SearchPath(row.optionalText(0), row.optionalText(1), row.flag(2));
+    }
+
+    Optional<String> schema() {
+      return withTables.or(() -> first);
+    }
+  }
+
+  SchemaChoice(Optional<String> setting, Optional<String> inAddress, Warnings warnings) {
+    this.inAddress = inAddress;
+    this.warnings = warnings;
+    setting.map(Schema::new).ifPresent(chosen::set);
+  }
+
+  /** Returns the schema if a setting has named it, or a client has found its tables. */
+  Optional<Schema> known() {
+    return Optional.ofNullable(chosen.get());
+  }
+
+  /**
+   * Returns the schema in which the tables are or belong. Runs in an open transaction.
+   *
+   * @return empty if no schema of the search path exists
+   * @throws StoreException if only another schema has tables, and no setting names a schema
+   */
+  Optional<Schema> propose(Db db) throws SQLException {
+    if (known().isPresent()) {
+      return known();
+    }
+    List<List<Row>> survey = SURVEY.run(db, Map.of());
+    List<String> writable = survey.get(2).stream().map(row -> row.text(0)).toList();
+    SearchPath current = SearchPath.of(survey.get(0));
+    return (inAddress.isPresent()
+            ? Optional.of(fromAddress(inAddress.get(), current, writable))
+            : fromSearchPath(current, SearchPath.of(survey.get(1)), writable))
+        .map(Schema::new);
+  }
+
+  /** Earlier versions ignored the parameter, and their replicas may still be running. */
+  private String fromAddress(String named, SearchPath current, List<String> writable) {
+    Optional<String> inUse = current.withTables().filter(writable::contains);
+    if (inUse.isEmpty() || writable.contains(named)) {
+      return named;
+    }
+    warnings.report(
+        ("the address names the schema '%s', but Tenure keeps using its tables in the schema '%s':"
+                + " to move them, stop all replicas and create the tables in the new schema")
+            .formatted(named, inUse.get()));
+    return inUse.get();
+  }
+
+  /** The initial path is the one that the connection had before anybody set another. */
+  private Optional<String> fromSearchPath(
+      SearchPath current, SearchPath initial, List<String> writable) {
+    if (initial.named()
+        && (current.withTables().isEmpty() || current.withTables().equals(initial.withTables()))) {
+      return initial.schema();
+    }
+    if (current.withTables().isEmpty() && !writable.isEmpty()) {
+      throw new StoreException(
+          Outcome.REFUSED,
+          "Tenure's tables are in the schema %s, which is not on this connection's search path: %s"
+              .formatted(writable, REMEDY));
+    }
+    if (writable.size() > 1) {
+      warnings.report(
+          ("the schemas %s each have Tenure's tables, and this client uses '%s' only because of"
+                  + " its connection's search path. Replicas that use different schemas can both"
+                  + " lead: %s")
+              .formatted(writable, current.withTables().orElseThrow(), REMEDY));
+    }
+    return current.schema();
+  }
+
+  /** Keeps a schema whose tables exist, unless another client of the backend was faster. */
+  Schema settle(Schema found) {
+    chosen.compareAndSet(null, found);
+    Schema schema = known().orElseThrow();
+    if (!logged.getAndSet(true)) {
+      log.info("Tenure's tables are in the schema {}", Printable.escape(schema.quoted()));
+    }
+    return schema;
+  }
+}
