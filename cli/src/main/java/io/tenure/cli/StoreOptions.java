@@ -79,12 +79,14 @@ final class StoreOptions {
    */
   Backend backend() {
     GrpcLog.quieten();
+    String text =
+        store.orElseThrow(() -> new IllegalArgumentException("give --store, with the store's URI"));
+    String remedy = "see --user and --token-file";
+    // Other users of the machine can read the arguments of a process, but not its environment.
     StoreAddress uri =
-        StoreAddress.parse(
-            storeSetting,
-            store.orElseThrow(
-                () -> new IllegalArgumentException("give --store, with the store's URI")),
-            "see --user and --token-file");
+        storeSetting.equals("--store")
+            ? StoreAddress.parse(storeSetting, text, remedy)
+            : StoreAddress.parseConfidential(storeSetting, text, remedy);
     StoreProvider provider =
         uri.provider()
             .filter(StoreProvider::isShared)
@@ -99,7 +101,7 @@ final class StoreOptions {
     if (!tls && (trust.isPresent() || key.isPresent())) {
       throw new IllegalArgumentException("--trust, --certificate and --key need --tls");
     }
-    if (user.isEmpty() && passwordFile.isPresent()) {
+    if (user.isEmpty() && passwordFile.isPresent() && !provider.hasLoginInAddress()) {
       throw new IllegalArgumentException("--password-file needs --user");
     }
     Optional<String> token = Secrets.find(tokenFile, environment, "TENURE_TOKEN");
@@ -111,20 +113,21 @@ final class StoreOptions {
       throw new IllegalArgumentException(provider.scheme() + " has no users: give --token-file");
     }
     return new Access(
-        root,
-        user,
-        user.isPresent() ? Optional.of(password()) : token,
-        tls,
-        trust,
-        certificate,
-        key);
+        root, user, token.isPresent() ? token : password(provider), tls, trust, certificate, key);
   }
 
-  private String password() {
-    return Secrets.find(passwordFile, environment, "TENURE_PASSWORD")
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "--user needs a password, in --password-file or TENURE_PASSWORD"));
+  private Optional<String> password(StoreProvider provider) {
+    boolean userInAddress =
+        provider.hasLoginInAddress()
+            && store.filter(uri -> uri.matches("(?s)[^?]*@.*|.*[?&]user=.*")).isPresent();
+    if (user.isEmpty() && !userInAddress && passwordFile.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<String> password = Secrets.find(passwordFile, environment, "TENURE_PASSWORD");
+    if (password.isEmpty() && !provider.hasLoginInAddress()) {
+      throw new IllegalArgumentException(
+          "--user needs a password, in --password-file or TENURE_PASSWORD");
+    }
+    return password;
   }
 }

@@ -24,7 +24,8 @@ final class Usage {
                             postgresql://host:5432/database
                             zookeeper://host:2181,host:2181/chroot, with ?tick=2s at the end if
                             the servers' tickTime is not 3 s
-                            or TENURE_STORE in the environment
+                            or TENURE_STORE in the environment, where PostgreSQL's address
+                            may contain the password
         --namespace NAME    the clients' namespace, or TENURE_NAMESPACE; without one, "default".
                             generation raise needs one
         --root PATH         the clients' root, if they set one; on etcd with the backend's

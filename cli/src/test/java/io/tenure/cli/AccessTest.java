@@ -157,6 +157,9 @@ class AccessTest {
       assertThat(wrong.err()).doesNotContain("canary");
       assertRaised(raise(NOTHING, uri, "--user ops --password-file " + secretFile("canary")), 0);
       assertRaised(raise(Map.of("TENURE_PASSWORD", "canary"), uri, "--user ops"), 1);
+      String withUser = uri.replace("//", "//ops@");
+      assertRaised(raise(Map.of("TENURE_PASSWORD", "canary"), withUser, "--root public"), 2);
+      assertRaised(raise(NOTHING, uri, "--user " + System.getProperty("user.name")), 3);
     }
   }
 

@@ -17,7 +17,7 @@ record DatabaseStore(DataSource source) {
    *
    * @throws IllegalArgumentException if it is not PostgreSQL
    */
-  Backend backend() {
+  Backend backend(StoreUri.Database settings) {
     String product;
     try (Connection connection = source.getConnection()) {
       product = connection.getMetaData().getDatabaseProductName();
@@ -32,6 +32,9 @@ record DatabaseStore(DataSource source) {
               + ", which cannot keep leases: name a store, or for a test set tenure.store=memory:"
               + " and add the dependency io.tenure:tenure-backend-inmemory");
     }
-    return PostgresBackend.using(source);
+    PostgresBackend.Builder builder = PostgresBackend.builder(source);
+    settings.schema().ifPresent(builder::schema);
+    settings.pollEvery().ifPresent(builder::pollEvery);
+    return builder.build();
   }
 }

@@ -6,6 +6,9 @@ import io.tenure.Lease;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -38,11 +41,7 @@ final class FencedRun {
       Method method,
       Object[] arguments)
       throws Throwable {
-    // That bean is created only if the database is the store.
-    Consumer<Lease> guard =
-        beans.containsSingleton(DatabaseStore.BEAN)
-            ? beans.getBean(SpringLeaseGuard.class)::require
-            : beans.getBean(SpringFencingGuard.class)::admit;
+    Consumer<Lease> guard = guard(beans, lease);
     try {
       new TransactionTemplate(beans.getBean(PlatformTransactionManager.class))
           .executeWithoutResult(
@@ -57,5 +56,44 @@ final class FencedRun {
     } catch (UndeclaredThrowableException e) {
       throw requireNonNull(e.getCause());
     }
+  }
+
+  /** Chooses the guards before the transaction begins, because that may need a connection. */
+  private static Consumer<Lease> guard(ConfigurableListableBeanFactory beans, Lease lease) {
+    SpringLeaseGuard leaseGuard = leaseGuard(beans);
+    // That bean is created only if the application's database is the store.
+    boolean sameDatabase =
+        beans.containsSingleton(DatabaseStore.BEAN)
+            || (leaseGuard != null && leaseGuard.canRequire(lease));
+    if (leaseGuard == null || !sameDatabase) {
+      return beans.getBean(SpringFencingGuard.class)::admit;
+    }
+    Consumer<Lease> require = leaseGuard::require;
+    // Replicas of earlier versions only call admit, and rely on their successors to do the same.
+    return fenceTables(beans).anyMatch(leaseGuard::hasTable)
+        ? require.andThen(beans.getBean(SpringFencingGuard.class)::admit)
+        : require;
+  }
+
+  /** With several data sources, Spring Boot cannot create this guard for the application. */
+  private static @Nullable SpringLeaseGuard leaseGuard(ConfigurableListableBeanFactory beans) {
+    boolean isOurs = isAutoConfigured(beans, "springLeaseGuard");
+    return isOurs && beans.getBeanProvider(DataSource.class).getIfUnique() == null
+        ? null
+        : beans.getBeanProvider(SpringLeaseGuard.class).getIfUnique();
+  }
+
+  /** Asking the auto-configured guard for its table would create that table. */
+  private static Stream<String> fenceTables(ConfigurableListableBeanFactory beans) {
+    return isAutoConfigured(beans, "springFencingGuard")
+        ? Stream.of(SpringFencingGuard.DEFAULT_TABLE)
+        : Stream.ofNullable(beans.getBeanProvider(SpringFencingGuard.class).getIfUnique())
+            .map(SpringFencingGuard::table);
+  }
+
+  private static boolean isAutoConfigured(ConfigurableListableBeanFactory beans, String name) {
+    return beans.containsBeanDefinition(name)
+        && String.valueOf(beans.getBeanDefinition(name).getFactoryBeanName())
+            .startsWith(TenureAutoConfiguration.class.getName());
   }
 }

@@ -71,9 +71,10 @@ public @interface LeaderScheduled {
    * run of a newer leader has begun. Any exception rolls it back. The method must return {@code
    * void}. Other transactions, threads and services are not covered.
    *
-   * <p>If that database is the store because no other is named, the transaction begins with {@link
-   * SpringLeaseGuard#require}, and <b>the server ends it if it gets no statement for the lease's
-   * time to live</b>. Otherwise it begins with {@link SpringFencingGuard#admit}.
+   * <p>If that database is also the store, however the client was configured, the transaction
+   * begins with {@link SpringLeaseGuard#require}, and <b>the server ends it if it gets no statement
+   * for the lease's time to live</b>. {@link SpringFencingGuard#admit} follows if the guard's table
+   * exists. With any other store, the transaction begins with {@code admit} alone.
    *
    * @return false by default
    */

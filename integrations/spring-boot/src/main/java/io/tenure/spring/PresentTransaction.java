@@ -42,6 +42,11 @@ final class PresentTransaction {
     jta = Optional.of(beans.getBeanProvider(JtaTransactionManager.class));
   }
 
+  /** Asks the database a question, inside or outside a transaction. */
+  boolean ask(ConnectionCallback<Boolean> question) {
+    return Boolean.TRUE.equals(jdbc.execute(question));
+  }
+
   void execute(ConnectionCallback<Boolean> work) {
     if (!TransactionSynchronizationManager.isActualTransactionActive()) {
       throw new IllegalStateException(

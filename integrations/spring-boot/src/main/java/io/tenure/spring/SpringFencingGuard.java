@@ -27,6 +27,9 @@ import org.springframework.beans.factory.BeanFactoryAware;
  * table. Thread-safe.
  */
 public final class SpringFencingGuard implements BeanFactoryAware {
+  static final String DEFAULT_TABLE = "tenure_fence";
+
+  private final String table;
   private final PresentTransaction transaction;
   private final JdbcFencingGuard guard;
 
@@ -40,6 +43,11 @@ public final class SpringFencingGuard implements BeanFactoryAware {
   public SpringFencingGuard(DataSource dataSource, String table) {
     transaction = new PresentTransaction(dataSource);
     guard = JdbcFencingGuard.onTable(table);
+    this.table = table;
+  }
+
+  String table() {
+    return table;
   }
 
   /** Called by Spring. */

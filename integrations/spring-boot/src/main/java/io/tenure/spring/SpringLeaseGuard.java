@@ -2,6 +2,7 @@ package io.tenure.spring;
 
 import io.tenure.Lease;
 import io.tenure.postgres.PostgresBackend;
+import java.sql.PreparedStatement;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
@@ -49,6 +50,26 @@ public final class SpringLeaseGuard implements BeanFactoryAware {
         connection -> {
           backend.require(connection, lease);
           return true;
+        });
+  }
+
+  /** Tells whether this guard can protect a lease. Needs no transaction. */
+  boolean canRequire(Lease lease) {
+    return transaction.ask(
+        connection ->
+            connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")
+                && backend.isStoredIn(connection, lease));
+  }
+
+  /** Tells whether this guard's database has a table. Needs no transaction. */
+  boolean hasTable(String name) {
+    return transaction.ask(
+        connection -> {
+          try (PreparedStatement query =
+              connection.prepareStatement("SELECT WHERE to_regclass(?) IS NOT NULL")) {
+            query.setString(1, name);
+            return query.executeQuery().next();
+          }
         });
   }
 }

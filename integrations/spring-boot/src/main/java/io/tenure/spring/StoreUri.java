@@ -4,6 +4,7 @@ import io.tenure.spi.Backend;
 import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreAddress;
 import io.tenure.spi.StoreProvider;
+import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,24 @@ final class StoreUri {
 
   private StoreUri() {}
 
-  private record Access(Optional<String> user, Optional<String> password) implements StoreAccess {
+  /** The properties that only PostgreSQL has. */
+  record Database(Optional<String> schema, Optional<Duration> pollEvery) {
+    static final Database NONE = new Database(Optional.empty(), Optional.empty());
+  }
+
+  private record Access(Optional<String> user, Optional<String> password, Database database)
+      implements StoreAccess {
+    /** PostgreSQL's root is written as in SQL. */
+    @Override
+    public Optional<String> root() {
+      return database.schema().map(name -> '"' + name.replace("\"", "\"\"") + '"');
+    }
+
+    @Override
+    public Optional<Duration> pollEvery() {
+      return database.pollEvery();
+    }
+
     @Override
     public String toString() {
       return "Access";
@@ -24,17 +42,28 @@ final class StoreUri {
 
   static Backend backend(
       @Nullable String uri, @Nullable String username, @Nullable String password) {
+    return backend(uri, username, password, Database.NONE);
+  }
+
+  static Backend backend(
+      @Nullable String uri,
+      @Nullable String username,
+      @Nullable String password,
+      Database database) {
     if (uri == null || uri.isBlank()) {
       throw new IllegalArgumentException(
           SETTING + " is etcd://host:port or another store's URI, but this is not set" + OTHERWISE);
     }
-    StoreAddress store =
-        StoreAddress.parse(SETTING, uri, "set tenure.username and tenure.password");
+    String remedy =
+        uri.contains("postgres")
+            ? "for PostgreSQL, add the dependency io.tenure:tenure-backend-postgresql"
+            : "set tenure.username and tenure.password";
+    StoreAddress store = StoreAddress.parseConfidential(SETTING, uri, remedy);
     StoreProvider provider = store.provider().orElseThrow(() -> missing(store, uri));
     switch (provider.login()) {
       case USER ->
           refuse(
-              (username == null) != (password == null),
+              (username == null) != (password == null) && !provider.hasLoginInAddress(),
               provider.scheme() + " needs both tenure.username and tenure.password");
       case TOKEN ->
           refuse(
@@ -44,7 +73,13 @@ final class StoreUri {
               username != null || password != null,
               provider.scheme() + " uses neither tenure.username nor tenure.password");
     }
-    return store.connect(new Access(Optional.ofNullable(username), Optional.ofNullable(password)));
+    if (!database.equals(Database.NONE) && !provider.scheme().startsWith("postgres")) {
+      throw new IllegalArgumentException(
+          "tenure.schema and tenure.poll-every are settings of PostgreSQL, but the store is "
+              + provider.scheme());
+    }
+    return store.connect(
+        new Access(Optional.ofNullable(username), Optional.ofNullable(password), database));
   }
 
   private static IllegalArgumentException missing(StoreAddress store, String uri) {

@@ -70,7 +70,7 @@ public class TenureAutoConfiguration {
       ObjectProvider<DatabaseStore> database) {
     boolean isClear = properties.hasNoStore() && source.getIfUnique() != null;
     DatabaseStore own = isClear ? database.getIfAvailable() : null;
-    return own == null ? properties.backend() : own.backend();
+    return own == null ? properties.backend() : own.backend(properties.database());
   }
 
   @Bean
@@ -154,7 +154,7 @@ public class TenureAutoConfiguration {
     }
   }
 
-  /** Created only for those who inject it, since it creates a table. */
+  /** The guard is created only when something uses it, because it creates a table. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(JdbcTemplate.class)
   static class FencingConfiguration {
@@ -163,7 +163,7 @@ public class TenureAutoConfiguration {
     @DependsOnDatabaseInitialization
     @ConditionalOnMissingBean
     SpringFencingGuard springFencingGuard(DataSource dataSource) {
-      return new SpringFencingGuard(dataSource, "tenure_fence").withTable();
+      return new SpringFencingGuard(dataSource, SpringFencingGuard.DEFAULT_TABLE).withTable();
     }
   }
 

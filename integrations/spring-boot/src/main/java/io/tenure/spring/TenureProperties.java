@@ -4,6 +4,7 @@ import io.tenure.ClientBuilder;
 import io.tenure.spi.Backend;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -18,6 +19,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     if it is PostgreSQL and {@code tenure-backend-postgresql} is there
  * @param username the user of etcd or PostgreSQL
  * @param password the user's password, or the token of Consul
+ * @param schema the schema of Tenure's tables in PostgreSQL
+ * @param pollEvery how often waiting clients read PostgreSQL's tables instead of listening
  * @param namespace the prefix of all names
  * @param candidate how others see this replica
  * @param metadata what else others can read about it
@@ -31,6 +34,8 @@ record TenureProperties(
     @Nullable String store,
     @Nullable String username,
     @Nullable String password,
+    @Nullable String schema,
+    @Nullable Duration pollEvery,
     @Nullable String namespace,
     @Nullable String candidate,
     @DefaultValue Map<String, String> metadata,
@@ -54,13 +59,19 @@ record TenureProperties(
   }
 
   Backend backend() {
-    return StoreUri.backend(store, username, password);
+    return StoreUri.backend(store, username, password, database());
   }
 
-  /** Without the password. */
+  StoreUri.Database database() {
+    return new StoreUri.Database(
+        Optional.ofNullable(schema).filter(name -> !name.isEmpty()),
+        Optional.ofNullable(pollEvery));
+  }
+
+  /** Leaves out the store, whose address may contain a password. */
   @Override
   public String toString() {
-    return "TenureProperties[" + store + "]";
+    return "TenureProperties[" + namespace + "]";
   }
 
   private static <T> void set(@Nullable T value, Consumer<T> setting) {

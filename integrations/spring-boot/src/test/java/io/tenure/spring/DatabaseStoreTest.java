@@ -1,14 +1,17 @@
 package io.tenure.spring;
 
+import static io.tenure.testkit.Eventually.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.tenure.CoordinationClient;
 import io.tenure.postgres.PostgresBackend;
+import io.tenure.spi.Backend;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -23,7 +26,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** An application that has a database, and names no store. */
@@ -99,6 +104,76 @@ class DatabaseStoreTest {
                 context.getBean(Job.class).ran.await();
               });
     }
+  }
+
+  /** Reports which guards have run in its transaction. */
+  record FencedJob(DataSource source, CompletableFuture<String> guards) {
+    @LeaderScheduled(name = "reports", every = "1s", fenced = true)
+    void run() {
+      guards.complete(
+          new JdbcTemplate(source)
+              .queryForObject(
+                  """
+                  SELECT string_agg(DISTINCT CASE relname WHEN 'tenure_entry' THEN 'require'
+                    WHEN 'tenure_fence' THEN 'admit' END, ' and ')
+                  FROM pg_locks JOIN pg_class ON oid = relation WHERE pid = pg_backend_pid()""",
+                  String.class));
+    }
+  }
+
+  private static String guardsOf(ApplicationContextRunner application) {
+    CompletableFuture<String> guards = new CompletableFuture<>();
+    application
+        .withInitializer(context -> register((GenericApplicationContext) context, guards))
+        .run(context -> answer(guards));
+    return guards.join();
+  }
+
+  private static void register(
+      GenericApplicationContext context, CompletableFuture<String> guards) {
+    context.registerBean(
+        DataSourceTransactionManager.class,
+        () -> new DataSourceTransactionManager(context.getBean(DataSource.class)));
+    context.registerBean(
+        FencedJob.class, () -> new FencedJob(context.getBean(DataSource.class), guards));
+  }
+
+  @Test
+  @NeedsStore("postgresql")
+  void aFencedJobRequiresItsLeaseWheneverTheStoreIsItsDatabase() {
+    try (StoreServer server = Servers.postgresql().unsafeNoFsync().start()) {
+      String url = server.url();
+      JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(url));
+      jdbc.execute("CREATE SCHEMA \"Locks\"");
+      jdbc.execute("CREATE DATABASE other");
+      String[] settings = {"tenure.schema=Locks", "tenure.poll-every=100ms"};
+      ApplicationContextRunner named = application(url).withPropertyValues(settings);
+      Backend backend = PostgresBackend.builder(url).schema("Locks").build();
+
+      assertThat(guardsOf(named)).isEqualTo("require");
+      assertThat(guardsOf(named.withPropertyValues("tenure.store=" + url))).isEqualTo("require");
+      assertThat(guardsOf(application(url).withBean(Backend.class, () -> backend)))
+          .isEqualTo("require");
+      assertThat(
+              jdbc.queryForList(
+                  "SELECT schemaname || '.' || tablename FROM pg_tables WHERE tablename IN ('tenure_entry', 'tenure_fence')",
+                  String.class))
+          .containsExactly("Locks.tenure_entry");
+
+      String elsewhere = "tenure.store=" + url.replace("/postgres?", "/other?");
+      assertThat(guardsOf(application(url).withPropertyValues(elsewhere))).isEqualTo("admit");
+      jdbc.execute("TRUNCATE tenure_fence");
+      assertThat(guardsOf(named)).isEqualTo("admit and require");
+    }
+  }
+
+  @Test
+  void theSettingsOfPostgresAreRefusedForAnotherStore() {
+    application(H2)
+        .withPropertyValues("tenure.store=memory:", "tenure.schema=locks")
+        .run(
+            context ->
+                assertThat(context).getFailure().hasMessageContaining("settings of PostgreSQL"));
   }
 
   @Test

@@ -59,6 +59,7 @@ class StoreUriTest {
         "consul://[::1]",
         "zookeeper://zk-1,zk-2/chroot/",
         "jdbc:postgresql://db-1,db-2/app?sslmode=require",
+        "postgres://me:secret@db:5432/app?sslmode=require&channel_binding=require",
         "memory:",
         "memory://"
       })
