@@ -5,7 +5,9 @@ import io.tenure.spi.StoreException.Outcome;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -81,14 +83,41 @@ record Annotations(Map<String, String> texts) {
   long greatestNumber() {
     return Stream.of(
             all(Keys.FLOOR, Long::parseLong),
-            all(Keys.QUEUE_PREFIX, Annotations::number),
-            all(Keys.CELL_PREFIX, Annotations::number))
+            all(Keys.QUEUE_PREFIX, Annotations::secondWord),
+            all(Keys.CELL_PREFIX, Annotations::secondWord))
         .flatMap(numbers -> numbers)
         .reduce(0L, Math::max);
   }
 
-  /** The second word, which ends at a blank or a semicolon. */
-  private static long number(String text) {
+  /**
+   * Returns the number of an annotation's last change. For a deleted annotation that is the floor,
+   * which was raised above it.
+   */
+  long number(String annotation) {
+    return Optional.ofNullable(texts.get(annotation))
+        .flatMap(text -> parse(text, Annotations::secondWord))
+        .or(() -> all(Keys.FLOOR, Long::parseLong).findFirst())
+        .orElse(0L);
+  }
+
+  /** Returns the numbers of a queue's entries, including those of sessions that have ended. */
+  Set<Long> entryNumbers(String annotation) {
+    return Stream.ofNullable(texts.get(annotation))
+        .flatMap(text -> parse(text, StoredQueue::parse).stream())
+        .flatMap(queue -> queue.entries().stream())
+        .map(StoredEntry::number)
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns about as many bytes as etcd needs for these annotations. */
+  long size() {
+    return texts.entrySet().stream()
+        .mapToLong(annotation -> annotation.getKey().length() + annotation.getValue().length())
+        .sum();
+  }
+
+  /** The second word ends at a space or a semicolon. */
+  private static long secondWord(String text) {
     return Long.parseLong(text.split("[ ;]", WORDS)[1]);
   }
 

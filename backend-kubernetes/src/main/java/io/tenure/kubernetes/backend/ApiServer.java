@@ -115,14 +115,22 @@ final class ApiServer {
 
   /** Sends a request that changes nothing, and returns the reply whatever its status. */
   CompletableFuture<Reply> probe(String method, String path) {
-    return new Call(method, path, "json", "").start(true);
+    return new Call(method, path, "json", "")
+        .start(true)
+        .thenApply(reply -> filtered(method, path, reply));
   }
 
   private CompletableFuture<Reply> send(String method, String path, String type, String body) {
     boolean isRead = method.equals("GET");
     return new Call(method, path, type, body)
         .start(isRead)
-        .thenApply(reply -> ErrorMapper.checked(reply, isRead));
+        .thenApply(reply -> ErrorMapper.checked(filtered(method, path, reply), isRead));
+  }
+
+  private Reply filtered(String method, String path, Reply reply) {
+    String verb =
+        method + (path.contains("watch=") ? " watch" : path.startsWith("?") ? " list" : "");
+    return settings.denials().filter(verb, reply);
   }
 
   /** Only on the executor, since callers must not wait: the token and the authorities are files. */

@@ -4,8 +4,8 @@ import io.tenure.spi.StoreException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The time in which the API server's versions grow. It ends when one goes back: then the cluster's
- * etcd was restored or replaced, and sessions from before end with it. Compared by identity.
+ * A period in which the store loses no history. It ends, together with its sessions, when the
+ * cluster's etcd is restored or the store's Lease is overwritten. Compared by identity.
  */
 final class Epoch {
   private final CompletableFuture<StoreException> end = new CompletableFuture<>();

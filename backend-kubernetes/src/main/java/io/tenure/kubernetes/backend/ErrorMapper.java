@@ -12,6 +12,7 @@ import javax.net.ssl.SSLHandshakeException;
 
 /** Maps the API server's answers and missing answers to the outcome of a request. */
 final class ErrorMapper {
+  static final int FORBIDDEN = 403;
   private static final int CONFLICT = 409;
   private static final int INVALID = 422;
   static final int TOO_MANY_REQUESTS = 429;
@@ -21,7 +22,7 @@ final class ErrorMapper {
 
   /**
    * Returns a reply that says something about the object: 200, 201, 404, 409, or 422 if a test of a
-   * patch has failed. Fails for every other one.
+   * patch has failed or the object has another uid. Fails for every other reply.
    *
    * @param isRead whether it changes nothing
    * @throws StoreException with the API server's reason
@@ -50,10 +51,19 @@ final class ErrorMapper {
       return answer;
     }
     // A failed test of a patch has no details; what the server finds invalid does.
-    if (status == INVALID && details.isEmpty()) {
+    if (status == INVALID && (details.isEmpty() || concernsUid(details))) {
       return answer;
     }
+    // Like a full disk, a full quota passes: the sessions of dead clients are about to be deleted.
+    if (status == FORBIDDEN && answer.message().contains("exceeded quota")) {
+      throw new StoreException(Outcome.NOT_DONE, answer.text());
+    }
     throw new StoreException(Outcome.REFUSED, answer.text());
+  }
+
+  private static boolean concernsUid(Map<String, Object> details) {
+    return Json.list(details, "causes").stream()
+        .anyMatch(cause -> Json.text(Json.object(cause), "field").equals("metadata.uid"));
   }
 
   /** Maps a missing answer. */

@@ -1,13 +1,16 @@
 package io.tenure.kubernetes.backend;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.stream.Collectors.toSet;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tenure.Subscription;
 import io.tenure.internal.kubernetes.Json;
+import io.tenure.internal.support.ExpiryRule;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
+import io.tenure.spi.Ticker;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
@@ -23,29 +26,27 @@ import java.util.concurrent.TimeUnit;
 /**
  * Ends the sessions of clients that have died, since the API server expires nothing.
  *
- * <p>A session has died if its Lease was not renewed for a TTL of <em>this</em> machine's monotonic
- * clock. Then exactly that version is deleted: either the deletion or a renewal comes first, and
- * the other one fails. No wall clock decides.
+ * <p>{@link ExpiryRule} decides which sessions are dead. This class then deletes exactly the
+ * version of the session's Lease that it has read, so either the deletion or a renewal fails.
  *
- * <p>A client that lives for a shorter time notes in that Lease for how long it has seen no
- * renewal, and the next one continues from there: their times do not overlap, since each begins
- * after it has read the sum of the others. A renewal deletes the note.
- *
- * <p>It lists the sessions while this client waits for others, and otherwise until it has seen each
- * one renewed or ended. Among many, a waiter reads only those that it waits for, since the cost of
- * all lists grows with the square of their number.
+ * <p>It lists the sessions while this client waits for other clients, and otherwise until it has
+ * seen each session renewed or ended. In a large store, a waiter near the head of its queue reads
+ * only the sessions ahead of it, because the cost of all lists grows with the square of their size.
  */
 final class Expiry {
   private static final ClientLog log = ClientLog.of(Expiry.class);
   private static final int LOOKS_PER_TTL = 4;
   private static final int FEW_SESSIONS = 10;
+  private static final int MAX_SINGLE_READS = 3;
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final ApiServer server;
   private final Writer writer;
   private final SnapshotCache cache;
   private final long usualPauseNanos;
+
+  private final ExpiryRule<String> rule = new ExpiryRule<>(Ticker.system());
 
   /** By session. */
   private final Map<String, Observation> observed = new ConcurrentHashMap<>();
@@ -70,18 +71,10 @@ final class Expiry {
   /**
    * What is known of a session.
    *
-   * @param sinceNanos at least as late as its last renewal
    * @param wasRenewed whether an earlier renewal was seen here, so that no hint is needed
+   * @param isDead the rule's verdict on this state of the Lease
    */
-  private record Observation(SessionLease lease, long sinceNanos, boolean wasRenewed) {
-    Duration silence() {
-      return Duration.ofNanos(System.nanoTime() - sinceNanos);
-    }
-
-    long leftNanos() {
-      return lease.ttl().minus(silence()).toNanos();
-    }
-
+  private record Observation(SessionLease lease, boolean wasRenewed, boolean isDead) {
     boolean isLate() {
       return !wasRenewed && lease.seemsLate();
     }
@@ -136,15 +129,16 @@ final class Expiry {
     // Sessions that are added after this are not missing in the list.
     Set<String> expected = Set.copyOf(cache.newest().annotations().sessions().toList());
     Set<Optional<String>> awaited = Set.copyOf(waits.values());
+    Set<String> ahead = sessionsUpTo(awaited.stream().flatMap(Optional::stream).collect(toSet()));
     boolean needsAll =
         wasAsked || !undecided.isEmpty() || awaited.contains(Optional.<String>empty());
     CompletableFuture<?> read =
-        needsAll || expected.size() <= FEW_SESSIONS || awaited.size() > FEW_SESSIONS
+        needsAll || expected.size() <= FEW_SESSIONS || ahead.size() > MAX_SINGLE_READS
             ? server
                 .listSessions()
                 .thenCompose(
                     reply -> checkAll(Json.list(reply.body(), "items"), expected, wasAsked))
-            : checkOnly(awaited.stream().flatMap(Optional::stream).toList());
+            : checkOnly(ahead);
     read.whenComplete(
         (done, error) -> {
           if (error != null) {
@@ -157,6 +151,32 @@ final class Expiry {
         });
   }
 
+  /** Adds the sessions ahead of the awaited sessions, because several clients can die together. */
+  private Set<String> sessionsUpTo(Set<String> awaited) {
+    Set<String> sessions = new HashSet<>(awaited);
+    for (StoredQueue queue : cache.newest().annotations().queues().toList()) {
+      boolean isAhead = false;
+      for (int i = queue.entries().size() - 1; i >= 0; i--) {
+        String owner = queue.entries().get(i).session();
+        isAhead |= awaited.contains(owner);
+        if (isAhead) {
+          sessions.add(owner);
+        }
+      }
+    }
+    sessions.remove(Annotations.EVERYONE);
+    return sessions;
+  }
+
+  private long leftNanos(Observation seen) {
+    return rule.remaining(seen.lease().id()).orElse(seen.lease().ttl()).toNanos();
+  }
+
+  private void retainAll(Set<String> sessions) {
+    observed.keySet().retainAll(sessions);
+    rule.retainAll(sessions);
+  }
+
   private synchronized void pauseUntilNextRound() {
     long nanos =
         observed.keySet().containsAll(undecided)
@@ -164,7 +184,7 @@ final class Expiry {
             : Math.min(usualPauseNanos, RETRY_NANOS);
     for (Observation seen : observed.values()) {
       nanos = Math.min(nanos, seen.lease().ttl().toNanos() / LOOKS_PER_TTL);
-      long leftNanos = seen.leftNanos();
+      long leftNanos = leftNanos(seen);
       nanos = Math.min(nanos, leftNanos > 0 ? leftNanos : RETRY_NANOS);
     }
     pause = new CompletableFuture<Boolean>().completeOnTimeout(true, nanos, TimeUnit.NANOSECONDS);
@@ -177,7 +197,7 @@ final class Expiry {
   private synchronized boolean goesOn() {
     running = asked || !waits.isEmpty() || !undecided.isEmpty();
     if (!running) {
-      observed.clear();
+      retainAll(Set.of());
     }
     return running;
   }
@@ -185,7 +205,7 @@ final class Expiry {
   /** On the timer's own thread: sending does not block. */
   private static Executor after(long nanos) {
     return CompletableFuture.delayedExecutor(
-        nanos + SHORTEST_PAUSE_NANOS, TimeUnit.NANOSECONDS, Runnable::run);
+        nanos + MIN_PAUSE_NANOS, TimeUnit.NANOSECONDS, Runnable::run);
   }
 
   private CompletableFuture<Void> checkAll(List<?> leases, Set<String> expected, boolean wasAsked) {
@@ -194,22 +214,22 @@ final class Expiry {
     for (Object item : leases) {
       SessionLease lease = SessionLease.of(Json.object(item));
       all.add(lease.id());
-      if (observe(lease, true).leftNanos() > 0) {
+      if (!observe(lease, true).isDead()) {
         suspects.remove(lease.id());
       } else {
         suspects.add(lease.id());
       }
     }
     known = all;
-    observed.keySet().retainAll(all);
+    retainAll(all);
     undecided.retainAll(all);
     undecided.addAll(wasAsked ? all : suspects);
     return checkEach(suspects);
   }
 
-  private CompletableFuture<Void> checkOnly(List<String> sessions) {
-    known = Set.copyOf(sessions);
-    observed.keySet().retainAll(sessions);
+  private CompletableFuture<Void> checkOnly(Set<String> sessions) {
+    known = sessions;
+    retainAll(sessions);
     return checkEach(sessions);
   }
 
@@ -220,20 +240,22 @@ final class Expiry {
 
   /** A list may be older than the one before, since servers have memories of their own. */
   private Observation observe(SessionLease lease, boolean mayBeStale) {
-    long sinceNanos = System.nanoTime() - lease.silence().toNanos();
-    return observed.merge(
+    return observed.compute(
         lease.id(),
-        new Observation(lease, sinceNanos, false),
-        (before, first) -> {
-          if (mayBeStale && lease.version() < before.lease().version()) {
-            return before;
+        (id, before) -> {
+          SessionLease newest =
+              mayBeStale && before != null && lease.version() < before.lease().version()
+                  ? before.lease()
+                  : lease;
+          ExpiryRule.Verdict verdict = rule.observe(id, newest.sighting());
+          boolean renewed = verdict == ExpiryRule.Verdict.RENEWED;
+          if (renewed) {
+            undecided.remove(id);
           }
-          if (lease.renewal() == before.lease().renewal()) {
-            long earlier = before.sinceNanos() - sinceNanos < 0 ? before.sinceNanos() : sinceNanos;
-            return new Observation(lease, earlier, before.wasRenewed());
-          }
-          undecided.remove(lease.id());
-          return new Observation(lease, sinceNanos, true);
+          return new Observation(
+              newest,
+              renewed || (before != null && before.wasRenewed()),
+              verdict == ExpiryRule.Verdict.DEAD);
         });
   }
 
@@ -254,7 +276,7 @@ final class Expiry {
   }
 
   private CompletableFuture<Boolean> expire(Observation seen) {
-    if (seen.leftNanos() > 0) {
+    if (!seen.isDead()) {
       return completedFuture(false);
     }
     SessionLease lease = seen.lease();
@@ -277,6 +299,7 @@ final class Expiry {
         .thenApply(
             was -> {
               observed.remove(session);
+              rule.forget(session);
               return true;
             });
   }
@@ -311,9 +334,9 @@ final class Expiry {
               if (ended || seen == null || !seen.isLate()) {
                 return completedFuture(ended);
               }
-              return seen.leftNanos() > patienceNanos
+              return leftNanos(seen) > patienceNanos
                   ? new CompletableFuture<Boolean>()
-                  : completedFuture(session).thenComposeAsync(this::check, after(seen.leftNanos()));
+                  : completedFuture(session).thenComposeAsync(this::check, after(leftNanos(seen)));
             })
         .completeOnTimeout(false, patienceNanos, TimeUnit.NANOSECONDS);
   }
@@ -332,7 +355,13 @@ final class Expiry {
     return CompletableFuture.allOf(
         observed.values().stream()
             .filter(Observation::isLate)
-            .map(seen -> server.merge(seen.lease().id(), seen.lease().noteSilence(seen.silence())))
+            .map(this::noteSilence)
             .toArray(CompletableFuture<?>[]::new));
+  }
+
+  /** If the rule has seen a later renewal meanwhile, the Lease's version refuses the note. */
+  private CompletableFuture<Reply> noteSilence(Observation seen) {
+    SessionLease lease = seen.lease();
+    return server.merge(lease.id(), lease.noteSilence(rule.silence(lease.id())));
   }
 }

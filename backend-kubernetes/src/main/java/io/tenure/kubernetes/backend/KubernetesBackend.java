@@ -19,29 +19,29 @@ import java.util.function.Supplier;
 
 /**
  * A backend that keeps everything in objects of the kind {@code Lease} of a Kubernetes cluster, for
- * elections and tens of locks.
+ * elections, scheduled jobs and occasional locks.
  *
  * <p>A store is one Lease, which has an annotation for each queue; the fencing token is a number in
  * there. Each session has a Lease of its own, which its client renews. All of a store's changes go
- * to one object of at most 256 KiB, so it slows down when many clients change it at once: take
- * several stores with different {@linkplain Builder#named names}, or etcd.
+ * to one object, and the cluster's etcd keeps every version of it for minutes. Stay below about one
+ * acquisition a second and 32 KiB of cells, and use another store for more.
  *
  * <p>Clients may do everything with Leases of the namespace: get, list, watch, create, patch and
  * delete them.
  *
- * <p>When the API server's versions go back, as after the restore of the cluster's etcd, the
- * session ends, since its tokens are no longer valid.
+ * <p>A session ends when the cluster's etcd is restored, or when the Lease is overwritten with an
+ * older copy, because its tokens are then no longer valid.
  */
 public final class KubernetesBackend implements Backend {
-  static final Duration LONGEST_TTL = Duration.ofHours(1);
-  private static final Duration SHORTEST_TTL = Duration.ofSeconds(2);
+  static final Duration MAX_TTL = Duration.ofHours(1);
+  private static final Duration MIN_TTL = Duration.ofSeconds(2);
 
   /** A session is looked at every quarter of a TTL, and its TTL counts from the first look. */
   private static final Traits TRAITS =
       new Traits(
           "Kubernetes",
-          SHORTEST_TTL,
-          LONGEST_TTL,
+          MIN_TTL,
+          MAX_TTL,
           Duration.ofSeconds(15),
           1.25,
           Duration.ofSeconds(2),
@@ -86,7 +86,7 @@ public final class KubernetesBackend implements Backend {
    * @throws IllegalArgumentException if the address is malformed
    */
   public static Builder builder(String server) {
-    return new Builder(Builder.checked(server));
+    return new Builder(Builder.checked(server), false);
   }
 
   @Override
@@ -97,10 +97,10 @@ public final class KubernetesBackend implements Backend {
   @Override
   public StoreConnection open(ClientSpec spec) {
     Duration ttl = spec.ttl();
-    if (ttl.compareTo(SHORTEST_TTL) < 0 || ttl.compareTo(LONGEST_TTL) > 0) {
+    if (ttl.compareTo(MIN_TTL) < 0 || ttl.compareTo(MAX_TTL) > 0) {
       throw new IllegalArgumentException(
           "leaseTtl must be between %s and %s on Kubernetes, was %s"
-              .formatted(SHORTEST_TTL, LONGEST_TTL, ttl));
+              .formatted(MIN_TTL, MAX_TTL, ttl));
     }
     return new Store(settings, permissions, spec);
   }
@@ -114,21 +114,23 @@ public final class KubernetesBackend implements Backend {
   public static final class Builder {
 
     private final URI server;
+    private final boolean ownCluster;
     private String namespace = "default";
     private String name = "tenure";
     private ApiClient.Token token = () -> "";
     private TlsFiles files = TlsFiles.NONE;
     private String threads = "tenure-kubernetes";
 
-    private Builder(URI server) {
+    private Builder(URI server, boolean ownCluster) {
       this.server = server;
+      this.ownCluster = ownCluster;
     }
 
     /** The builder of a pod with this environment and the files of this service account. */
     static Builder inPod(Map<String, String> environment, Path account) {
       try {
         Pod pod = Pod.of(environment, account);
-        return new Builder(pod.server())
+        return new Builder(pod.server(), true)
             .namespace(pod.namespace())
             .token(pod.token())
             .trust(pod.authorities());
@@ -262,7 +264,7 @@ public final class KubernetesBackend implements Backend {
      */
     public KubernetesBackend build() {
       return new KubernetesBackend(
-          new Settings(new ApiClient(server, token, files, threads), namespace, name));
+          new Settings(new ApiClient(server, ownCluster, token, files, threads), namespace, name));
     }
   }
 }

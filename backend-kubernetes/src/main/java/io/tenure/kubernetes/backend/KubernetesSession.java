@@ -15,6 +15,7 @@ import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import io.tenure.spi.Ticker;
 import io.tenure.spi.WriteOutcome;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,39 +30,33 @@ import org.jspecify.annotations.Nullable;
 
 /** A session: a Lease of its own that its client renews, and an annotation of the store's Lease. */
 final class KubernetesSession implements StoreSession {
-  private static final int RENEWALS_PER_TTL = 4;
-
   private final Store store;
   private final String id;
   private final String uid;
   private final Duration ttl;
   private final long patienceNanos;
-  private final long skipNanos;
-  private final AtomicLong renewals = new AtomicLong();
+  private final Epoch epoch;
+  private final Renewals renewals;
+  private final AtomicLong writes = new AtomicLong();
   private final CompletableFuture<StoreException> ended = new CompletableFuture<>();
   private volatile boolean closed;
   private volatile boolean deleted;
-  private volatile long renewedNanos;
+  private volatile boolean hasEnqueued;
 
   /**
    * Takes a session that exists.
    *
    * @param uid that of its Lease
-   * @param openedNanos when its creation was asked for
    * @param epoch ends the session
    */
-  KubernetesSession(
-      Store store, String id, String uid, ClientSpec spec, long openedNanos, Epoch epoch) {
+  KubernetesSession(Store store, String id, String uid, ClientSpec spec, Epoch epoch) {
     this.store = store;
     this.id = id;
     this.uid = uid;
     this.ttl = spec.ttl();
     this.patienceNanos = spec.requestTimeout().toNanos() / 2;
-    // After a skipped heartbeat, one may be lost, and the next must have time for its answer.
-    Duration spare = ttl.minus(spec.safetyMargin()).minus(spec.renewEvery().multipliedBy(3));
-    this.skipNanos = Math.min(ttl.toNanos() / RENEWALS_PER_TTL, spare.toNanos());
-    // So that the first heartbeat proves something.
-    this.renewedNanos = openedNanos - ttl.toNanos();
+    this.epoch = epoch;
+    this.renewals = new Renewals(spec, Ticker.system(), this::renew);
     epoch.end().thenAccept(ended::complete);
   }
 
@@ -85,7 +80,6 @@ final class KubernetesSession implements StoreSession {
         Outcome.SESSION_GONE, store + ": there is no session " + id + " any more");
   }
 
-  /** Calls within a quarter of a TTL after a renewal write nothing, and prove nothing. */
   @Override
   public CompletionStage<Duration> heartbeat() {
     if (closed) {
@@ -94,14 +88,19 @@ final class KubernetesSession implements StoreSession {
     if (ended.isDone()) {
       return CompletableFuture.failedFuture(ended.join());
     }
-    long sentNanos = System.nanoTime();
-    if (sentNanos - renewedNanos < skipNanos) {
-      return CompletableFuture.completedFuture(Duration.ZERO);
+    return renewals.heartbeat();
+  }
+
+  private CompletableFuture<?> renew() {
+    long count = writes.incrementAndGet();
+    // Without a watch, nothing would show that a restored copy has brought a released entry back.
+    if (hasEnqueued && count % 2 == 0 && !store.watchStream().isRunning()) {
+      store.cache().read().thenRun(this::endIfGone);
     }
     Mark mark = store.cache().regressions().mark();
     return store
         .server()
-        .merge(id, SessionLease.renew(uid, renewals.incrementAndGet(), Instant.now()))
+        .merge(id, SessionLease.renew(uid, count, Instant.now()))
         .whenComplete(
             (answer, error) -> {
               if (error != null) {
@@ -114,8 +113,7 @@ final class KubernetesSession implements StoreSession {
                 throw gone();
               }
               store.cache().regressions().check(mark, mark.version(), answer.version());
-              renewedNanos = sentNanos;
-              return ttl;
+              return answer;
             });
   }
 
@@ -125,6 +123,9 @@ final class KubernetesSession implements StoreSession {
   }
 
   private void requireExists(Transaction transaction) {
+    if (!store.cache().regressions().isCurrent(epoch)) {
+      throw epoch.end().getNow(gone());
+    }
     if (closed || !transaction.hasSession(id)) {
       throw gone();
     }
@@ -138,6 +139,7 @@ final class KubernetesSession implements StoreSession {
   @Override
   public CompletionStage<List<Enqueued>> enqueueAll(Map<QueueName, EntrySpec> specs) {
     long endNanos = System.nanoTime() + patienceNanos;
+    hasEnqueued = true;
     return store
         .writer()
         .change(

@@ -11,8 +11,6 @@ import java.util.concurrent.CompletableFuture;
  * Role without them would seem to do until the leader crashes and nobody takes over.
  */
 final class Permissions {
-  private static final int FORBIDDEN = 403;
-
   /** The server checks the right first, and then rejects this selector instead of reading. */
   private static final String NOTHING = "?timeoutSeconds=1&fieldSelector=tenure.check%3Drights";
 
@@ -33,7 +31,7 @@ final class Permissions {
   private static CompletableFuture<Boolean> check(CompletableFuture<Reply> probe) {
     return probe.thenApply(
         reply -> {
-          if (reply.status() == FORBIDDEN) {
+          if (reply.status() == ErrorMapper.FORBIDDEN) {
             throw new StoreException(Outcome.REFUSED, reply.text());
           }
           return true;

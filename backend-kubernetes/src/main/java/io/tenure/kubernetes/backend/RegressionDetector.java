@@ -65,6 +65,25 @@ final class RegressionDetector {
       onLoss.run();
       mark.epoch().end().complete(lost);
     }
-    throw lost;
+    throw mark.epoch().end().getNow(lost);
+  }
+
+  /**
+   * Begins a new epoch, because the store's Lease was replaced by an older copy.
+   *
+   * @return reports the end of the former epoch; run it without holding a lock
+   */
+  synchronized Runnable overwritten(String lease, String annotation) {
+    Epoch former = epoch;
+    epoch = new Epoch();
+    String evidence =
+        "the Lease %s was overwritten with an older copy: its annotation %s has gone back"
+            .formatted(lease, annotation);
+    return () -> former.end().complete(new StoreException(Outcome.STORE_REGRESSED, evidence));
+  }
+
+  /** Tells whether no history was lost since an epoch began. */
+  synchronized boolean isCurrent(Epoch other) {
+    return epoch == other;
   }
 }

@@ -26,6 +26,11 @@ record Reply(int status, Map<String, Object> body, String request) {
                 : "it is not the Kubernetes API");
   }
 
+  /** Returns the server's reason for a failure, or an empty text. */
+  String message() {
+    return Json.text(body, "message");
+  }
+
   boolean isOk() {
     return status / 100 == 2;
   }

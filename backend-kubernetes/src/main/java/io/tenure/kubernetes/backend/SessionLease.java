@@ -1,6 +1,7 @@
 package io.tenure.kubernetes.backend;
 
 import io.tenure.internal.kubernetes.Json;
+import io.tenure.internal.support.ExpiryRule;
 import io.tenure.spi.ClientSpec;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,10 +52,12 @@ record SessionLease(
         isSilent ? Long.parseLong(silence.group(1)) : Reply.version(lease),
         Duration.ofMillis(isSilent ? Long.parseLong(silence.group(2)) : 0),
         // If the field was deleted, the session lives as long as it can have asked for.
-        seconds.isEmpty()
-            ? KubernetesBackend.LONGEST_TTL
-            : Duration.ofSeconds(Long.parseLong(seconds)),
+        seconds.isEmpty() ? KubernetesBackend.MAX_TTL : Duration.ofSeconds(Long.parseLong(seconds)),
         time.isEmpty() ? Instant.EPOCH : Instant.parse(time));
+  }
+
+  ExpiryRule.Sighting sighting() {
+    return new ExpiryRule.Sighting(renewal, ttl, silence);
   }
 
   /** Whether its last renewal seems to be more than a TTL ago, or as far ahead. */

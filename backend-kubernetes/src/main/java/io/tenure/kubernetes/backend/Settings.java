@@ -1,6 +1,7 @@
 package io.tenure.kubernetes.backend;
 
 import io.tenure.internal.kubernetes.ApiClient;
+import io.tenure.spi.Ticker;
 
 /**
  * The settings of a backend.
@@ -8,8 +9,13 @@ import io.tenure.internal.kubernetes.ApiClient;
  * @param client the way to the API server
  * @param namespace the Leases' namespace
  * @param name that of the store, and of its Lease
+ * @param denials what the backend's clients have learned about their permissions
  */
-record Settings(ApiClient client, String namespace, String name) {
+record Settings(ApiClient client, String namespace, String name, Denials denials) {
+  Settings(ApiClient client, String namespace, String name) {
+    this(client, namespace, name, new Denials(Ticker.system()));
+  }
+
   @Override
   public String toString() {
     return "Lease " + namespace + "/" + name + " at " + client;

@@ -6,6 +6,7 @@ import io.tenure.internal.kubernetes.Json;
 import io.tenure.kubernetes.backend.RegressionDetector.Mark;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -20,10 +21,15 @@ final class SnapshotCache {
 
   private final ApiServer server;
   private final String name;
+  private final WriteBudget budget;
   private final RegressionDetector regressions = new RegressionDetector(this::forget);
 
   @GuardedBy("this")
   private Snapshot newest = UNKNOWN;
+
+  /** The greatest number of any snapshot, including those from before a loss of history. */
+  @GuardedBy("this")
+  private long greatestNumber;
 
   /** For those who asked while another read was on its way, which may miss what they know. */
   @GuardedBy("this")
@@ -48,7 +54,8 @@ final class SnapshotCache {
     }
   }
 
-  SnapshotCache(ApiServer server, String name) {
+  SnapshotCache(ApiServer server, String name, WriteBudget budget) {
+    this.budget = budget;
     this.server = server;
     this.name = name;
   }
@@ -63,6 +70,10 @@ final class SnapshotCache {
 
   synchronized Snapshot newest() {
     return newest;
+  }
+
+  synchronized long greatestNumber() {
+    return greatestNumber;
   }
 
   /** Reads the Lease from etcd, after this call. */
@@ -140,14 +151,23 @@ final class SnapshotCache {
 
   /** Takes a state, which may be older than the newest. */
   void publish(Snapshot snapshot) {
+    Optional<Runnable> reportLoss = Optional.empty();
     synchronized (this) {
       boolean isDeletion =
           snapshot.version() == newest.version() && newest.exists() && !snapshot.exists();
       if (snapshot.version() <= newest.version() && !isDeletion) {
         return;
       }
+      if (newest.exists() && snapshot.exists()) {
+        reportLoss =
+            OlderCopies.find(newest.annotations(), snapshot.annotations())
+                .map(annotation -> regressions.overwritten(name, annotation));
+      }
       newest = snapshot;
+      greatestNumber = Math.max(greatestNumber, snapshot.annotations().greatestNumber());
     }
+    reportLoss.ifPresent(Runnable::run);
+    budget.count(snapshot.annotations().size());
     deliver();
   }
 

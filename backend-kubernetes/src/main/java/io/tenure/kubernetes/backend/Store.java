@@ -14,6 +14,7 @@ import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import io.tenure.spi.Ticker;
 import io.tenure.spi.WriteOutcome;
 import java.time.Duration;
 import java.util.Comparator;
@@ -30,13 +31,14 @@ import java.util.stream.Stream;
 
 /** One client's connection to the store. */
 final class Store implements StoreConnection {
-  private static final int MOST_BYTES = 64 * 1024;
+  private static final int MAX_BYTES = 64 * 1024;
 
   private final Settings settings;
   private final Permissions permissions;
   private final String name;
   private final ClientSpec spec;
   private final ApiServer server;
+  private final WriteBudget budget;
   private final SnapshotCache cache;
   private final Writer writer;
   private final WatchStream watchStream;
@@ -49,7 +51,8 @@ final class Store implements StoreConnection {
     this.name = settings.name();
     this.spec = spec;
     this.server = new ApiServer(settings, spec.requestTimeout());
-    this.cache = new SnapshotCache(server, name);
+    this.budget = new WriteBudget(Ticker.system(), settings.namespace() + "/" + name);
+    this.cache = new SnapshotCache(server, name, budget);
     // After a TTL, others have ended a session that could not be closed.
     this.writer = new Writer(server, name, cache, settings.client().executor(), spec.ttl());
     this.watchStream = new WatchStream(server, name, cache);
@@ -86,11 +89,12 @@ final class Store implements StoreConnection {
   }
 
   private CompletableFuture<StoreSession> createSession() {
-    long sentNanos = System.nanoTime();
     String id = Keys.newSession(name, spec.candidate());
     Mark mark = cache.regressions().mark();
     return server
         .create(SessionLease.create(id, name, spec))
+        // The sessions of dead clients may have filled a quota.
+        .whenComplete((answer, error) -> lookIf(error != null))
         .thenCompose(
             answer -> {
               if (!answer.isOk()) {
@@ -101,7 +105,7 @@ final class Store implements StoreConnection {
                   .change(
                       transaction -> {
                         transaction.openSession(id, spec.candidate());
-                        return new KubernetesSession(this, id, uid, spec, sentNanos, mark.epoch());
+                        return new KubernetesSession(this, id, uid, spec, mark.epoch());
                       })
                   .whenComplete(
                       (session, error) -> {
@@ -139,9 +143,9 @@ final class Store implements StoreConnection {
             });
   }
 
-  /** Who sees what others have makes sure that they live. */
-  private void lookIf(boolean hasOwner) {
-    if (hasOwner) {
+  /** Checks that the sessions of other clients are alive, if this client depends on them. */
+  private void lookIf(boolean depends) {
+    if (depends) {
       expiry.look();
     }
   }
@@ -185,7 +189,7 @@ final class Store implements StoreConnection {
   /** A quarter of what a Lease can hold. */
   @Override
   public int maxBytesAtOnce() {
-    return MOST_BYTES;
+    return MAX_BYTES;
   }
 
   @Override
@@ -217,6 +221,11 @@ final class Store implements StoreConnection {
     return writer.change(
         transaction ->
             transaction.change(entry.queue().path(), stored -> stored.is(entry), payload));
+  }
+
+  @Override
+  public List<String> problems() {
+    return budget.problems();
   }
 
   @Override

@@ -131,6 +131,11 @@ final class Transaction {
       now.texts().remove(name);
       changed.add(name);
     }
+    raiseFloor();
+  }
+
+  /** Makes all later numbers, of any client, greater than those given out here. */
+  void raiseFloor() {
     set(Keys.FLOOR, Long.toString(nextNumber()));
   }
 

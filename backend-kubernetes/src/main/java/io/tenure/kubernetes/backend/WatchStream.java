@@ -100,6 +100,11 @@ final class WatchStream {
     };
   }
 
+  /** Tells whether the changes of other clients arrive without being asked for. */
+  synchronized boolean isRunning() {
+    return running;
+  }
+
   /** Begins again, since an unanswered request suggests that connections are dead. */
   void restart() {
     int present;

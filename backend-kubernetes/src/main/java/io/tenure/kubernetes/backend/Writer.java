@@ -23,8 +23,8 @@ import java.util.concurrent.TimeUnit;
  * newer snapshot. A change that finds nothing to do is confirmed by a read.
  */
 final class Writer {
-  private static final int MOST_EMPTY = 64;
-  private static final int MOST_DOUBLINGS = 6;
+  private static final int MAX_EMPTY = 64;
+  private static final int MAX_DOUBLINGS = 6;
   private static final int MICROS_PER_SECOND = 1_000_000;
 
   /** A new Lease's numbers begin this much later, since one may have been deleted just now. */
@@ -138,9 +138,13 @@ final class Writer {
             });
   }
 
+  private long leastNumber() {
+    return Math.max(server.micros(), cache.greatestNumber());
+  }
+
   /** If another client is first, its Lease is used. */
   private void create(Batch batch) {
-    long floor = Math.max(server.micros(), greatestNumber) + AHEAD_MICROS;
+    long floor = Math.max(leastNumber(), greatestNumber) + AHEAD_MICROS;
     Mark mark = cache.regressions().mark();
     server
         .create(Snapshot.create(name, floor))
@@ -173,7 +177,7 @@ final class Writer {
     List<Runnable> results = new ArrayList<>();
     List<Map<String, Object>> patch;
     try {
-      Transaction transaction = new Transaction(snapshot, server.micros());
+      Transaction transaction = new Transaction(snapshot, leastNumber());
       batch.changes().forEach(change -> results.add(change.apply(transaction)));
       if (!transaction.isChanged()) {
         if (isRead) {
@@ -183,8 +187,13 @@ final class Writer {
         }
         return;
       }
+      // After an older copy was restored, clients that never saw the lost numbers must skip them.
+      if (snapshot.annotations().greatestNumber() < cache.greatestNumber()
+          && snapshot == cache.newest()) {
+        transaction.raiseFloor();
+      }
       if (batch.conflicts() == 0) {
-        transaction.deleteEmpty(MOST_EMPTY);
+        transaction.deleteEmpty(MAX_EMPTY);
       }
       greatestNumber = transaction.nextNumber();
       patch = transaction.patch();
@@ -245,7 +254,7 @@ final class Writer {
               Outcome.NOT_DONE, "too many others change the same: " + answer.text()));
       return;
     }
-    long most = writeMillis << Math.min(batch.conflicts() - 1, MOST_DOUBLINGS);
+    long most = writeMillis << Math.min(batch.conflicts() - 1, MAX_DOUBLINGS);
     long pause = batch.conflicts() == 1 ? 0 : ThreadLocalRandom.current().nextLong(most);
     CompletableFuture.delayedExecutor(pause, TimeUnit.MILLISECONDS, executor)
         .execute(

@@ -1,5 +1,6 @@
 package io.tenure.kubernetes.backend;
 
+import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.internal.kubernetes.Json;
@@ -16,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,8 +32,7 @@ final class Cluster implements AutoCloseable {
 
   private static final Path PAGE = Path.of("..", "docs", "guides", "kubernetes.md");
   private static final Pattern ROLE = Pattern.compile("(?s)(kind: Role\n.*?)---");
-  private static final String IN_ETCD =
-      "/registry/apiextensions.kubernetes.io/coordination.k8s.io/leases/" + NAMESPACE + "/";
+  private static final String IN_ETCD = "/registry/leases/" + NAMESPACE + "/";
 
   private final KubernetesServer server;
   private final String role;
@@ -105,6 +106,22 @@ final class Cluster implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Copies a Lease, and returns an action that overwrites the Lease as a backup tool does. */
+  Runnable backUp(String lease) {
+    Map<String, Object> copy = new HashMap<>(get(LEASES + "/" + lease));
+    Map<String, Object> metadata = new HashMap<>(Json.object(copy, "metadata"));
+    copy.put("metadata", metadata);
+    return () ->
+        eventually(
+            () -> {
+              // Like kubectl replace, it names the current version, which a client may outdate.
+              metadata.put(
+                  "resourceVersion", Long.toString(Reply.version(get(LEASES + "/" + lease))));
+              assertThat(send("PUT", LEASES + "/" + lease, Json.write(copy)).statusCode())
+                  .isEqualTo(200);
+            });
   }
 
   /** A Lease as etcd had it at a revision, or has it at 0; empty if that is not known. */

@@ -19,6 +19,7 @@ import io.tenure.testkit.server.NeedsStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -186,6 +187,31 @@ class ExpiryTest extends StoreTest {
     shorten(many.get(0), Duration.ofSeconds(1), Instant.now());
     eventually(
         () -> assertThat(store.cache().newest().annotations().hasSession(awaited)).isFalse());
+  }
+
+  @Test
+  void amongManyAWaiterAlsoObservesTheSessionsAheadOfItsPredecessor() throws IOException {
+    StoreSession dead = holder();
+    StoreSession predecessor = holder();
+    Store others = passive(cluster.builder());
+    List<StoreSession> all = new ArrayList<>(List.of(dead, predecessor));
+    Stream.generate(() -> answer(others.openSession())).limit(11).forEach(all::add);
+    Gateway gateway = closing(new Gateway(cluster.server()));
+    gateway.before =
+        request -> {
+          if (request.contains("labelSelector")) {
+            all.forEach(session -> answer(session.heartbeat()));
+          }
+          return Optional.empty();
+        };
+    Store store = eager(gateway);
+    answer(store.cache().read());
+    closing(store.expiry().lookWhileWaiting(Optional.of(predecessor.id())));
+    eventually(() -> assertThat(gateway.requests).anyMatch(it -> it.endsWith(predecessor.id())));
+
+    shorten(dead, Duration.ofSeconds(1), Instant.now());
+    eventually(
+        () -> assertThat(store.cache().newest().annotations().hasSession(dead.id())).isFalse());
   }
 
   /** Its own TTL would let it look every few minutes only. */

@@ -26,7 +26,11 @@ final class KubernetesFixture implements BackendFixture {
   private static final Duration TTL = Duration.ofMinutes(5);
   private static final int MOST_WRITES_OF_A_TEST = 50;
 
-  private final Cluster cluster = Cluster.start();
+  /**
+   * The count of writes reads former versions of the Lease from etcd, so they must stay readable.
+   */
+  private final Cluster cluster =
+      Cluster.start("--storage-media-type=application/json", "--etcd-compaction-interval=0");
 
   /** All clients share its threads, which end when they were idle for a second. */
   private final Backend backend = cluster.builder().threads("kubernetes").build();
@@ -216,6 +220,11 @@ final class KubernetesFixture implements BackendFixture {
   @Override
   public boolean isClientThread(Thread thread) {
     return false;
+  }
+
+  @Override
+  public Runnable backUp() {
+    return cluster.backUp(STORE);
   }
 
   @Override

@@ -3,9 +3,13 @@ package io.tenure.kubernetes.backend;
 import static io.tenure.testkit.Eventually.answer;
 import static io.tenure.testkit.Eventually.eventually;
 import static io.tenure.testkit.Eventually.failure;
+import static io.tenure.testkit.Eventually.throughout;
+import static io.tenure.testkit.Eventually.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
+import io.tenure.CoordinationEvent;
+import io.tenure.Health;
 import io.tenure.Lease;
 import io.tenure.internal.kubernetes.ApiClient;
 import io.tenure.internal.kubernetes.Json;
@@ -38,6 +42,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -173,13 +179,13 @@ class OutageTest extends StoreTest {
   @Test
   void aServerThatAnswers429LosesNoRenewal() throws Exception {
     Cluster busy = closing(Cluster.start("-writes=1"));
-    StoreSession session = answer(passive(busy.builder()).openSession());
+    Store store = passive(busy.builder());
+    List<StoreSession> sessions =
+        Stream.generate(() -> answer(store.openSession())).limit(3).toList();
     List<CompletableFuture<Duration>> renewals = new ArrayList<>();
     eventually(
         () -> {
-          Stream.generate(session::heartbeat)
-              .limit(3)
-              .forEach(it -> renewals.add(it.toCompletableFuture()));
+          sessions.forEach(session -> renewals.add(session.heartbeat().toCompletableFuture()));
           renewals.forEach(renewal -> answer(renewal.exceptionally(error -> Duration.ZERO)));
           assertThat(
                   busy.send("GET", "/metrics", "")
@@ -190,6 +196,39 @@ class OutageTest extends StoreTest {
         });
 
     assertThat(renewals).allMatch(renewal -> answer(renewal).equals(LONG_TTL));
+  }
+
+  /** Each write takes longer than the interval between two heartbeats. */
+  @Test
+  void slowWritesNeitherCollideNorChangeTheHealth() throws Exception {
+    Gateway gateway = closing(new Gateway(cluster.server()));
+    Recorder<CoordinationEvent> events = new Recorder<>();
+    CoordinationClient a =
+        closing(
+            settings("a", gateway.builder())
+                .leaseTtl(Duration.ofSeconds(45))
+                .renewEvery(Duration.ofSeconds(5))
+                .onEvent(events)
+                .build());
+    Lease lease = a.lock("x").acquire();
+    String session = a.health().session().orElseThrow();
+    AtomicInteger inFlight = new AtomicInteger();
+    List<Integer> concurrent = new CopyOnWriteArrayList<>();
+    gateway.before =
+        request -> {
+          if (request.startsWith("PATCH") && request.endsWith(session)) {
+            concurrent.add(inFlight.incrementAndGet());
+            throughout(Duration.ofSeconds(6), () -> {});
+            inFlight.decrementAndGet();
+          }
+          return Optional.empty();
+        };
+
+    until("the second renewal begins", () -> concurrent.size() >= 2);
+    assertThat(concurrent).containsOnly(1);
+    assertThat(events.all(CoordinationEvent.RenewalFailed.class)).isEmpty();
+    assertThat(a.health().status()).isEqualTo(Health.Status.UP);
+    assertThat(lease.isHeld()).isTrue();
   }
 
   @Test

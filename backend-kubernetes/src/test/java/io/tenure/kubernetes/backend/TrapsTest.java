@@ -13,6 +13,7 @@ import io.tenure.CoordinationEvent;
 import io.tenure.Expected;
 import io.tenure.Lease;
 import io.tenure.LossReason;
+import io.tenure.Operator;
 import io.tenure.internal.kubernetes.Json;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.EntryListener;
@@ -22,8 +23,14 @@ import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
 import io.tenure.testkit.Recorder;
 import io.tenure.testkit.server.NeedsStore;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -149,6 +156,159 @@ class TrapsTest extends StoreTest {
     assertThat(failure(client("a").lock("x").acquireAsync()))
         .isInstanceOf(BackendRefusedException.class)
         .hasMessageContainingAll("Lease shop/" + name, "give this store another name");
+  }
+
+  /** Kubernetes does not promise either behavior, and the backend depends on both. */
+  @Test
+  void aPatchCanTestThatAnAnnotationIsMissingAndAFailedTestHasNoDetails() {
+    holder();
+    ApiServer server = passive(cluster.builder()).server();
+    String annotations = "/metadata/annotations/";
+    Map<String, Object> missing =
+        Map.of("op", "test", "path", annotations + "x", "value", Json.NULL);
+    Map<String, Object> present =
+        Map.of("op", "test", "path", annotations + "tenure.io~1format", "value", Json.NULL);
+
+    assertThat(answer(server.patch(name, List.of(missing))).isOk()).isTrue();
+    Reply failed = answer(server.patch(name, List.of(present)));
+    assertThat(failed.status()).isEqualTo(422);
+    assertThat(Json.object(failed.body(), "details")).isEmpty();
+  }
+
+  @Test
+  void aSessionWhoseLeaseWasCreatedAgainIsGone() {
+    StoreSession session = holder();
+    delete(session.id());
+    cluster.send(
+        "POST",
+        Cluster.LEASES,
+        Json.write(SessionLease.create(session.id(), name, spec(LONG_TTL))));
+
+    assertThat(((StoreException) failure(session.heartbeat())).outcome())
+        .isEqualTo(Outcome.SESSION_GONE);
+  }
+
+  @Test
+  void anOlderCopyOfTheLeaseEndsTheSessionsAndNoTokenIsRepeated() throws InterruptedException {
+    CoordinationClient a = client("a");
+    Lease first = a.lock("x").acquire();
+    CompletableFuture<Lease> waiting = waiting(client("b"));
+    Runnable restore = cluster.backUp(name);
+    first.close();
+    Lease second = answer(waiting);
+    second.close();
+    Lease last =
+        closing(settings("c", cluster.builder()).renewEvery(Duration.ofSeconds(1)).build())
+            .lock("x")
+            .acquire();
+    restore.run();
+
+    assertThat(answer(last.lost())).isEqualTo(LossReason.STORE_REGRESSED);
+    eventually(
+        () ->
+            assertThat(Snapshot.of(lease(name)).annotations().greatestNumber())
+                .isGreaterThan(last.token().revision()));
+    assertThat(answer(a.lock("y").acquireAsync()).token().isNewerThan(last.token())).isTrue();
+  }
+
+  @Test
+  void runningClientsRestoreTheGenerationOfADeletedLease() throws InterruptedException {
+    try (Operator operator = Operator.create(cluster.builder().named(name).build(), "default")) {
+      operator.raiseGeneration(3);
+    }
+    Lease before =
+        closing(settings("a", cluster.builder()).renewEvery(Duration.ofSeconds(1)).build())
+            .lock("x")
+            .acquire();
+    delete(name);
+    answer(before.lost());
+    eventually(() -> assertThat(lease(name).toString()).contains("default/generation"));
+
+    assertThat(client("b").lock("x").acquire().token().isNewerThan(before.token())).isTrue();
+  }
+
+  @Test
+  void aClientThatWritesTooMuchIsWarned() throws InterruptedException {
+    CoordinationClient client = client("a");
+    client.cells().compareAndSwap("k", Expected.absent(), "x".repeat(60_000).getBytes(UTF_8));
+    client.lock("x").acquire().close();
+    assertThat(client.health().problems()).isEmpty();
+
+    eventually(
+        Duration.ofMinutes(10),
+        () -> {
+          answer(client.lock("x").acquireAsync()).close();
+          assertThat(client.health().problems())
+              .singleElement()
+              .asString()
+              .contains("the budget is 5 MiB");
+        });
+  }
+
+  @Test
+  void requestsNameTenureAndBypassTheProxyOfTheJvm() throws IOException {
+    ProxySelector before = ProxySelector.getDefault();
+    try (ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      ProxySelector.setDefault(ProxySelector.of((InetSocketAddress) proxy.getLocalSocketAddress()));
+      // The server derives the name of a field's manager from the User-Agent.
+      assertThat(Json.list(Json.object(lease(holder().id()), "metadata"), "managedFields"))
+          .extracting(entry -> Json.text(Json.object(entry), "manager"))
+          .containsOnly("tenure");
+    } finally {
+      ProxySelector.setDefault(before);
+    }
+  }
+
+  /** Without the controller manager, the test keeps the quota's count. */
+  @Test
+  void aQuotaThatDeadSessionsHaveFilledLocksNobodyOut() {
+    String dead = holder().id();
+    edit(dead, "spec", Map.of("leaseDurationSeconds", 1));
+    String quota = "/api/v1/namespaces/" + Cluster.NAMESPACE + "/resourcequotas";
+    String limit = "{\"count/leases.coordination.k8s.io\": \"2\"}";
+    String status = "{\"status\": {\"hard\": " + limit + ", \"used\": %s}}";
+    cluster.send(
+        "POST",
+        quota,
+        "{\"metadata\": {\"name\": \"leases\"}, \"spec\": {\"hard\": " + limit + "}}");
+    closing(() -> awaitCreation(201, () -> cluster.send("DELETE", quota + "/leases", "")));
+    awaitCreation(
+        403, () -> cluster.send("PATCH", quota + "/leases/status", status.formatted(limit)));
+
+    CompletableFuture<Lease> successor = client("b").lock("x").acquireAsync();
+    eventually(() -> assertThat(lease(dead)).containsEntry("reason", "NotFound"));
+    assertThat(successor).isNotDone();
+    cluster.send("PATCH", quota + "/leases/status", status.formatted(limit.replace('2', '1')));
+    assertThat(answer(successor).isHeld()).isTrue();
+  }
+
+  /** Makes a change, and waits until it decides about new Leases. */
+  private void awaitCreation(int status, Runnable change) {
+    change.run();
+    String lease = "{\"metadata\": {\"name\": \"probe\"}}";
+    eventually(
+        () ->
+            assertThat(cluster.send("POST", Cluster.LEASES + "?dryRun=All", lease).statusCode())
+                .isEqualTo(status));
+  }
+
+  /** This is what a server looks like until it has read the RoleBindings. */
+  @Test
+  void aPermissionThatHasWorkedIsAnOutageFirst(@TempDir Path account) throws InterruptedException {
+    cluster.allow(account);
+    Recorder<CoordinationEvent> events = new Recorder<>();
+    CoordinationClient a =
+        closing(
+            settings("a", cluster.builder().token(account.resolve("token")))
+                .onEvent(events)
+                .build());
+    a.lock("x").acquire().close();
+    cluster.server().allow(account, Cluster.NAMESPACE, "rules: []");
+
+    CompletableFuture<Lease> waiting = a.lock("x").acquireAsync();
+    events.await("a retry", event -> event.toString().contains("cannot patch resource"));
+    cluster.allow(account);
+    assertThat(answer(waiting).isHeld()).isTrue();
   }
 
   /** So the guide's Role has nothing to spare, either. */

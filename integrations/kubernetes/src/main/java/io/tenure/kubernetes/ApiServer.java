@@ -40,7 +40,8 @@ final class ApiServer {
         new TlsFiles(Optional.of(pod.authorities()), Optional.empty(), Optional.empty());
     this.pod = pod;
     this.client =
-        new ApiClient(pod.server(), ApiClient.Token.in(pod.token()), files, "tenure-kubernetes");
+        new ApiClient(
+            pod.server(), true, ApiClient.Token.in(pod.token()), files, "tenure-kubernetes");
     this.timeout = timeout;
   }
 

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
@@ -67,6 +68,8 @@ final class KubernetesGuideTest {
             "ServiceAccount",
             "Role",
             "RoleBinding",
+            "Store FlowSchema",
+            "Store PriorityLevelConfiguration",
             "Store Role",
             "Store RoleBinding");
 
@@ -128,22 +131,23 @@ final class KubernetesGuideTest {
     }
   }
 
+  /** Returns the text of each YAML document in the guide. */
+  static List<String> documents() throws IOException {
+    return YAML_BLOCK
+        .matcher(Files.readString(GUIDE))
+        .results()
+        .flatMap(block -> Stream.of(block.group(1).split("(?m)^---\n", -1)))
+        .toList();
+  }
+
   /** The guide's manifests by their kinds. */
   static Map<String, Map<String, Object>> manifests() throws IOException {
     Map<String, Map<String, Object>> manifests = new HashMap<>();
-    YAML_BLOCK
-        .matcher(Files.readString(GUIDE))
-        .results()
-        .forEach(
-            block ->
-                new Yaml()
-                    .loadAll(block.group(1))
-                    .forEach(
-                        manifest -> {
-                          Map<String, Object> fields = map(manifest);
-                          boolean ofStore = part(fields, "metadata").toString().contains("tenure");
-                          manifests.put((ofStore ? "Store " : "") + fields.get("kind"), fields);
-                        }));
+    for (String document : documents()) {
+      Map<String, Object> fields = map(new Yaml().load(document));
+      boolean ofStore = part(fields, "metadata").toString().contains("tenure");
+      manifests.put((ofStore ? "Store " : "") + fields.get("kind"), fields);
+    }
     return manifests;
   }
 

@@ -3,6 +3,8 @@ package io.tenure.internal.kubernetes;
 import io.tenure.spi.DaemonThread;
 import io.tenure.spi.PemFiles;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -13,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
@@ -24,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The HTTP client for an API server, whose token and certificates may change. Thread-safe. */
 public final class ApiClient {
+  private static final String USER_AGENT = "tenure/" + version();
+
   private final URI server;
+  private final boolean direct;
   private final Token token;
   private final TlsFiles files;
   private final Executor executor;
@@ -46,7 +52,19 @@ public final class ApiClient {
 
   /** Does no I/O. Its threads have the given name, and end when they are idle. */
   public ApiClient(URI server, Token token, TlsFiles files, String threads) {
+    this(server, false, token, files, threads);
+  }
+
+  /**
+   * Creates a client that knows whether the server is that of the pod's own cluster.
+   *
+   * @param ownCluster if true, requests bypass the JVM's proxy, which is meant for the outside
+   *     world
+   */
+  public ApiClient(URI server, boolean ownCluster, Token token, TlsFiles files, String threads) {
     this.server = server;
+    this.direct =
+        ownCluster || String.valueOf(server.getHost()).matches("kubernetes\\.default(\\.svc.*)?");
     this.token = token;
     this.files = files;
     this.executor =
@@ -57,6 +75,20 @@ public final class ApiClient {
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
             task -> DaemonThread.of(threads, task));
+  }
+
+  /** Unlike a manifest, Maven's file survives when an application merges its jars. */
+  private static String version() {
+    String file = "/META-INF/maven/io.tenure/tenure-kubernetes/pom.properties";
+    Properties artifact = new Properties();
+    try (InputStream in = ApiClient.class.getResourceAsStream(file)) {
+      if (in != null) {
+        artifact.load(in);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return artifact.getProperty("version", "unknown");
   }
 
   /** The threads on which answers arrive; a task may wait for a file there. */
@@ -78,6 +110,7 @@ public final class ApiClient {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(server + path))
             .header("Accept", "application/json")
+            .header("User-Agent", USER_AGENT)
             .header("Content-Type", "application/" + type)
             .method(
                 method, body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
@@ -131,14 +164,16 @@ public final class ApiClient {
   }
 
   private Pool open(SSLContext tls, String content) {
-    HttpClient http =
+    HttpClient.Builder http =
         HttpClient.newBuilder()
             // With HTTP/2 all requests would share one connection, also a dead one.
             .version(HttpClient.Version.HTTP_1_1)
             .executor(executor)
-            .sslContext(tls)
-            .build();
-    return new Pool(http, content, new AtomicLong());
+            .sslContext(tls);
+    if (direct) {
+      http.proxy(HttpClient.Builder.NO_PROXY);
+    }
+    return new Pool(http.build(), content, new AtomicLong());
   }
 
   /** The pause that a busy server asks for. A proxy may give a date instead, which is ignored. */

@@ -1,0 +1,76 @@
+package io.tenure.kubernetes.backend;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.tenure.spi.ClientSpec;
+import io.tenure.spi.Ticker;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers the core's heartbeats with as few writes as the TTL allows, and one write at a time.
+ *
+ * <p>Two writes of one Lease collide in the API server, which then repeats the later write with its
+ * admission webhooks. So a heartbeat that finds a write in flight waits for that write. A write
+ * that is only slow is no failure: its heartbeat proves nothing, and a later heartbeat reports the
+ * result. Thread-safe.
+ */
+final class Renewals {
+  private static final int RENEWALS_PER_TTL = 4;
+
+  private final Supplier<CompletableFuture<?>> send;
+  private final Ticker ticker;
+  private final Duration ttl;
+  private final long skipNanos;
+
+  /** A write that has taken this long may be lost, and the next write does not wait for it. */
+  private final long overdueNanos;
+
+  /** The core counts a heartbeat as failed when the next heartbeat is due. */
+  private final long answerNanos;
+
+  @GuardedBy("this")
+  private @Nullable Write latest;
+
+  private record Write(long sentNanos, CompletableFuture<?> done, boolean afterFailure) {}
+
+  Renewals(ClientSpec spec, Ticker ticker, Supplier<CompletableFuture<?>> send) {
+    this.send = send;
+    this.ticker = ticker;
+    this.ttl = spec.ttl();
+    // After a skipped heartbeat, one write may be lost, and the next must have time for its answer.
+    Duration spare = ttl.minus(spec.safetyMargin()).minus(spec.renewEvery().multipliedBy(3));
+    this.skipNanos = Math.min(ttl.toNanos() / RENEWALS_PER_TTL, spare.toNanos());
+    this.overdueNanos = ttl.toNanos() / 3;
+    this.answerNanos = spec.renewEvery().toNanos() / 2;
+  }
+
+  /** Returns for how long from now the session is guaranteed, or zero while a write is slow. */
+  CompletableFuture<Duration> heartbeat() {
+    long nowNanos = ticker.read();
+    Write write = currentWrite(nowNanos);
+    Duration validity = ttl.minusNanos(Math.max(0, nowNanos - write.sentNanos()));
+    CompletableFuture<Duration> answer = write.done().thenApply(done -> validity);
+    // During an outage, an answer without a write would make the client look healthy.
+    return write.afterFailure()
+        ? answer
+        : answer.completeOnTimeout(Duration.ZERO, answerNanos, TimeUnit.NANOSECONDS);
+  }
+
+  private synchronized Write currentWrite(long nowNanos) {
+    Write before = latest;
+    if (before == null) {
+      latest = new Write(nowNanos, send.get(), false);
+      return latest;
+    }
+    boolean pending = !before.done().isDone();
+    boolean failed = before.done().isCompletedExceptionally();
+    if (!failed && nowNanos - before.sentNanos() < (pending ? overdueNanos : skipNanos)) {
+      return before;
+    }
+    latest = new Write(nowNanos, send.get(), pending || failed);
+    return latest;
+  }
+}
