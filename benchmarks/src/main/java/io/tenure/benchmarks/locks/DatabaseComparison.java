@@ -14,7 +14,6 @@ import java.util.concurrent.Future;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import javax.sql.DataSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
@@ -25,15 +24,8 @@ public final class DatabaseComparison {
   private static final int THREADS = 16;
   private static final int HAND_OVERS = 5;
 
-  private record Round(double alone, double driverPart, double together, double handOverMillis) {
-    double driverMicros() {
-      return driverPart * 1e6 / alone;
-    }
-
-    double otherMicros() {
-      return (1 - driverPart) * 1e6 / alone;
-    }
-  }
+  /** Cycles per second with one thread, with 16 threads, and with one thread and a slow commit. */
+  private record Round(double alone, double together, double slowCommit, double handOverMillis) {}
 
   private record Measured(
       DatabaseLock lock,
@@ -62,71 +54,103 @@ public final class DatabaseComparison {
       pool.setMaximumPoolSize(THREADS + 2);
       JdbcTemplate jdbc = new JdbcTemplate(pool);
       jdbc.execute(DatabaseLock.TABLES);
-      DriverTime driver = new DriverTime();
-      DataSource source = driver.of(pool);
+      jdbc.execute("ALTER SYSTEM SET commit_siblings = 0");
       for (DatabaseLock lock : DatabaseLock.values()) {
         Measured one =
-            new Measured(
-                lock, lock.client.apply(source), lock.client.apply(source), new ArrayList<>());
+            new Measured(lock, lock.client.apply(pool), lock.client.apply(pool), new ArrayList<>());
         all.add(one);
         perSecond(threads, one, THREADS, options.warmUpSeconds() / 2);
         perSecond(threads, one, 1, options.warmUpSeconds() / 2);
       }
       for (int round = 0; round < options.rounds(); round++) {
-        for (Measured one : all) {
-          driver.takeNanos();
-          long begun = System.nanoTime();
-          double alone = perSecond(threads, one, 1, options.seconds());
-          double driverPart = (double) driver.takeNanos() / (System.nanoTime() - begun);
-          one.rounds.add(
-              new Round(
-                  alone,
-                  driverPart,
-                  perSecond(threads, one, THREADS, options.seconds()),
-                  handOverMillis(threads, one)));
-        }
+        measureRound(threads, all, jdbc, options.seconds());
       }
       for (Measured one : all) {
         one.client.close();
         one.other.close();
       }
       return server.description()
-          + "\n\n| | 1 thread | µs in statements | µs beside | 16 threads | Hand-over, ms |\n"
-          + "|---|--:|--:|--:|--:|--:|\n"
+          + "\n\n| | 1 thread | 16 threads | 1 thread, commit of 1 ms | Hand-over, ms |\n"
+          + "|---|--:|--:|--:|--:|\n"
           + all.stream().map(DatabaseComparison::line).collect(Collectors.joining())
-          + String.format(
-              Locale.ROOT,
-              "| **Tenure ÷ the best peer** | %s | | | %s | %s |%n",
-              ratio(all, Round::alone, Comparator.naturalOrder()),
-              ratio(all, Round::together, Comparator.naturalOrder()),
-              ratio(all, Round::handOverMillis, Comparator.reverseOrder()));
+          + ratios("Pool ÷ the best peer", all, DatabaseLock.TENURE, DatabaseLock.PEERS)
+          + ratios("Pool ÷ ShedLock", all, DatabaseLock.TENURE, List.of(DatabaseLock.SHEDLOCK))
+          + ratios(
+              "Own connections ÷ ShedLock",
+              all,
+              DatabaseLock.TENURE_OWN,
+              List.of(DatabaseLock.SHEDLOCK))
+          + ratios(
+              "Own connections ÷ pool", all, DatabaseLock.TENURE_OWN, List.of(DatabaseLock.TENURE));
     } finally {
       threads.shutdownNow();
+    }
+  }
+
+  private static void measureRound(
+      ExecutorService threads, List<Measured> all, JdbcTemplate jdbc, double seconds)
+      throws Exception {
+    setCommitDelay(jdbc, 1_000);
+    List<Double> slowCommit = new ArrayList<>();
+    for (Measured one : all) {
+      slowCommit.add(perSecond(threads, one, 1, seconds));
+    }
+    setCommitDelay(jdbc, 0);
+    for (Measured one : all) {
+      one.rounds.add(
+          new Round(
+              perSecond(threads, one, 1, seconds),
+              perSecond(threads, one, THREADS, seconds),
+              slowCommit.remove(0),
+              handOverMillis(threads, one)));
+    }
+  }
+
+  /** A delay before each flush stands for a network disk or a synchronous standby. */
+  private static void setCommitDelay(JdbcTemplate jdbc, int micros) throws InterruptedException {
+    jdbc.execute("ALTER SYSTEM SET commit_delay = " + micros);
+    jdbc.execute("SELECT pg_reload_conf()");
+    while (!Integer.toString(micros)
+        .equals(jdbc.queryForObject("SHOW commit_delay", String.class))) {
+      Thread.sleep(1);
     }
   }
 
   private static String line(Measured one) {
     return String.format(
         Locale.ROOT,
-        "| %s | %,.0f | %,.0f | %,.0f | %,.0f | %.1f |%n",
+        "| %s | %,.0f | %,.0f | %,.0f | %.1f |%n",
         one.lock.title,
         one.median(Round::alone),
-        one.median(Round::driverMicros),
-        one.median(Round::otherMicros),
         one.median(Round::together),
+        one.median(Round::slowCommit),
         one.median(Round::handOverMillis));
   }
 
-  /**
-   * The median of the ratios within each round, and their quartiles: the machine's speed varies.
-   */
+  /** Compares a lock with the best of some other locks, in each column. */
+  private static String ratios(
+      String title, List<Measured> all, DatabaseLock lock, List<DatabaseLock> others) {
+    Measured own = all.stream().filter(one -> one.lock == lock).findAny().orElseThrow();
+    List<Measured> rivals = all.stream().filter(one -> others.contains(one.lock)).toList();
+    return String.format(
+        Locale.ROOT,
+        "| **%s** | %s | %s | %s | %s |%n",
+        title,
+        ratio(own, rivals, Round::alone, Comparator.naturalOrder()),
+        ratio(own, rivals, Round::together, Comparator.naturalOrder()),
+        ratio(own, rivals, Round::slowCommit, Comparator.naturalOrder()),
+        ratio(own, rivals, Round::handOverMillis, Comparator.reverseOrder()));
+  }
+
+  /** The machine's speed varies, so this returns the median and quartiles of each round's ratio. */
   private static String ratio(
-      List<Measured> all, ToDoubleFunction<Round> figure, Comparator<Double> better) {
-    List<Round> tenure =
-        all.stream().filter(one -> one.lock == DatabaseLock.TENURE).findAny().orElseThrow().rounds;
+      Measured own,
+      List<Measured> rivals,
+      ToDoubleFunction<Round> figure,
+      Comparator<Double> better) {
+    List<Round> tenure = own.rounds;
     List<Round> best =
-        all.stream()
-            .filter(one -> DatabaseLock.PEERS.contains(one.lock))
+        rivals.stream()
             .max(Comparator.comparing(one -> one.median(figure), better))
             .orElseThrow()
             .rounds;

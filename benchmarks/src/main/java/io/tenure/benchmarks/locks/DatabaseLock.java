@@ -8,6 +8,7 @@ import com.github.kagkarlsson.scheduler.jdbc.JdbcTaskRepository;
 import com.github.kagkarlsson.scheduler.task.Execution;
 import com.github.kagkarlsson.scheduler.task.helper.OneTimeTask;
 import com.github.kagkarlsson.scheduler.task.helper.Tasks;
+import com.zaxxer.hikari.HikariDataSource;
 import io.tenure.CoordinationClient;
 import io.tenure.postgres.PostgresBackend;
 import java.sql.Connection;
@@ -20,8 +21,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Function;
 import javax.sql.DataSource;
@@ -36,13 +35,13 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 /** The locks in PostgreSQL that are compared. */
 enum DatabaseLock {
   ADVISORY("`pg_advisory_lock`", DatabaseLock::advisory),
-  RAW("INSERT + DELETE", DatabaseLock::raw),
-  ORDERED("… under a queue's lock", DatabaseLock::ordered),
-  HANDED_OVER("… and on another thread", pool -> onOtherThreads(ordered(pool))),
+  RAW("INSERT + DELETE", DatabaseLock::insertAndDelete),
   SHEDLOCK("ShedLock", DatabaseLock::shedLock),
   SPRING("Spring Integration", DatabaseLock::spring),
   DB_SCHEDULER("db-scheduler", DatabaseLock::dbScheduler),
-  TENURE("Tenure", DatabaseLock::tenure);
+  TENURE("Tenure, `using(pool)`", pool -> tenure(PostgresBackend.using(pool))),
+  TENURE_OWN(
+      "Tenure, `connect(address)`", pool -> tenure(PostgresBackend.connect(pool.getJdbcUrl())));
 
   /** The libraries that Tenure is compared with. The others show what is possible. */
   static final List<DatabaseLock> PEERS = List.of(SHEDLOCK, SPRING, DB_SCHEDULER);
@@ -66,7 +65,7 @@ enum DatabaseLock {
         last_failure timestamptz, PRIMARY KEY (task_name, task_instance))""";
 
   final String title;
-  final Function<DataSource, Client> client;
+  final Function<HikariDataSource, Client> client;
 
   /** One replica. Thread-safe. */
   interface Client extends AutoCloseable {
@@ -77,7 +76,7 @@ enum DatabaseLock {
     default void close() {}
   }
 
-  DatabaseLock(String title, Function<DataSource, Client> client) {
+  DatabaseLock(String title, Function<HikariDataSource, Client> client) {
     this.title = title;
     this.client = client;
   }
@@ -91,20 +90,11 @@ enum DatabaseLock {
     return found.get();
   }
 
-  /** Runs statements whose parameters are all the name, and returns how many rows they changed. */
+  /** Runs a statement whose parameter is the name, and returns how many rows it changed. */
   private static int execute(Connection connection, String sql, String name) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      int parameter = 0;
-      for (int at = sql.indexOf('?'); at >= 0; at = sql.indexOf('?', at + 1)) {
-        statement.setString(++parameter, name);
-      }
-      int changed = 0;
-      for (boolean hasRows = statement.execute();
-          hasRows || statement.getUpdateCount() >= 0;
-          hasRows = statement.getMoreResults()) {
-        changed += Math.max(0, statement.getUpdateCount());
-      }
-      return changed;
+      statement.setString(1, name);
+      return statement.execute() ? 0 : statement.getUpdateCount();
     }
   }
 
@@ -126,51 +116,12 @@ enum DatabaseLock {
     };
   }
 
-  private static Client raw(DataSource pool) {
-    return insertAndDelete(pool, "%s");
-  }
-
-  /** What any lock needs whose waiters are in order, before it reads or checks anything. */
-  private static Client ordered(DataSource pool) {
-    return insertAndDelete(
-        pool,
-        "BEGIN ISOLATION LEVEL READ COMMITTED; SELECT pg_advisory_xact_lock(1, hashtext(?)); %s;"
-            + " COMMIT");
-  }
-
-  /**
-   * A row is the lock.
-   *
-   * @param transaction has a gap for the statement; all parameters are the lock's name
-   */
-  private static Client insertAndDelete(DataSource pool, String transaction) {
-    String insert = transaction.formatted("INSERT INTO raw VALUES (?) ON CONFLICT DO NOTHING");
-    String delete = transaction.formatted("DELETE FROM raw WHERE name = ?");
+  /** A row is the lock. */
+  private static Client insertAndDelete(DataSource pool) {
+    String insert = "INSERT INTO raw VALUES (?) ON CONFLICT DO NOTHING";
     return name -> {
       poll(() -> Optional.of(execute(pool, insert, name)).filter(rows -> rows == 1));
-      return () -> execute(pool, delete, name);
-    };
-  }
-
-  /** What any lock needs whose calls can be interrupted, or can be asynchronous: JDBC blocks. */
-  private static Client onOtherThreads(Client blocking) {
-    ExecutorService threads = Executors.newCachedThreadPool();
-    return new Client() {
-      @Override
-      public AutoCloseable acquire(String name) throws Exception {
-        AutoCloseable held = threads.submit(() -> blocking.acquire(name)).get();
-        Callable<Boolean> release =
-            () -> {
-              held.close();
-              return true;
-            };
-        return () -> threads.submit(release).get();
-      }
-
-      @Override
-      public void close() {
-        threads.shutdown();
-      }
+      return () -> execute(pool, "DELETE FROM raw WHERE name = ?", name);
     };
   }
 
@@ -223,12 +174,9 @@ enum DatabaseLock {
     };
   }
 
-  private static Client tenure(DataSource pool) {
+  private static Client tenure(PostgresBackend backend) {
     CoordinationClient client =
-        CoordinationClient.builder(PostgresBackend.using(pool))
-            .leaseTtl(TTL)
-            .requestTimeout(TTL.dividedBy(3))
-            .build();
+        CoordinationClient.builder(backend).leaseTtl(TTL).requestTimeout(TTL.dividedBy(3)).build();
     return new Client() {
       @Override
       public AutoCloseable acquire(String name) throws InterruptedException {

@@ -14,7 +14,7 @@ class DatabaseComparisonTest {
     assertThat(
             DatabaseComparison.table(Options.parse("--warm-up=0", "--seconds=0", "--rounds=1"))
                 .lines())
-        .filteredOn(line -> line.matches("\\| .+( \\| [0-9,.]+){5} \\|"))
+        .filteredOn(line -> line.matches("\\| .+( \\| [0-9,.]+){4} \\|"))
         .hasSameSizeAs(DatabaseLock.values());
   }
 }

@@ -15,12 +15,10 @@ import java.util.concurrent.Future;
 
 /**
  * Measures how long there is no leader after a leader was stopped, killed or paused, and after the
- * leader of the store itself was killed: on clusters of three servers that it starts, with replicas
- * in separate processes. Prints a table.
+ * leader of the store itself was killed: on clusters that it starts, with replicas in separate
+ * processes. Prints a table.
  */
 public final class Availability {
-  private static final int SERVERS = 3;
-
   private final AvailabilityArguments arguments;
   private final PrintStream out;
   private final Cleanup cleanup;
@@ -73,9 +71,11 @@ public final class Availability {
     new Ledger(server.url(), server.password(), false).create();
     List<MeasuredStore> stores = new ArrayList<>();
     for (Stores kind : arguments.stores) {
-      StartedStore store = cleanup.add(kind.start(SERVERS));
-      for (Duration ttl : ttls(store.uri())) {
-        stores.add(new MeasuredStore(store, ttl, arguments.runs, server, cleanup, out));
+      for (ReplicatedStore store : kind.startReplicated()) {
+        cleanup.add(store);
+        for (Duration ttl : ttls(store.uri())) {
+          stores.add(new MeasuredStore(store, ttl, arguments.runs, server, cleanup, out));
+        }
       }
     }
     return stores;

@@ -2,6 +2,7 @@ package io.tenure.drills;
 
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -12,7 +13,7 @@ import picocli.CommandLine.Option;
     customSynopsis =
         "mvn -q -Pavailability -pl verification/drills -am package -Davailability.args=\"OPTIONS\"",
     description = {
-      "%nTwo replicas take part in an election on a cluster of three servers. The program stops,"
+      "%nTwo replicas take part in an election on a cluster of the store. The program stops,"
           + " kills and freezes the leader, and measures the time until the other replica leads."
           + " Then it kills the leader of the store itself, and measures how long the replicas"
           + " have no leader, how long no free name is granted, and how long a pending acquire"
@@ -27,8 +28,10 @@ final class AvailabilityArguments extends Arguments {
       names = "--stores",
       paramLabel = "NAME",
       split = ",",
-      description = "The stores to measure: etcd, consul or zookeeper. The default is all three.")
-  Set<Stores> stores = new LinkedHashSet<>(Stores.clusters());
+      description =
+          "The stores to measure: etcd, consul, zookeeper, postgresql or kubernetes. The default"
+              + " is all five.")
+  Set<Stores> stores = new LinkedHashSet<>(List.of(Stores.values()));
 
   @Option(
       names = "--runs",
@@ -45,6 +48,11 @@ final class AvailabilityArguments extends Arguments {
       description =
           "The TTLs to measure, such as 8s. The default is each store's minimum and default TTL.")
   Set<Duration> ttls = new LinkedHashSet<>();
+
+  @Override
+  Stores store(String name) {
+    return Stores.startable(name);
+  }
 
   /**
    * Reads the arguments.

@@ -5,6 +5,7 @@ import io.tenure.testkit.chaos.ChaosReport;
 import io.tenure.testkit.chaos.ChaosRun;
 import io.tenure.testkit.server.Isolation;
 import io.tenure.testkit.server.NodeNetwork;
+import io.tenure.testkit.server.PgBouncer;
 import io.tenure.testkit.server.Store;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -32,6 +33,9 @@ public final class Chaos {
     if (!Isolation.isInside()) {
       // Packages must be downloaded before the process is isolated from the network.
       arguments.stores().forEach(store -> ChaosRun.servers(store).fetch());
+      if (arguments.stores().contains(Store.POSTGRESQL)) {
+        PgBouncer.fetch();
+      }
       return Isolation.run(Chaos.class, args) == 0;
     }
     return runInside(arguments, out);

@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 
 /** The command line of the chaos test. */
 @Command(
-    header = "Injects faults into clusters of three nodes.%n",
+    header = "Injects faults into a cluster of each store.%n",
     customSynopsis = "mvn -q -Pchaos -pl verification/drills -am package -Dchaos.args=\"OPTIONS\"",
     description = {
       "%nFour client processes compete for locks and elections. They write to one resource that"
@@ -31,8 +31,8 @@ final class ChaosArguments extends Arguments {
       paramLabel = "NAME",
       split = ",",
       description =
-          "The stores to test one after the other: etcd, consul or zookeeper. The default is all"
-              + " three.")
+          "The stores to test one after the other: etcd, consul, zookeeper or postgresql. The"
+              + " default is all four.")
   private Set<Stores> stores = new LinkedHashSet<>(Stores.clusters());
 
   @Option(

@@ -3,7 +3,6 @@ package io.tenure.drills;
 import io.tenure.CoordinationClient;
 import io.tenure.CoordinationException;
 import io.tenure.spi.Traits;
-import io.tenure.testkit.server.StoreServer;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -20,7 +19,7 @@ final class MeasuredStore {
 
   private static final int RUNS_PER_LONG_RUN = 4;
 
-  private final StartedStore store;
+  private final ReplicatedStore store;
   private final String name;
   private final Duration ttl;
   private final Duration patience;
@@ -33,7 +32,7 @@ final class MeasuredStore {
   private Optional<String> failure = Optional.empty();
 
   MeasuredStore(
-      StartedStore store,
+      ReplicatedStore store,
       Duration ttl,
       int runs,
       LedgerServer ledger,
@@ -46,7 +45,7 @@ final class MeasuredStore {
     this.cleanup = cleanup;
     this.out = out;
     Traits traits = Stores.connect(store.uri()).traits();
-    name = traits.store();
+    name = traits.store() + store.variant();
     patience = traits.worstExpiry(ttl).plus(MACHINE);
   }
 
@@ -108,13 +107,13 @@ final class MeasuredStore {
 
   private Duration killLeader(List<AcquireProbe.Answer> answers)
       throws IOException, InterruptedException {
-    try (StartedStore own = cleanup.add(store.another());
+    try (ReplicatedStore own = cleanup.add(store.another());
         ReplicaPair replicas = startPair(own.uri());
         CoordinationClient another = client(own.uri())) {
       another.lock("before").acquire().close();
-      StoreServer victim = own.leader();
-      TimedReport killed = replicas.note(Report.of(Report.What.KILLED, victim));
-      victim.kill();
+      Runnable killer = own.leaderKiller();
+      TimedReport killed = replicas.note(Report.of(Report.What.KILLED, "the store's leader"));
+      killer.run();
       answers.add(AcquireProbe.since(killed.atNanos(), another, patience));
       return replicas.outageSince(killed);
     }

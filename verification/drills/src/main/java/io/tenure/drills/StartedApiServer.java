@@ -6,12 +6,15 @@ import io.tenure.testkit.server.KubernetesServer;
 record StartedApiServer(KubernetesServer server, String uri) implements RunningStore {
   static StartedApiServer start() {
     try {
-      KubernetesServer server = KubernetesServer.launch();
-      return new StartedApiServer(
-          server, Stores.KUBERNETES.uri("127.0.0.1:" + server.proxy("default")));
+      return of(KubernetesServer.launch());
     } catch (IllegalStateException e) {
       throw new DrillFailure(String.valueOf(e.getMessage()), e);
     }
+  }
+
+  static StartedApiServer of(KubernetesServer server) {
+    return new StartedApiServer(
+        server, Stores.KUBERNETES.uri("127.0.0.1:" + server.proxy("default")));
   }
 
   @Override

@@ -2,11 +2,10 @@ package io.tenure.drills;
 
 import io.tenure.testkit.server.ServerSetup;
 import io.tenure.testkit.server.StoreCluster;
-import io.tenure.testkit.server.StoreServer;
 import java.util.function.Supplier;
 
 /** One server or a cluster, in separate processes, started like those of the tests. */
-final class StartedStore implements RunningStore {
+final class StartedStore implements ReplicatedStore {
   private final Stores kind;
   private final StoreCluster cluster;
 
@@ -35,14 +34,14 @@ final class StartedStore implements RunningStore {
     return cluster.nodes().get(0).description();
   }
 
-  /** Starts another one like it. */
-  StartedStore another() {
+  @Override
+  public ReplicatedStore another() {
     return kind.start(cluster.nodes().size());
   }
 
-  /** Returns the server that leads. */
-  StoreServer leader() {
-    return cluster.leader();
+  @Override
+  public Runnable leaderKiller() {
+    return cluster.leader()::kill;
   }
 
   @Override

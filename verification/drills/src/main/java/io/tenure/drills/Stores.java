@@ -6,8 +6,6 @@ import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreAddress;
 import io.tenure.testkit.server.ServerSetup;
 import io.tenure.testkit.server.Servers;
-import io.tenure.testkit.server.Store;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
@@ -22,6 +20,8 @@ enum Stores {
 
   /** An API server in front of an etcd. */
   KUBERNETES(Servers::etcd);
+
+  private static final int QUORUM_SIZE = 3;
 
   private final Supplier<ServerSetup> servers;
 
@@ -60,11 +60,9 @@ enum Stores {
     return named(name, List.of(values()));
   }
 
-  /** Those that can be started as a cluster. */
+  /** Returns the stores that the chaos test can disturb. */
   static List<Stores> clusters() {
-    return Arrays.stream(values())
-        .filter(kind -> kind != KUBERNETES && Store.valueOf(kind.name()).electsLeader())
-        .toList();
+    return List.of(ETCD, CONSUL, ZOOKEEPER, POSTGRESQL);
   }
 
   /**
@@ -98,6 +96,15 @@ enum Stores {
    */
   StartedStore start(int size) {
     return StartedStore.start(this, servers, size);
+  }
+
+  /** Starts each setup of this store whose availability is measured. */
+  List<ReplicatedStore> startReplicated() {
+    return switch (this) {
+      case POSTGRESQL -> List.of(StartedDatabase.start(false), StartedDatabase.start(true));
+      case KUBERNETES -> List.of(StartedControlPlane.start(QUORUM_SIZE));
+      default -> List.of(start(QUORUM_SIZE));
+    };
   }
 
   /** Starts a single server, like {@link #start(int)}. */

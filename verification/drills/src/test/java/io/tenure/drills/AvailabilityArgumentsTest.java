@@ -12,7 +12,7 @@ final class AvailabilityArgumentsTest {
   @Test
   void withoutArgumentsEveryStoreIsMeasuredTwentyTimes() {
     AvailabilityArguments arguments = AvailabilityArguments.parse();
-    assertThat(arguments.stores).containsExactly(Stores.ETCD, Stores.CONSUL, Stores.ZOOKEEPER);
+    assertThat(arguments.stores).containsExactly(Stores.values());
     assertThat(arguments.runs).isEqualTo(20);
     assertThat(arguments.ttls).isEmpty();
     assertThat(arguments.help).isFalse();
@@ -36,7 +36,6 @@ final class AvailabilityArgumentsTest {
       textBlock =
           """
           --stores memory | can be started here is one of etcd, consul, zookeeper
-          --stores postgresql | can be started here is one of etcd, consul, zookeeper, but
           --runs 0        | the number of runs is 1 to 9999
           --runs many     | is not an int
           --ttl 4         | a duration must be a number and a unit

@@ -21,17 +21,6 @@ public final class ElectorComparison {
     try (KubernetesServer server = KubernetesServer.launch()) {
       int port = server.proxy(Elector.NAMESPACE);
       System.out.println(server.description());
-      // The official client creates it without its kind, which a custom resource must have.
-      server.send(
-          "POST",
-          "/apis/coordination.k8s.io/v1/namespaces/default/leases",
-          "application/yaml",
-          """
-          apiVersion: coordination.k8s.io/v1
-          kind: Lease
-          metadata: { name: official }
-          spec: { holderIdentity: nobody, leaseDurationSeconds: 1, leaseTransitions: 0 }
-          """);
       for (Elector elector : List.of(Elector.OFFICIAL, Elector.FABRIC8, Elector.TENURE)) {
         try (Election election = new Election(elector, port)) {
           print(elector + " resigns", HANDOVERS, election::resign);

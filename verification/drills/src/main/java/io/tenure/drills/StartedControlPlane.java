@@ -1,0 +1,43 @@
+package io.tenure.drills;
+
+import io.tenure.testkit.server.KubernetesServer;
+import io.tenure.testkit.server.Servers;
+import io.tenure.testkit.server.StoreCluster;
+
+/** A Kubernetes API server on three members of etcd, reached as through {@code kubectl proxy}. */
+record StartedControlPlane(StoreCluster etcd, StartedApiServer api) implements ReplicatedStore {
+  static StartedControlPlane start(int members) {
+    try {
+      StoreCluster etcd = Servers.etcd().processes().startCluster(members);
+      return new StartedControlPlane(etcd, StartedApiServer.of(KubernetesServer.launchOnAll(etcd)));
+    } catch (IllegalStateException e) {
+      throw new DrillFailure(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public String uri() {
+    return api.uri();
+  }
+
+  @Override
+  public String description() {
+    return api.description();
+  }
+
+  @Override
+  public ReplicatedStore another() {
+    return start(etcd.nodes().size());
+  }
+
+  @Override
+  public Runnable leaderKiller() {
+    return etcd.leader()::kill;
+  }
+
+  @Override
+  public void close() {
+    api.close();
+    etcd.close();
+  }
+}
