@@ -151,6 +151,8 @@ final class Cluster implements AutoCloseable {
         .lines()
         .filter(line -> line.startsWith("apiserver_longrunning_requests{"))
         .filter(line -> line.contains("resource=\"leases\"") && line.contains("verb=\"WATCH\""))
+        // The server watches a namespace of Leases itself. Tenure watches a single Lease.
+        .filter(line -> line.contains("scope=\"resource\""))
         .mapToInt(line -> (int) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
         .sum();
   }

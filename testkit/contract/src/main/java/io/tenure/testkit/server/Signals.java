@@ -40,9 +40,15 @@ final class Signals {
         () -> states(child.pid()).allMatch(state -> state == 'Z'));
   }
 
-  /** Resumes a paused process. */
+  /** Resumes a paused process, unless it has ended. */
   static void resume(long pid) {
-    send("CONT", pid);
+    try {
+      send("CONT", pid);
+    } catch (IllegalStateException e) {
+      if (ProcessHandle.of(pid).isPresent()) {
+        throw e;
+      }
+    }
   }
 
   /** Sends a signal that needs no confirmation. */
