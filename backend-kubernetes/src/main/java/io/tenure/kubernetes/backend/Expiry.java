@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.toSet;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tenure.Subscription;
 import io.tenure.internal.kubernetes.Json;
+import io.tenure.internal.support.Causes;
 import io.tenure.internal.support.ExpiryRule;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.StoreException;
@@ -307,7 +308,7 @@ final class Expiry {
   /** An outage is reported by the renewals, but a right that was taken away only here. */
   private static boolean failed(Throwable error) {
     if (ErrorMapper.unwrap(error) instanceof StoreException e && e.outcome() == Outcome.REFUSED) {
-      log.warn("the sessions of dead clients cannot be ended: {}", String.valueOf(e.getMessage()));
+      log.warn("the sessions of dead clients cannot be ended: {}", Causes.message(e));
     } else {
       log.debug("the sessions of others cannot be checked; trying again", error);
     }

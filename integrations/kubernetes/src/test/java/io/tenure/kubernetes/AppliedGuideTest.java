@@ -5,17 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
 import io.tenure.SingletonTask;
-import io.tenure.kubernetes.backend.KubernetesBackend;
+import io.tenure.inmemory.InMemoryBackend;
+import io.tenure.spi.PemFiles;
+import io.tenure.spi.StoreAccess;
 import io.tenure.testkit.Eventually;
 import io.tenure.testkit.server.KubernetesServer;
 import io.tenure.testkit.server.NeedsStore;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,16 +36,12 @@ final class AppliedGuideTest {
   @AutoClose private final KubernetesServer server = KubernetesServer.launch();
 
   @Test
-  void aPodLeadsWithItsOwnPriorityLevelAndGetsTheTraffic(@TempDir Path account) throws Exception {
+  void thePodGetsTheTrafficAndItsLeaseRequestsHaveTheirOwnPriorityLevel(@TempDir Path account)
+      throws Exception {
     for (String document : KubernetesGuideTest.documents()) {
       apply(document);
     }
     mountGuidesAccount(account);
-    KubernetesBackend backend =
-        KubernetesBackend.builder("https://127.0.0.1:" + server.port())
-            .trust(account.resolve("ca.crt"))
-            .token(account.resolve("token"))
-            .build();
     Map<String, String> environment =
         Map.of(
             "KUBERNETES_SERVICE_HOST",
@@ -48,7 +50,7 @@ final class AppliedGuideTest {
             Integer.toString(server.port()));
     ApiServer api = ApiServer.inCluster(environment, account, Eventually.BOUND);
 
-    try (CoordinationClient client = CoordinationClient.create(backend)) {
+    try (CoordinationClient client = CoordinationClient.create(InMemoryBackend.create())) {
       SingletonTask.start(
           client.leaderLatch("reports"),
           new LeaderEndpoint(
@@ -56,12 +58,37 @@ final class AppliedGuideTest {
 
       eventually(() -> assertThat(send("GET", SLICE, "json", "")).contains("10.0.0.1"));
       eventually(
-          () ->
-              assertThat(send("GET", "/metrics", "json", ""))
-                  .contains(
-                      "apiserver_flowcontrol_dispatched_requests_total"
-                          + "{flow_schema=\"tenure\",priority_level=\"tenure\"}"));
+          () -> {
+            assertThat(listLeases(account).statusCode()).isEqualTo(200);
+            assertThat(send("GET", "/metrics", "json", ""))
+                .contains(
+                    "apiserver_flowcontrol_dispatched_requests_total"
+                        + "{flow_schema=\"tenure\",priority_level=\"tenure\"}");
+          });
     }
+  }
+
+  private HttpResponse<String> listLeases(Path account) throws Exception {
+    URI leases =
+        URI.create(
+            "https://127.0.0.1:"
+                + server.port()
+                + "/apis/coordination.k8s.io/v1/namespaces/default/leases");
+    StoreAccess access =
+        new StoreAccess() {
+          @Override
+          public Optional<Path> trust() {
+            return Optional.of(account.resolve("ca.crt"));
+          }
+        };
+    HttpRequest request =
+        HttpRequest.newBuilder(leases)
+            .header("Authorization", "Bearer " + Files.readString(account.resolve("token")))
+            .build();
+    return HttpClient.newBuilder()
+        .sslContext(PemFiles.context(access))
+        .build()
+        .send(request, HttpResponse.BodyHandlers.ofString());
   }
 
   private void apply(String document) throws IOException {

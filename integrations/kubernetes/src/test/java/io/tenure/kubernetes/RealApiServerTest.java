@@ -78,7 +78,7 @@ final class RealApiServerTest {
 
       eventually(() -> assertThat(slice()).contains("\"addresses\":[\"" + SECOND + "\"]"));
     }
-    assertThat(slice()).contains("\"endpoints\":[]");
+    assertThat(slice()).contains("\"kind\":\"EndpointSlice\"").doesNotContain(FIRST, SECOND);
   }
 
   @Test
@@ -127,7 +127,7 @@ final class RealApiServerTest {
     assertThatThrownBy(() -> endpoint(address).publish(new PausedLease(FencingToken.of(2)), ""))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("was answered with 422")
-        .hasMessageContaining("endpoints: ");
+        .hasMessageContainingAll("endpoints[0].addresses[0]: Invalid value", address);
   }
 
   @Test

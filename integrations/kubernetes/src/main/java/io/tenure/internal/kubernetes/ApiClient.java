@@ -1,5 +1,6 @@
 package io.tenure.internal.kubernetes;
 
+import io.tenure.internal.support.SettingText;
 import io.tenure.spi.DaemonThread;
 import io.tenure.spi.PemFiles;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -43,7 +43,7 @@ public final class ApiClient {
 
     /** The token that a file has at that moment. */
     static Token in(Path file) {
-      return () -> Files.readString(file).strip();
+      return () -> SettingText.credential(file).orElse("").strip();
     }
   }
 
