@@ -11,9 +11,11 @@ module io.tenure.core {
   exports io.tenure;
   exports io.tenure.spi;
   exports io.tenure.internal.support to
+      io.tenure.cli,
       io.tenure.kubernetes,
       io.tenure.kubernetes.backend,
-      io.tenure.postgres;
+      io.tenure.postgres,
+      io.tenure.spring;
 
   uses io.tenure.spi.StoreProvider;
 }

@@ -2,6 +2,7 @@ package io.tenure;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tenure.internal.execution.ApplicationThreads;
 import io.tenure.internal.execution.ClientConfig;
 import io.tenure.internal.execution.Identity;
 import io.tenure.internal.execution.JdkTimer;
@@ -9,9 +10,9 @@ import io.tenure.internal.execution.Names;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.StandardClient;
 import io.tenure.internal.session.Timing;
+import io.tenure.internal.support.SettingText;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;
-import io.tenure.spi.DaemonThread;
 import io.tenure.spi.Scheduler;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.Ticker;
@@ -27,7 +28,6 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +46,7 @@ public final class ClientBuilder {
   private @Nullable String candidate;
   private Map<String, String> metadata = Map.of();
   private Names names = new Names("default");
+  private Optional<String> namespaceWarning = Optional.empty();
   private final Timing timing = new Timing();
   private Optional<Executor> executor = Optional.empty();
   private @Nullable ThreadFactory threadFactory;
@@ -86,7 +87,9 @@ public final class ClientBuilder {
   }
 
   /**
-   * Sets the prefix of this client's keys in the store. Names are unique within it.
+   * Sets the prefix of this client's keys in the store. Names are unique within it. The text is
+   * used exactly as given. If it looks mistyped, for example because of a trailing space, the
+   * client warns in the log and in its health.
    *
    * @param namespace segments joined by '/', each like a lock's name; "default" by default
    * @return this builder
@@ -94,6 +97,7 @@ public final class ClientBuilder {
    */
   public ClientBuilder namespace(String namespace) {
     names = new Names(namespace);
+    namespaceWarning = SettingText.suspiciousName("the namespace", namespace);
     return this;
   }
 
@@ -154,7 +158,8 @@ public final class ClientBuilder {
    * <p>A callback may block, but must not wait for a future of the same client, nor for the end of
    * a latch or a task: they are completed by the same threads.
    *
-   * @param executor for example one of virtual threads; up to four daemon threads by default
+   * @param executor for example one of virtual threads; by default, up to four daemon threads for
+   *     grants and results, and four more for losses, timeouts and events
    * @return this builder
    */
   public ClientBuilder executor(Executor executor) {
@@ -231,7 +236,8 @@ public final class ClientBuilder {
   }
 
   /**
-   * Creates the client. Does no I/O.
+   * Creates the client. Does no I/O. The client's own threads for tasks and callbacks get the
+   * calling thread's context class loader.
    *
    * @return the client
    * @throws IllegalArgumentException if settings are out of the store's range or contradict each
@@ -258,13 +264,15 @@ public final class ClientBuilder {
             spec.renewEvery().toNanos(),
             spec.requestTimeout().toNanos(),
             executor,
-            threadFactory == null ? taskThreads(id) : threadFactory,
+            threadFactory == null ? ApplicationThreads.ofCaller(id).named("task") : threadFactory,
             lossPolicy,
             List.copyOf(eventListeners),
             ticker,
             clock,
             scheduler == null ? Scheduler.create("tenure-" + id + "-timer") : scheduler);
-    return new StandardClient(new QueueContext(config, traits, store));
+    StandardClient client = new StandardClient(new QueueContext(config, traits, store));
+    namespaceWarning.ifPresent(client::warnAboutSetup);
+    return client;
   }
 
   /**
@@ -274,12 +282,6 @@ public final class ClientBuilder {
    */
   ClientSpec spec(String id) {
     return timing.spec(id, backend.traits());
-  }
-
-  private static ThreadFactory taskThreads(String candidate) {
-    AtomicInteger number = new AtomicInteger();
-    return task ->
-        DaemonThread.of("tenure-" + candidate + "-task-" + number.incrementAndGet(), task);
   }
 
   private static String host() {

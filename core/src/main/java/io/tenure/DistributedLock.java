@@ -1,16 +1,24 @@
 package io.tenure;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A lock that at most one client of a namespace holds at a time, served in arrival order. {@link
- * #sharedBy} and {@link #shared} return views for several holders.
+ * A lock that at most one client of a namespace holds at a time. {@link #sharedBy} and {@link
+ * #shared} return views for several holders.
  *
  * <p>It is not a {@link java.util.concurrent.locks.Lock}: a lease can be lost, has a token, is not
- * bound to a thread, and is not reentrant (pass it on instead). Callers of one client that want the
- * same name queue up inside the client, in order, so that it has one entry in the store.
+ * bound to a thread, and is not reentrant (pass the lease on instead).
+ *
+ * <p>The callers of one client are served in the order of their arrival. Different clients take
+ * turns, so no caller starves. There is no global order: callers that wait behind their own client
+ * are not in the store yet, so a later caller of another client can pass them.
  *
  * <p>An uncontended acquire takes one round trip and one quorum write. Waiters use a watch and do
  * not poll. A waiter that gives up, for any reason, leaves the queue and is never granted the lock
@@ -19,6 +27,24 @@ import java.util.concurrent.CompletableFuture;
  * <p>Thread-safe. Obtained from {@link CoordinationClient#lock}; there is nothing to close.
  */
 public interface DistributedLock {
+  /**
+   * Work that runs under a lease, in the thread that has called {@link #withLease}.
+   *
+   * @param <T> the type of the result
+   * @param <X> the checked exception that the work may throw
+   */
+  @FunctionalInterface
+  interface Work<T extends @Nullable Object, X extends Exception> {
+    /**
+     * Does the work.
+     *
+     * @param lease the lease, with the token for guarded writes; the work need not close it
+     * @return the result, which may be null
+     * @throws X if the work fails
+     */
+    T run(Lease lease) throws X;
+  }
+
   /**
    * Returns the lock's name.
    *
@@ -70,8 +96,53 @@ public interface DistributedLock {
   Optional<Lease> tryAcquire(Duration timeout) throws InterruptedException;
 
   /**
-   * Waits for the lock without blocking the caller. Cancelling the future leaves the queue; if the
-   * lease was granted at that very moment it is released.
+   * Waits for the lock like {@link #acquire()}, runs the work, and releases the lease however the
+   * work ends. This does not guarantee that the lease is held until the work returns, so guard the
+   * work's writes with the token.
+   *
+   * @param work runs once, in the calling thread
+   * @param <T> the type of the result
+   * @param <X> the checked exception that the work may throw
+   * @return the work's result
+   * @throws InterruptedException if the thread is interrupted before the grant
+   * @throws X if the work throws it
+   */
+  default <T extends @Nullable Object, X extends Exception> T withLease(Work<T, X> work)
+      throws InterruptedException, X {
+    requireNonNull(work, "work");
+    try (Lease lease = acquire()) {
+      return work.run(lease);
+    }
+  }
+
+  /**
+   * Waits for the lock without blocking the caller, starts the work, and releases the lease when
+   * the work's stage has completed or the work has thrown.
+   *
+   * <p>To give up, cancel the returned future or call {@code orTimeout} on it. Before the grant,
+   * that withdraws the request, and the work never starts. After the grant, the work is not
+   * cancelled, and the lease is released only when the work's stage has completed.
+   *
+   * @param work called once at most, on the client's executor. Its stage must not complete before
+   *     the work has ended
+   * @param <T> the type of the result
+   * @return the outcome of the work, after the release; fails like {@link #acquire()}
+   */
+  default <T extends @Nullable Object> CompletableFuture<T> withLeaseAsync(
+      Function<? super Lease, ? extends CompletionStage<T>> work) {
+    requireNonNull(work, "work");
+    return ScopedWork.start(acquireAsync(), work);
+  }
+
+  /**
+   * Waits for the lock without blocking the caller. Cancelling the returned future leaves the
+   * queue; if the lease was granted at that very moment, it is released. If the lease ends before
+   * the executor delivers it, the call waits for the lock again.
+   *
+   * <p><b>Prefer {@link #withLeaseAsync}.</b> A timeout or a cancellation of a <em>derived</em>
+   * stage, as in {@code acquireAsync().thenAccept(work).orTimeout(…)}, does not reach this future.
+   * The lock is then granted, nobody closes the lease, and it stays held until the client closes.
+   * Reactor's {@code usingWhen} and Kotlin's {@code await()} can drop a lease in the same way.
    *
    * @return the lease, completed on the client's executor; fails like {@link #acquire()}
    */
@@ -100,9 +171,9 @@ public interface DistributedLock {
    *
    * <p><b>The holders do not fence each other.</b> Their tokens are {@linkplain
    * FencingToken#isShared shared}: a resource can refuse a former holder after an exclusive one
-   * only. Waiters are served in their order of arrival, and every acquisition takes a permit, also
-   * of the same client. If views of one lock disagree on the number, the smallest one among the
-   * holders and waiters ahead applies; {@link CoordinationClient#lock} itself counts as 1.
+   * only. Every acquisition takes a permit, even if the same client already has a permit. If views
+   * of one lock disagree on the number, the smallest one among the holders and waiters ahead
+   * applies; {@link CoordinationClient#lock} itself counts as 1.
    *
    * @param holders how many leases there are at most, 1 to 9,999,999; 1 makes them exclusive
    * @return the view; other views of the same lock compete with it

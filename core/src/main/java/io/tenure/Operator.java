@@ -340,7 +340,7 @@ public final class Operator implements AutoCloseable {
     try {
       return await(request);
     } catch (StoreException e) {
-      if (e.outcome() == Outcome.REFUSED) {
+      if (Failures.isRefusal(e)) {
         throw e;
       }
       // A read that was not answered has changed nothing.

@@ -23,7 +23,8 @@ import java.util.concurrent.CompletionStage;
  * <p>Work that ignores its interrupt continues while another process leads, and then only the
  * fencing token protects its data. Two runs of one task never overlap: until such work has
  * returned, this process resigns from each further term, reports {@link
- * CoordinationEvent.TaskStuck}, and lists the problem in {@link Health#problems()}.
+ * CoordinationEvent.TaskStuck}, and lists the problem in {@link Health#problems()}. The health also
+ * lists work that has failed three times in a row.
  */
 public interface SingletonTask extends AutoCloseable {
   /** The user's work. */
@@ -130,8 +131,9 @@ public interface SingletonTask extends AutoCloseable {
    * <p>The clocks of the hosts may differ by less than the interval. A replica whose clock is
    * further behind refuses to run, resigns, and lists the problem in {@link Health#problems()}.
    *
-   * <p>The state is in the {@linkplain Cells cells} {@code schedule:<election>} and {@code
-   * planned:<election>}. A run costs two reads and two writes of the store.
+   * <p>The state is in the {@linkplain Cells cells} {@code schedule:<election>}, {@code
+   * planned:<election>} and {@code upcoming:<election>}. A run costs two reads and two writes of
+   * the store, and every eighth run costs another write.
    *
    * @param latch a new candidacy, which this starts and {@link #close()} closes; its name has 246
    *     bytes at most
@@ -154,19 +156,21 @@ public interface SingletonTask extends AutoCloseable {
    * replica has passed, and while it moves until its work has stopped, for the latch's drain time
    * at most. It never has two owners, in the sense of every {@link Lease}.
    *
-   * <p>The replicas have the same number of shards each, or one more. When one joins or leaves,
-   * only the shards that have to move do, and each is released after its work has returned. Each
-   * shard has a thread and an entry in the store, but all share the client's session. The owner of
-   * shard 3 of 16 is the leader of the election {@code <name>/16/3}.
+   * <p>The replicas have the same number of shards each, or one more. The remainders of several
+   * tasks are spread over the replicas. When a replica joins or leaves, only the shards move that
+   * have to, and each is released after its work has returned. A shard whose work ignores its
+   * interrupt does not run in the same process again until that work has returned. Each shard has a
+   * thread and an entry in the store, but all share the client's session. The owner of shard 3 of
+   * 16 is the leader of the election {@code <name>/16/3}.
    *
    * @param latch a new candidacy, which is not started itself: it names the task, and has the drain
-   *     time and loss policy of each shard
+   *     time and loss policy of each shard. While its {@linkplain LeaderLatch#fitness fitness} is
+   *     0, this replica has no shards; all other values count the same
    * @param shards 1 to 4,096; replicas with another number are another task
    * @param work the work of one shard
    * @return the running task; {@link #close()} stops the work, and the others take over its shards
-   * @throws IllegalArgumentException if the latch is not this library's own or has a fitness
-   *     function, the number of shards is out of range, or the name or the client's metadata are
-   *     too long
+   * @throws IllegalArgumentException if the latch is not this library's own, the number of shards
+   *     is out of range, or the name or the client's metadata are too long
    * @throws IllegalStateException if the latch was started already
    * @throws ClientClosedException if the client is closed
    */

@@ -80,20 +80,18 @@ public class Context {
   public <T> void deliver(String where, CompletableFuture<T> internal, CompletableFuture<T> users) {
     Stages.whenOver(
         internal,
-        (value, error) ->
-            dispatcher.execute(
-                where,
-                () -> {
-                  if (error == null) {
-                    users.complete(value);
-                  } else {
-                    // An intermediate stage has wrapped the failure.
-                    users.completeExceptionally(
-                        error instanceof CompletionException && error.getCause() != null
-                            ? error.getCause()
-                            : error);
-                  }
-                }));
+        (value, error) -> {
+          if (error == null) {
+            dispatcher.execute(where, () -> users.complete(value));
+          } else {
+            // An intermediate stage may have wrapped the failure.
+            Throwable cause =
+                error instanceof CompletionException && error.getCause() != null
+                    ? error.getCause()
+                    : error;
+            dispatcher.report(where, () -> users.completeExceptionally(cause));
+          }
+        });
   }
 
   /**

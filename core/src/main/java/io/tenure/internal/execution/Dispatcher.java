@@ -2,7 +2,6 @@ package io.tenure.internal.execution;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tenure.spi.ClientLog;
-import io.tenure.spi.DaemonThread;
 import io.tenure.spi.Scheduler;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -15,7 +14,6 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,17 +24,25 @@ import org.jspecify.annotations.Nullable;
  * <p>The executor and the thread factory are user code as well, and may block. They are called in a
  * separate thread. If the executor rejects a callback, or runs it in the calling thread, the
  * callback runs on a fallback thread.
+ *
+ * <p>Without a user's executor there are two pools. Users do their work in the callbacks of grants,
+ * so {@linkplain #report reports} of losses and timeouts have threads of their own.
  */
 public final class Dispatcher implements AutoCloseable {
   private static final ClientLog log = ClientLog.of("io.tenure.Dispatcher");
   private static final int OWN_THREADS = 4;
   private static final long IDLE_SECONDS = 5;
 
-  private final Executor executor;
-  private final Optional<ThreadPoolExecutor> own;
+  private final Executor results;
+  private final Executor reports;
+
+  /** Empty if the user has set an executor. */
+  private final List<ThreadPoolExecutor> own;
+
   private final FallbackThread fallback;
   private final FallbackThread submitter;
   private final Executor userCode;
+  private final ApplicationThreads threads;
   private static final ThreadLocal<@Nullable Dispatcher> CALLING = new ThreadLocal<>();
   private static final ThreadLocal<@Nullable Object> CALLING_FOR = new ThreadLocal<>();
 
@@ -45,24 +51,24 @@ public final class Dispatcher implements AutoCloseable {
 
   private volatile BiConsumer<String, Throwable> onFailure = (where, cause) -> {};
 
-  /** Uses the given executor, without closing it, or a small pool of its own. */
+  /** Uses the given executor, without closing it, or two small pools of its own. */
   Dispatcher(String candidate, Optional<Executor> users, Scheduler scheduler) {
-    own =
-        users.isPresent()
-            ? Optional.empty()
-            : Optional.of(pool(threads("tenure-" + candidate + "-callback")));
-    executor = users.orElseGet(own::orElseThrow);
-    fallback =
-        new FallbackThread(threads("tenure-" + candidate + "-fallback"), IDLE_SECONDS, scheduler);
-    submitter =
-        new FallbackThread(threads("tenure-" + candidate + "-submit"), IDLE_SECONDS, scheduler);
+    threads = ApplicationThreads.ofCaller(candidate);
+    ThreadFactory callbacks = threads.named("callback");
+    own = users.isPresent() ? List.of() : List.of(pool(callbacks), pool(callbacks));
+    results = users.orElseGet(() -> own.get(0));
+    reports = users.orElseGet(() -> own.get(1));
+    fallback = new FallbackThread(threads.named("fallback"), IDLE_SECONDS, scheduler);
+    submitter = new FallbackThread(threads.named("submit"), IDLE_SECONDS, scheduler);
     userCode = scheduler.userCode(submitter);
   }
 
   /** Uses an executor, and the fallback thread for what that rejects. */
   Dispatcher(Executor users, FallbackThread fallback) {
-    this.own = Optional.empty();
-    this.executor = users;
+    this.threads = ApplicationThreads.ofCaller("");
+    this.own = List.of();
+    this.results = users;
+    this.reports = users;
     this.fallback = fallback;
     this.submitter = fallback;
     this.userCode = Runnable::run;
@@ -81,9 +87,9 @@ public final class Dispatcher implements AutoCloseable {
     return pool;
   }
 
-  private static ThreadFactory threads(String name) {
-    AtomicInteger number = new AtomicInteger();
-    return task -> DaemonThread.of(name + "-" + number.incrementAndGet(), task);
+  /** Returns a factory of threads for other code of the user. */
+  public ThreadFactory threads(String job) {
+    return threads.named(job);
   }
 
   /** Sets a listener for callbacks that throw. */
@@ -93,10 +99,19 @@ public final class Dispatcher implements AutoCloseable {
 
   /** Runs a call on the user's executor; successive calls may run concurrently. */
   public void execute(String where, Runnable call) {
-    if (own.isPresent()) {
-      submit(where, call);
+    dispatch(results, where, call);
+  }
+
+  /** Runs a call that reports a loss or a timeout, which must not wait for the user's work. */
+  public void report(String where, Runnable call) {
+    dispatch(reports, where, call);
+  }
+
+  private void dispatch(Executor executor, String where, Runnable call) {
+    if (own.isEmpty()) {
+      userCode.execute(() -> submit(executor, where, call));
     } else {
-      userCode.execute(() -> submit(where, call));
+      submit(executor, where, call);
     }
   }
 
@@ -105,9 +120,9 @@ public final class Dispatcher implements AutoCloseable {
     userCode.execute(call);
   }
 
-  private void submit(String where, Runnable call) {
+  private void submit(Executor executor, String where, Runnable call) {
     HandOver handOver = new HandOver(where, call);
-    if (own.filter(ThreadPoolExecutor::isShutdown).isPresent()) {
+    if (!own.isEmpty() && own.get(0).isShutdown()) {
       // The client is closed, but its futures must still complete.
       fallback.execute(handOver::callOnce);
       return;
@@ -235,10 +250,12 @@ public final class Dispatcher implements AutoCloseable {
   /** Runs pending calls and refuses new ones. */
   @Override
   public void close() {
-    own.ifPresent(ThreadPoolExecutor::shutdown);
+    own.forEach(ThreadPoolExecutor::shutdown);
     submitter.close();
     fallback.close();
   }
+
+  private record Call(Executor executor, Runnable work) {}
 
   /** Calls to one listener, in order and one at a time. */
   public final class Serial {
@@ -247,7 +264,7 @@ public final class Dispatcher implements AutoCloseable {
     private final Runnable exits;
 
     @GuardedBy("calls")
-    private final ArrayDeque<Runnable> calls = new ArrayDeque<>();
+    private final ArrayDeque<Call> calls = new ArrayDeque<>();
 
     @GuardedBy("calls")
     private boolean running;
@@ -261,7 +278,17 @@ public final class Dispatcher implements AutoCloseable {
       this.exits = exits;
     }
 
+    /** Adds a call in which the user may work for a long time. */
     public void execute(Runnable call) {
+      add(new Call(results, call));
+    }
+
+    /** Adds a call that waits only for the earlier calls of this queue, and for other reports. */
+    public void report(Runnable call) {
+      add(new Call(reports, call));
+    }
+
+    private void add(Call call) {
       synchronized (calls) {
         if (closed) {
           return;
@@ -272,20 +299,29 @@ public final class Dispatcher implements AutoCloseable {
         }
         running = true;
       }
-      Dispatcher.this.execute(where, () -> callFor(owner, this::drain, exits));
+      drainOn(call.executor());
     }
 
-    private void drain() {
-      for (Runnable call = next(); call != null; call = next()) {
-        Dispatcher.this.call(where, call);
+    private void drainOn(Executor executor) {
+      dispatch(executor, where, () -> callFor(owner, () -> drain(executor), exits));
+    }
+
+    private void drain(Executor executor) {
+      for (Call call = next(executor); call != null; call = next(executor)) {
+        if (call.executor() != executor) {
+          drainOn(call.executor());
+          return;
+        }
+        Dispatcher.this.call(where, call.work());
       }
     }
 
-    private @Nullable Runnable next() {
+    /** Returns the next call, and removes it only if it belongs to this executor. */
+    private @Nullable Call next(Executor executor) {
       synchronized (calls) {
-        Runnable call = calls.poll();
+        Call call = calls.peek();
         running = call != null;
-        return call;
+        return call != null && call.executor() == executor ? calls.remove() : call;
       }
     }
 
@@ -293,7 +329,7 @@ public final class Dispatcher implements AutoCloseable {
     public List<Runnable> close() {
       synchronized (calls) {
         closed = true;
-        List<Runnable> dropped = List.copyOf(calls);
+        List<Runnable> dropped = calls.stream().map(Call::work).toList();
         calls.clear();
         return dropped;
       }

@@ -3,6 +3,7 @@ package io.tenure.internal.execution;
 import io.tenure.BackendRefusedException;
 import io.tenure.CoordinationEvent;
 import io.tenure.LossReason;
+import io.tenure.internal.support.Causes;
 import io.tenure.spi.ClientLog;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -106,13 +107,13 @@ public final class EventLog {
           "{} failed, retrying in {}: {}",
           retrying.what(),
           Durations.format(retrying.pause()),
-          retrying.cause().toString());
+          Causes.describe(retrying.cause()));
     } else if (event instanceof CoordinationEvent.RenewalFailed failed) {
       log.warn(
           "session {}: renewal failed, {} left: {}",
           failed.session(),
           Durations.format(failed.remaining()),
-          failed.cause().toString());
+          Causes.describe(failed.cause()));
     } else if (event instanceof CoordinationEvent.TaskFailed failed) {
       log.error("task '{}' (token {}) threw", failed.name(), failed.token(), failed.cause());
     } else if (event instanceof CoordinationEvent.TaskReturned returned) {
@@ -138,13 +139,13 @@ public final class EventLog {
       log.error(
           "session {} and all its leases are lost: {}",
           lost.session(),
-          lost.cause().map(Throwable::getMessage).orElse("the store lost part of its history"));
+          lost.cause().map(Causes::message).orElse("the store lost part of its history"));
     } else if (event instanceof CoordinationEvent.SessionLost lost) {
       log.warn(
           "session {} lost: {}{}",
           lost.session(),
           lost.reason(),
-          lost.cause().map(cause -> ", " + cause.getMessage()).orElse(""));
+          lost.cause().map(cause -> ", " + Causes.message(cause)).orElse(""));
     } else if (event instanceof CoordinationEvent.RunsMissed missed) {
       log.warn(
           "'{}': {} due times since {} were missed; running for {}",
@@ -158,6 +159,12 @@ public final class EventLog {
           skipped.name(),
           skipped.due(),
           skipped.starts());
+    } else if (event instanceof CoordinationEvent.Unfit unfit && unfit.cause().isPresent()) {
+      log.warn(
+          "election '{}': {}: {}",
+          unfit.name(),
+          unfit.reason(),
+          Causes.message(unfit.cause().get()));
     } else if (event instanceof CoordinationEvent.RunInterrupted interrupted) {
       log.warn("{}", sentence(interrupted));
     } else if (event instanceof CoordinationEvent.Lost lost) {

@@ -90,7 +90,7 @@ public final class Events {
         waiting.decrementAndGet();
         dropped.incrementAndGet();
       } else {
-        serial.execute(() -> call(event));
+        serial.report(() -> call(event));
       }
     }
 

@@ -1,6 +1,7 @@
 package io.tenure.internal.execution;
 
 import io.tenure.Health;
+import io.tenure.internal.support.Causes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -114,7 +115,7 @@ public final class Needs {
               .formatted(
                   it.what(),
                   Durations.format(nowNanos - it.sinceNanos()),
-                  it.cause().getMessage()));
+                  Causes.message(it.cause())));
     }
     if (shown.size() > MAX_SENTENCES) {
       sentences.add("and " + (shown.size() - MAX_SENTENCES) + " more requests");

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *  1. QueuedLock starts a LockCall: one contender, one timeout, one future. An election's Candidacy
  *     starts its contenders in the same way.
  *  2. LocalQueues lets the contender wait while others of this client are ahead of it (enter), and
- *     then admits it to the store's queue (admit).
+ *     then admits it to the store's queue (passedLocalQueue).
  *  3. SessionKeeper provides the client's session, and opens it if there is none (live).
  *  4. QueueEntry creates the entry in the store (enqueue). RetryGate repeats that until the result
  *     is definite. For lockAll an EntryGroup has an entry for each name, and speaks for all of them.
@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  * is deleted while it waits, it enqueues a new one. The grant creates one {@link HeldLease}, and
  * the contender ends with it. Belongs to the lane.
  */
-public final class Contender implements SessionKeeper.User, EntryOwner {
+public final class Contender implements SessionKeeper.User, EntryOwner, LocalQueue.Member {
   /** The queues, without duplicates, and the conditions of the grant. */
   public record Terms(
       List<QueueName> queues, String name, String kind, long limitNanos, LossPolicy policy) {
@@ -135,7 +135,7 @@ public final class Contender implements SessionKeeper.User, EntryOwner {
 
   private @Nullable HeldLease lease;
   private long reenteredAtNanos;
-  private boolean admitted;
+  private byte passedQueues;
   private boolean entered;
   private boolean answered;
   private boolean left;
@@ -175,14 +175,22 @@ public final class Contender implements SessionKeeper.User, EntryOwner {
     context.localQueues.enter(this);
   }
 
-  /** Enters the store's queue, since no contender of this client blocks it any more. */
-  void admit() {
-    admitted = true;
-    enterStore();
+  @Override
+  public String kind() {
+    return terms.kind();
   }
 
+  @Override
+  public void passedLocalQueue() {
+    passedQueues++;
+    if (isAdmitted()) {
+      enterStore();
+    }
+  }
+
+  @Override
   public boolean isAdmitted() {
-    return admitted;
+    return passedQueues == terms.queues().size();
   }
 
   private void enterStore() {
@@ -254,6 +262,7 @@ public final class Contender implements SessionKeeper.User, EntryOwner {
     context.events.emit(
         new CoordinationEvent.Acquired(terms.recipe(), terms.name(), token, waited));
     listener.granted(held);
+    context.localQueues.granted(this, held.grantedAtNanos);
   }
 
   /** The lease has ended; empty means that it was released. Called once, in the lane. */
@@ -340,7 +349,8 @@ public final class Contender implements SessionKeeper.User, EntryOwner {
     }
   }
 
-  boolean isHolding() {
+  @Override
+  public boolean isHolding() {
     return lease != null;
   }
 
@@ -348,11 +358,12 @@ public final class Contender implements SessionKeeper.User, EntryOwner {
     return Optional.ofNullable(lease);
   }
 
+  @Override
   public long waitedNanos() {
     return context.ticker.read() - enteredAtNanos;
   }
 
-  /** Whether its enqueue was sent but not answered. */
+  @Override
   public boolean isUnanswered() {
     return entered && !answered;
   }

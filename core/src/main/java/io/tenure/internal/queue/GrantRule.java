@@ -2,8 +2,10 @@ package io.tenure.internal.queue;
 
 import io.tenure.spi.Entry;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /**
  * Decides which entries of a queue hold: one rule for all locks and elections.
@@ -26,6 +28,8 @@ public final class GrantRule {
   /** The longest kind has eight characters. */
   public static final int MAX_HOLDERS = 9_999_999;
 
+  private static final Pattern PERMITS = Pattern.compile("s[1-9][0-9]{0,6}");
+
   private GrantRule() {}
 
   /** The kind of an entry that tolerates a number of holders, itself included. */
@@ -34,7 +38,7 @@ public final class GrantRule {
   }
 
   /** An entry is granted when fewer entries are ahead of it than it and each of them tolerates. */
-  public static <T> boolean grants(String kind, List<T> ahead, Function<T, String> kindOf) {
+  public static <T> boolean grants(String kind, Collection<T> ahead, Function<T, String> kindOf) {
     int limit = limit(kind);
     for (T other : ahead) {
       limit = Math.min(limit, limit(kindOf.apply(other)));
@@ -71,6 +75,6 @@ public final class GrantRule {
     if (kind.equals(READER)) {
       return Integer.MAX_VALUE;
     }
-    return kind.matches("s[1-9][0-9]{0,6}") ? Integer.parseInt(kind.substring(1)) : 1;
+    return PERMITS.matcher(kind).matches() ? Integer.parseInt(kind.substring(1)) : 1;
   }
 }

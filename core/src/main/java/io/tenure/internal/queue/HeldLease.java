@@ -288,7 +288,7 @@ public final class HeldLease implements Lease {
     scope.lost(name(), token(), why);
     context.events.emit(
         new CoordinationEvent.Lost(terms.recipe(), name(), token(), why, heldFor()));
-    context.dispatcher.execute("Lease.lost", () -> loss().completed.complete(why));
+    context.dispatcher.report("Lease.lost", () -> loss().completed.complete(why));
     entry.contender.ended(this, Optional.of(why));
     return true;
   }

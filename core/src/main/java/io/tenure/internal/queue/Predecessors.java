@@ -2,12 +2,12 @@ package io.tenure.internal.queue;
 
 import io.tenure.internal.execution.Backoff;
 import io.tenure.internal.queue.EntryMachine.Input;
+import io.tenure.internal.session.Failures;
 import io.tenure.internal.session.RetryGate;
 import io.tenure.spi.Entry;
 import io.tenure.spi.QueueView;
 import io.tenure.spi.Scheduler;
 import io.tenure.spi.StoreException;
-import io.tenure.spi.StoreException.Outcome;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -117,7 +117,7 @@ final class Predecessors implements EntryWatch.Owner {
     Entry predecessor = departed && cause == null ? last : null;
     departed = false;
     Supplier<String> what = () -> entry.what() + ": read";
-    if (cause != null && cause.outcome() == Outcome.REFUSED) {
+    if (cause != null && Failures.isRefusal(cause)) {
       // The permission may be restored, and until then the entry is kept.
       context.needs.missing(this, what.get(), cause);
       recheck = context.retry(what.get(), refusals, cause, () -> entry.on(Input.OUTDATED));

@@ -10,7 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** All that the recipes of one client share: also its contenders, and what looks at queues. */
 public final class QueueContext extends SessionContext {
   public final QueueReader queueReader;
-  public final LocalQueues localQueues = new LocalQueues();
+  public final LocalQueues localQueues = new LocalQueues(ticker);
+  public final PlannedLoads plannedLoads = new PlannedLoads();
   public final LeakDetector leaks = new LeakDetector(this);
 
   /** How many leases are held; kept by their owners. */

@@ -12,6 +12,7 @@ import io.tenure.internal.session.LiveSession;
 import io.tenure.internal.session.LiveSession.SessionEntries;
 import io.tenure.internal.session.RetryGate;
 import io.tenure.internal.session.SessionKeeper.SessionCloser;
+import io.tenure.internal.support.Causes;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntrySpec;
@@ -560,7 +561,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
               + " is blocked by a released entry until session "
               + session
               + " ends: the store refuses the removal: "
-              + e.getMessage());
+              + Causes.message(e));
       if (refusals == null) {
         refusals = context.backoff();
         retirement =

@@ -162,7 +162,7 @@ public final class QueueObserver<T> implements ClientResource, Subscription {
             watch();
           }
         };
-    if (e.outcome() == Outcome.REFUSED) {
+    if (Failures.isRefusal(e)) {
       context.retry(what, backoff, e, again);
     } else {
       context.gate.retry(what, e, again);

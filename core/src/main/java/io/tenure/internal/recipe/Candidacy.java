@@ -12,6 +12,7 @@ import io.tenure.internal.queue.Contender;
 import io.tenure.internal.queue.GrantRule;
 import io.tenure.internal.queue.HeldLease;
 import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.support.Causes;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.Scheduler;
 import io.tenure.spi.StoreException;
@@ -144,6 +145,10 @@ final class Candidacy implements Contender.Listener {
     }
   }
 
+  boolean isUnfit() {
+    return !unfit.isEmpty();
+  }
+
   /** Enters the queue again at the end if it waits. */
   void leave() {
     if (contender != null) {
@@ -193,7 +198,7 @@ final class Candidacy implements Contender.Listener {
           .or(() -> Optional.of("it enters again after a pause"));
     }
     StoreException failure = contender.revision().isPresent() ? null : contender.failure();
-    return Optional.ofNullable(failure).map(Throwable::getMessage);
+    return Optional.ofNullable(failure).map(Causes::message);
   }
 
   @Override
@@ -206,7 +211,7 @@ final class Candidacy implements Contender.Listener {
 
   @Override
   public void refused(CoordinationException e) {
-    context.problems.refused(terms.what(), String.valueOf(e.getMessage()));
+    context.problems.refused(terms.what(), Causes.message(e));
     refusal = e;
   }
 

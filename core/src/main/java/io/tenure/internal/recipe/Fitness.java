@@ -8,7 +8,6 @@ import io.tenure.internal.execution.FallbackThread;
 import io.tenure.internal.execution.Identity;
 import io.tenure.internal.queue.Contender;
 import io.tenure.internal.queue.QueueContext;
-import io.tenure.spi.DaemonThread;
 import io.tenure.spi.Scheduler;
 import java.util.List;
 import java.util.Optional;
@@ -71,9 +70,8 @@ final class Fitness {
     this.candidacy = candidacy;
     this.function = function;
     this.terms = terms;
-    String name = "tenure-" + context.config.candidate() + "-fitness";
     this.thread =
-        new FallbackThread(task -> DaemonThread.of(name, task), IDLE_SECONDS, context.scheduler);
+        new FallbackThread(context.dispatcher.threads("fitness"), IDLE_SECONDS, context.scheduler);
     this.userCode = context.scheduler.userCode(thread);
   }
 
@@ -128,7 +126,7 @@ final class Fitness {
     if (!closed && !problem.equals(reason)) {
       context.events.emit(new CoordinationEvent.Unfit(terms.name(), reason, cause));
       exclude(reason);
-      latch.resignInLane();
+      latch.becameUnfit();
     }
   }
 

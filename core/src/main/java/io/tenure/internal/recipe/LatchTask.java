@@ -3,7 +3,6 @@ package io.tenure.internal.recipe;
 import static java.util.Objects.requireNonNull;
 
 import io.tenure.CoordinationEvent;
-import io.tenure.CoordinationException;
 import io.tenure.LeaderLatch;
 import io.tenure.LossReason;
 import io.tenure.SingletonTask;
@@ -15,12 +14,10 @@ import io.tenure.internal.recipe.TermListeners.TermListener;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.Scheduler;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a user's work in a new thread in each term of a latch. State belongs to the lane. */
@@ -38,6 +35,11 @@ public final class LatchTask implements SingletonTask, TermListener {
   private final CompletableFuture<Void> completion = new CompletableFuture<>();
   private final CompletionStage<Void> shownCompletion = completion.minimalCompletionStage();
   private final String problem = "task " + System.identityHashCode(this);
+  final FailureStreak failures;
+
+  /** Completes in the lane when the latch has ended and the work has returned. */
+  final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
   private @Nullable TaskTerm running;
   private @Nullable HeldLease next;
   private @Nullable Throwable failure;
@@ -53,6 +55,7 @@ public final class LatchTask implements SingletonTask, TermListener {
     this.ownsLatch = ownsLatch;
     this.onFailure = requireNonNull(onFailure, "onFailure");
     this.work = work;
+    this.failures = new FailureStreak(context, latch.name());
   }
 
   public static SingletonTask start(
@@ -70,7 +73,7 @@ public final class LatchTask implements SingletonTask, TermListener {
             + latch.getClass().getName());
   }
 
-  static SingletonTask run(QueuedLatch own, OnFailure onFailure, TaskTerm.Work work) {
+  static LatchTask run(QueuedLatch own, OnFailure onFailure, TaskTerm.Work work) {
     LatchTask task = new LatchTask(own, !own.isStarted(), onFailure, work);
     own.start();
     own.add(task);
@@ -117,6 +120,8 @@ public final class LatchTask implements SingletonTask, TermListener {
     HeldLease lease = term.lease;
     finished(term);
     context.events.emit(new CoordinationEvent.TaskFailed(lease.name(), lease.token(), cause));
+    failures.failed(cause, 0);
+    failures.endIfQuiet();
     switch (onFailure) {
       case RETRY ->
           context.after(
@@ -212,6 +217,7 @@ public final class LatchTask implements SingletonTask, TermListener {
     running = null;
     stopTimer.cancel();
     context.problems.clear(problem);
+    failures.endIfQuiet();
     term.done.complete(null);
     HeldLease following = next;
     next = null;
@@ -250,7 +256,7 @@ public final class LatchTask implements SingletonTask, TermListener {
 
   @Override
   public void close() {
-    CompletableFuture<Void> stopped = new CompletableFuture<>();
+    CompletableFuture<Void> returned = new CompletableFuture<>();
     context.lane.execute(
         () -> {
           closed = true;
@@ -260,7 +266,7 @@ public final class LatchTask implements SingletonTask, TermListener {
               .whenComplete(
                   (done, error) -> {
                     latch.remove(this);
-                    stopped.complete(null);
+                    returned.complete(null);
                   });
         });
     if (ownsLatch) {
@@ -272,7 +278,7 @@ public final class LatchTask implements SingletonTask, TermListener {
       return;
     }
     try {
-      if (!context.awaitEnd(stopped, latch.drainBoundNanos())) {
+      if (!context.awaitEnd(returned, latch.drainBoundNanos())) {
         log.warn("task '{}': closed, but its work has not stopped", latch.name());
       }
     } catch (InterruptedException e) {
@@ -281,6 +287,8 @@ public final class LatchTask implements SingletonTask, TermListener {
   }
 
   private void complete() {
+    failures.end();
+    stopped.complete(null);
     Throwable cause = failure;
     context.dispatcher.execute(
         "SingletonTask.completion",
@@ -301,197 +309,5 @@ public final class LatchTask implements SingletonTask, TermListener {
   @Override
   public boolean awaitCompletion(Duration timeout) throws InterruptedException {
     return context.await(completion, Durations.nanos(timeout));
-  }
-
-  /** Runs the work of one term in its own thread. */
-  static final class TaskTerm {
-    /** What a term runs. */
-    interface Work {
-      void run(TaskTerm term) throws Exception;
-
-      /**
-       * Whether it is doing something that ends by itself, and is not to be interrupted at once.
-       */
-      default boolean isFinishing() {
-        return false;
-      }
-    }
-
-    /** Exceptions can be their own causes. */
-    private static final int MAX_CAUSES = 20;
-
-    private final LatchTask task;
-    private final QueueContext context;
-    private final QueuedLatch latch;
-    private final SingletonTask.OnFailure onFailure;
-    private final Work work;
-    final HeldLease lease;
-    final long begunAtNanos;
-    final CompletableFuture<Void> done = new CompletableFuture<>();
-    volatile boolean stopping;
-    private volatile @Nullable Thread thread;
-    private boolean returnedEarly;
-
-    /** Whether the work still runs long after the term's end. Belongs to the lane. */
-    boolean stuck;
-
-    TaskTerm(
-        LatchTask task,
-        QueuedLatch latch,
-        SingletonTask.OnFailure onFailure,
-        Work work,
-        HeldLease lease) {
-      this.task = task;
-      this.context = latch.context();
-      this.latch = latch;
-      this.onFailure = onFailure;
-      this.work = work;
-      this.lease = lease;
-      this.begunAtNanos = context.ticker.read();
-    }
-
-    /** Calls the user's thread factory; not to be called in the lane. */
-    void start() {
-      requireNonNull(
-              context.config.threadFactory().newThread(this::run),
-              "the thread factory returned null")
-          .start();
-    }
-
-    /** Whether the work may go on for a while after an orderly end has begun. */
-    boolean isFinishing() {
-      return work.isFinishing();
-    }
-
-    /** Interrupts the work. If the thread has not started yet, it checks {@link #isOn} first. */
-    void interrupt() {
-      Thread worker = thread;
-      if (worker != null) {
-        worker.interrupt();
-      }
-    }
-
-    private void run() {
-      thread = Thread.currentThread();
-      context.dispatcher.callFor(
-          latch, this::runWhileOn, () -> context.lane.execute(() -> task.finished(this)));
-    }
-
-    private void runWhileOn() {
-      try {
-        Backoff backoff = context.backoff();
-        while (isOn() && !runOnce(backoff)) {
-          Thread.interrupted();
-        }
-      } finally {
-        worked();
-        context.lane.execute(
-            () -> {
-              task.finished(this);
-              if (returnedEarly) {
-                task.returned(this);
-              }
-            });
-      }
-    }
-
-    /** Whether the work is wanted: the lease is held, and no orderly end has begun. */
-    boolean isOn() {
-      return !stopping && lease.isHeld();
-    }
-
-    /** Runs the work; returns true if it need not run again in this term. */
-    private boolean runOnce(Backoff backoff) {
-      try {
-        work.run(this);
-        returnedEarly = isOn();
-        return true;
-      } catch (Throwable e) {
-        // Everything that a user's work throws, including errors, is reported and handled by the
-        // policy.
-        if (isOn()) {
-          report(e);
-          return failed(e, backoff);
-        }
-        endedBy("the work", e);
-        return true;
-      }
-    }
-
-    /** Reports what work threw while its lease is held. */
-    void report(Throwable e) {
-      context.events.emit(new CoordinationEvent.TaskFailed(lease.name(), lease.token(), e));
-      if (isStaleToken(e)) {
-        String sentence =
-            "'%s': a resource has seen a newer token than %s, but this lease is held, so the store was replaced or has lost data: stop the clients, run 'tenure generation raise', and start them again"
-                .formatted(lease.name(), lease.token());
-        context.problems.report(staleToken(), sentence);
-        log.error("{}", sentence);
-      }
-    }
-
-    private static boolean isStaleToken(Throwable e) {
-      return Stream.iterate(e, Objects::nonNull, Throwable::getCause)
-          .limit(MAX_CAUSES)
-          .anyMatch(cause -> cause instanceof CoordinationException own && own.isStaleToken());
-    }
-
-    private String staleToken() {
-      return "token of '" + lease.name() + "'";
-    }
-
-    /** The work has done something without a failure, or its term is over. */
-    void worked() {
-      context.problems.clear(staleToken());
-    }
-
-    /**
-     * Logs what work threw after its term: usually an interrupt, or that a late write was refused.
-     */
-    void endedBy(String what, Throwable e) {
-      if (e instanceof InterruptedException) {
-        log.debug("task '{}' (token {}): {} was interrupted", lease.name(), lease.token(), what);
-      } else {
-        log.info(
-            "task '{}' (token {}): {} ended with {}",
-            lease.name(),
-            lease.token(),
-            what,
-            e.toString());
-      }
-    }
-
-    private boolean failed(Throwable cause, Backoff backoff) {
-      switch (onFailure) {
-        case RETRY -> {
-          return !pause(backoff.nextNanos());
-        }
-        case RESIGN -> {
-          latch.resignAsync();
-          return true;
-        }
-        case FAIL -> {
-          task.fail(cause);
-          return true;
-        }
-      }
-      throw new IllegalStateException("no such policy: " + onFailure);
-    }
-
-    /** Returns false if the term ended meanwhile. */
-    boolean pause(long nanos) {
-      // Clear an interrupt that the failed work has left, since it would end the pause. The end of
-      // the term is checked separately.
-      Thread.interrupted();
-      if (!isOn()) {
-        return false;
-      }
-      try {
-        context.await(new CompletableFuture<Void>(), nanos);
-        return true;
-      } catch (InterruptedException e) {
-        return isOn();
-      }
-    }
   }
 }

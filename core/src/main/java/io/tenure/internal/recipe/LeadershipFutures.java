@@ -17,6 +17,8 @@ import java.util.function.Supplier;
 
 /** The futures of callers that wait until a latch leads. */
 final class LeadershipFutures {
+  private static final String WHERE = "LeaderLatch.awaitAsync";
+
   private final QueueContext context;
   private final String what;
   private final Supplier<Optional<Lease>> present;
@@ -76,11 +78,32 @@ final class LeadershipFutures {
   }
 
   CompletableFuture<Lease> awaitAsync() {
-    CompletableFuture<Lease> future = add();
     CompletableFuture<Lease> users = new CompletableFuture<>();
-    context.deliver("LeaderLatch.awaitAsync", future, users);
-    Stages.whenOver(users, (lease, error) -> remove(future));
+    completeWhenLeading(users);
     return users;
+  }
+
+  private void completeWhenLeading(CompletableFuture<Lease> users) {
+    CompletableFuture<Lease> future = add();
+    Stages.whenOver(users, (lease, error) -> remove(future));
+    Stages.whenOver(
+        future,
+        (lease, error) -> {
+          if (error == null) {
+            context.dispatcher.execute(WHERE, () -> deliver(lease, users));
+          } else {
+            context.dispatcher.report(WHERE, () -> users.completeExceptionally(error));
+          }
+        });
+  }
+
+  /** The term may have ended while the executor was busy. */
+  private void deliver(Lease lease, CompletableFuture<Lease> users) {
+    if (lease.isHeld()) {
+      users.complete(lease);
+    } else {
+      completeWhenLeading(users);
+    }
   }
 
   private CompletableFuture<Lease> add() {

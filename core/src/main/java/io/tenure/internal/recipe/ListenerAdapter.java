@@ -45,7 +45,7 @@ final class ListenerAdapter implements TermListener {
 
   @Override
   public void ended(HeldLease lease, Optional<LossReason> loss) {
-    serial.execute(
+    serial.report(
         () -> {
           if (loss.isPresent()) {
             listener.lost(lease, loss.get());
@@ -83,7 +83,7 @@ final class ListenerAdapter implements TermListener {
           }
         };
     expected.put(notification, done);
-    serial.execute(notification);
+    serial.report(notification);
     return done;
   }
 

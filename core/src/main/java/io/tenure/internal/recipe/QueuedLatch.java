@@ -61,6 +61,7 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
   private volatile Phase phase = Phase.NEW;
   private final Candidacy candidacy;
   private volatile @Nullable HeldLease leading;
+  private volatile Runnable onUnfit = () -> {};
 
   /** The orderly end of the present term, if that has begun. */
   private @Nullable CompletableFuture<Void> resignation;
@@ -98,13 +99,34 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
     return context;
   }
 
-  /** A latch for another election with the same settings. */
+  /** Returns a latch for another election, with the same settings but no fitness function. */
   QueuedLatch named(String other) {
-    if (fitness != null) {
-      throw new IllegalArgumentException(
-          "shards are divided evenly, not by the fitness of " + what);
-    }
     return new QueuedLatch(context, other, policy, drainNanos, null);
+  }
+
+  /** Like {@link #named}, but the latch leaves while it is unfit. All fit candidates are equal. */
+  QueuedLatch memberOf(String other) {
+    IntSupplier function = fitness;
+    return function == null
+        ? named(other)
+        : new QueuedLatch(
+            context, other, policy, drainNanos, () -> Math.min(1, function.getAsInt()));
+  }
+
+  /** Sets what runs in the lane each time that this candidate becomes unfit. */
+  void onUnfit(Runnable action) {
+    onUnfit = action;
+  }
+
+  /** The fitness function has taken this candidate out of the election. */
+  void becameUnfit() {
+    resignInLane();
+    onUnfit.run();
+  }
+
+  /** Whether the fitness function keeps this candidate out. Called in the lane. */
+  boolean isUnfit() {
+    return candidacy.isUnfit();
   }
 
   /** The revision of this candidate's entry, if it is in the store's queue. Called in the lane. */

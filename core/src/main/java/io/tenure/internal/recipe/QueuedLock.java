@@ -3,7 +3,6 @@ package io.tenure.internal.recipe;
 import static java.util.Objects.requireNonNull;
 
 import io.tenure.Candidate;
-import io.tenure.CoordinationException;
 import io.tenure.DistributedLock;
 import io.tenure.Lease;
 import io.tenure.LossPolicy;
@@ -14,17 +13,13 @@ import io.tenure.internal.queue.GrantRule;
 import io.tenure.internal.queue.HeldLease;
 import io.tenure.internal.queue.LeakDetector;
 import io.tenure.internal.queue.QueueContext;
-import io.tenure.internal.session.Failures;
 import io.tenure.spi.QueueName;
-import io.tenure.spi.Scheduler;
-import io.tenure.spi.StoreException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A lock without state of its own: every call creates one {@link Contender} and a future. */
@@ -116,9 +111,9 @@ public final class QueuedLock implements DistributedLock {
   }
 
   private Optional<HeldLease> blockOnce(WaitTimeout timeout) throws InterruptedException {
-    // No user code is attached to this future, so it is completed directly in the lane.
-    CompletableFuture<Optional<HeldLease>> result = new CompletableFuture<>();
-    LockCall<?> call = begin(timeout, Function.identity(), result, Runnable::run);
+    LockCall call = new LockCall(context, terms, timeout);
+    CompletableFuture<Optional<HeldLease>> result = call.result;
+    context.lane.execute(call::begin);
     try {
       return context.await(result);
     } catch (InterruptedException e) {
@@ -159,25 +154,7 @@ public final class QueuedLock implements DistributedLock {
 
   private <T> CompletableFuture<T> start(WaitTimeout timeout, Function<Optional<Lease>, T> shape) {
     String caller = LeakDetector.caller(QueuedLock.class);
-    CompletableFuture<T> result = new CompletableFuture<>();
-    LockCall<?> call =
-        begin(
-            timeout,
-            lease -> shape.apply(lease.map(held -> context.leaks.handle(held, caller))),
-            result,
-            delivery -> context.dispatcher.execute("a lock's future", delivery));
-    Stages.whenOver(result, (value, error) -> context.lane.execute(call::abandon));
-    return result;
-  }
-
-  private <T> LockCall<T> begin(
-      WaitTimeout timeout,
-      Function<Optional<HeldLease>, T> shape,
-      CompletableFuture<T> result,
-      Consumer<Runnable> deliverer) {
-    LockCall<T> call = new LockCall<>(context, terms, timeout, shape, result, deliverer);
-    context.lane.execute(call::begin);
-    return call;
+    return AsyncAcquire.start(context, terms, timeout, shape, caller);
   }
 
   private WaitTimeout noWait() {
@@ -251,179 +228,5 @@ public final class QueuedLock implements DistributedLock {
   @Override
   public String toString() {
     return "DistributedLock[" + name() + "]";
-  }
-
-  /**
-   * One call that acquires a lock: a contender, its timeout, and the future that gets exactly one
-   * result. Belongs to the lane.
-   *
-   * @param <T> the type of the result: a lease, or an optional one
-   */
-  static final class LockCall<T> implements Contender.Listener {
-    private final QueueContext context;
-    private final WaitTimeout timeout;
-    private final Function<Optional<HeldLease>, T> shape;
-    private final CompletableFuture<T> result;
-    private final Consumer<Runnable> deliverer;
-    private final Contender contender;
-    private boolean settled;
-    private boolean awaitsExpiry;
-    private Scheduler.Cancellable timer = () -> {};
-
-    /**
-     * Prepares a call.
-     *
-     * @param result gets the outcome; if the caller has completed it before, for example by
-     *     cancelling, the lease is released
-     * @param deliverer completes it: directly if it is internal, by the dispatcher if users can
-     *     attach code to it
-     */
-    LockCall(
-        QueueContext context,
-        Contender.Terms terms,
-        WaitTimeout timeout,
-        Function<Optional<HeldLease>, T> shape,
-        CompletableFuture<T> result,
-        Consumer<Runnable> deliverer) {
-      this.context = context;
-      this.timeout = timeout;
-      this.shape = shape;
-      this.result = result;
-      this.deliverer = deliverer;
-      this.contender = new Contender(context, terms, this);
-    }
-
-    void begin() {
-      if (context.resources.isClosed()) {
-        settle(Failures.closed(what()));
-        return;
-      }
-      if (!timeout.waits() && context.localQueues.isBusy(contender.terms)) {
-        settle(Optional.empty());
-        return;
-      }
-      if (timeout != WaitTimeout.NONE) {
-        timer = context.after(timeout.nanos(), this::timeOut);
-      }
-      contender.enter();
-    }
-
-    private String what() {
-      return contender.terms.what();
-    }
-
-    private void timeOut() {
-      if (settled) {
-        return;
-      }
-      long waitedNanos = contender.waitedNanos();
-      StoreException failure = contender.failure();
-      boolean unanswered = contender.isUnanswered() && context.isOutage(timeout.nanos(), failure);
-      contender.leave();
-      if (unanswered) {
-        settle(Failures.unanswered(what(), waitedNanos, failure));
-      } else {
-        settle(Optional.empty());
-      }
-    }
-
-    /** The caller has given up, by cancelling or otherwise completing its future. */
-    void abandon() {
-      if (!settled) {
-        settled = true;
-        timer.cancel();
-        contender.leave();
-      }
-    }
-
-    @Override
-    public void granted(HeldLease granted) {
-      settled = true;
-      timer.cancel();
-      // This call refers to the caller's handle, and would keep it reachable: see LeakDetector.
-      contender.detach();
-      T value = shape.apply(Optional.of(granted));
-      deliverer.accept(
-          () -> {
-            if (!result.complete(value)) {
-              granted.release();
-            }
-          });
-    }
-
-    @Override
-    public boolean blocked() {
-      if (timeout.waits() || awaitsExpiry) {
-        return true;
-      }
-      long expiryNanos = 0;
-      for (QueueName queue : contender.terms.queues()) {
-        expiryNanos = Math.max(expiryNanos, context.store.pendingExpiry(queue).toNanos());
-      }
-      awaitsExpiry = expiryNanos > 0;
-      if (awaitsExpiry) {
-        timer.cancel();
-        timer = context.after(expiryNanos, this::timeOut);
-      } else {
-        settle(Optional.empty());
-      }
-      return awaitsExpiry;
-    }
-
-    @Override
-    public void refused(CoordinationException e) {
-      settle(e);
-    }
-
-    private void settle(Optional<HeldLease> none) {
-      T value = shape.apply(none);
-      settle(() -> result.complete(value));
-    }
-
-    private void settle(CoordinationException e) {
-      settle(() -> result.completeExceptionally(e));
-    }
-
-    private void settle(Runnable outcome) {
-      settled = true;
-      timer.cancel();
-      deliverer.accept(outcome);
-    }
-
-    @Override
-    public void clientClosing() {
-      if (!settled) {
-        contender.leave();
-        settle(Failures.closed(what()));
-      }
-    }
-  }
-
-  /**
-   * How long a call waits for a lock.
-   *
-   * @param waits false for a single attempt, which ends as soon as the store has answered
-   * @param nanos the remaining time, or the time limit for a single attempt; {@link Long#MAX_VALUE}
-   *     for no timeout
-   */
-  record WaitTimeout(boolean waits, long nanos) {
-    static final WaitTimeout NONE = new WaitTimeout(true, Long.MAX_VALUE);
-
-    static WaitTimeout noWait(long answerWithinNanos) {
-      return new WaitTimeout(false, answerWithinNanos);
-    }
-
-    static WaitTimeout of(long nanos) {
-      return new WaitTimeout(true, nanos);
-    }
-
-    /** The remaining timeout; zero for a single attempt. */
-    WaitTimeout after(long waitedNanos) {
-      return this == NONE ? this : new WaitTimeout(waits, waits ? nanos - waitedNanos : 0);
-    }
-
-    boolean isOver() {
-      return nanos <= 0;
-    }
   }
 }

@@ -2,7 +2,6 @@ package io.tenure.internal.recipe;
 
 import io.tenure.Schedule;
 import io.tenure.Versioned;
-import io.tenure.internal.recipe.ScheduledWork.ScheduleCell;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Duration;

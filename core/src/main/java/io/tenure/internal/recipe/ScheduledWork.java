@@ -2,31 +2,20 @@ package io.tenure.internal.recipe;
 
 import static java.util.Objects.requireNonNull;
 
-import io.tenure.CasResult;
-import io.tenure.Cells;
-import io.tenure.ClientClosedException;
 import io.tenure.CoordinationEvent;
-import io.tenure.CoordinationException;
-import io.tenure.EmptyCellException;
-import io.tenure.Expected;
 import io.tenure.LeaderLatch;
-import io.tenure.LeaseLostException;
 import io.tenure.Schedule;
 import io.tenure.SingletonTask;
 import io.tenure.Versioned;
-import io.tenure.internal.execution.Backoff;
 import io.tenure.internal.execution.Durations;
 import io.tenure.internal.execution.EventLog;
 import io.tenure.internal.queue.QueueContext;
-import io.tenure.internal.recipe.LatchTask.TaskTerm;
 import io.tenure.spi.ClientLog;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -87,6 +76,8 @@ public final class ScheduledWork implements TaskTerm.Work {
   public void run(TaskTerm term) {
     ScheduleCell cell = new ScheduleCell(context, term, ScheduleCell.RECORD);
     ScheduleCell changes = new ScheduleCell(context, term, ScheduleCell.CHANGES);
+    UpcomingCell upcoming =
+        new UpcomingCell(new ScheduleCell(context, term, ScheduleCell.UPCOMING), schedule);
     Optional<Stored> begun = Optional.empty();
     while (term.isOn()) {
       Optional<ScheduleRecord> stored = cell.read().map(ScheduleRecord::decode);
@@ -101,9 +92,10 @@ public final class ScheduledWork implements TaskTerm.Work {
         return;
       }
       if (begun.isEmpty()) {
-        begun = begin(cell, changes, record, now);
+        begun = begin(cell, changes, upcoming.read(), record, now);
         continue;
       }
+      upcoming.refresh(record.done());
       Optional<Instant> due = record.due(schedule, now);
       if (due.isEmpty()) {
         awaitDue(term, record);
@@ -121,7 +113,11 @@ public final class ScheduledWork implements TaskTerm.Work {
    * @return empty if a cell was changed meanwhile, and has to be read again
    */
   private Optional<Stored> begin(
-      ScheduleCell cell, ScheduleCell changes, ScheduleRecord record, Instant now) {
+      ScheduleCell cell,
+      ScheduleCell changes,
+      Optional<UpcomingTimes> planned,
+      ScheduleRecord record,
+      Instant now) {
     String id = ScheduleChanges.id(schedule);
     Optional<Versioned> stored = changes.read();
     Optional<ScheduleChanges> before = stored.flatMap(ScheduleChanges::decode);
@@ -133,6 +129,8 @@ public final class ScheduledWork implements TaskTerm.Work {
       follows = ScheduleRecord.begun(record.since(now).done());
     } else if (before.map(next::isChangeOf).orElseGet(() -> !record.isOf(schedule))) {
       follows = record.since(now);
+    } else if (planned.isPresent() && before.map(it -> it.latest().equals(id)).orElse(true)) {
+      follows = planned.get().restrict(record, schedule, now);
     }
     if (!follows.equals(record)) {
       log.info("'{}' has another schedule, or was switched on: nothing was due until now", name);
@@ -179,8 +177,9 @@ public final class ScheduledWork implements TaskTerm.Work {
       if (!term.isOn()) {
         return false;
       }
+      term.runBegins();
       work.run(term.lease, due);
-      term.worked();
+      term.runSucceeded();
       return true;
     } catch (Throwable e) {
       // Also errors, as in every task, since the next start may succeed.
@@ -235,107 +234,5 @@ public final class ScheduledWork implements TaskTerm.Work {
     context.events.emit(
         new CoordinationEvent.TaskFailed(
             name, term.lease.token(), new IllegalStateException(sentence)));
-  }
-
-  /** A cell with facts about a schedule, written under a term's lease. */
-  static final class ScheduleCell {
-    /** Of the key of the {@link ScheduleRecord}. */
-    static final String RECORD = "schedule:";
-
-    /**
-     * Of the key of the {@link ScheduleChanges}; not longer, since names of elections may be long.
-     */
-    static final String CHANGES = "planned:";
-
-    /** What such a cell holds: text that an operator can read. */
-    interface Content {
-      byte[] encode();
-    }
-
-    private final QueueContext context;
-    private final TaskTerm term;
-    private final String key;
-    private final Cells cells;
-
-    /** The cell as it was last read or written, which the next write expects. */
-    private Expected version = Expected.absent();
-
-    private interface Request<T> {
-      T send() throws InterruptedException;
-    }
-
-    ScheduleCell(QueueContext context, TaskTerm term, String prefix) {
-      this.context = context;
-      this.term = term;
-      this.key = prefix + term.lease.name();
-      this.cells = new StoreCells(context).guardedBy(term.lease);
-    }
-
-    Optional<Versioned> read() {
-      Optional<Versioned> stored = untilAnswered("read", () -> cells.get(key));
-      version =
-          stored.<Expected>map(it -> Expected.version(it.version())).orElseGet(Expected::absent);
-      return stored;
-    }
-
-    /**
-     * Writes the cell; false if an operator has changed or deleted it meanwhile. A retry expects
-     * the same version, so it is applied once.
-     *
-     * @throws LeaseLostException if the lease has ended
-     */
-    boolean write(Content next) {
-      byte[] bytes = next.encode();
-      try {
-        CasResult result = untilAnswered("write", () -> cells.compareAndSwap(key, version, bytes));
-        if (result instanceof CasResult.Swapped swapped) {
-          version = Expected.version(swapped.version());
-          return true;
-        }
-        // It may have been written by an attempt whose answer was lost.
-        Versioned current = ((CasResult.Differs) result).current();
-        version = Expected.version(current.version());
-        return Arrays.equals(current.value(), bytes);
-      } catch (EmptyCellException e) {
-        return false;
-      }
-    }
-
-    /** Retries a request until it is answered or the lease has ended. */
-    private <T> T untilAnswered(String what, Request<T> request) {
-      Backoff backoff = context.backoff();
-      try {
-        return untilAnswered(
-            "task '" + term.lease.name() + "': " + what + " of its schedule", request, backoff);
-      } finally {
-        context.needs.met(this);
-      }
-    }
-
-    private <T> T untilAnswered(String what, Request<T> request, Backoff backoff) {
-      for (; ; ) {
-        term.lease.ensureHeld(Duration.ZERO);
-        try {
-          return request.send();
-        } catch (InterruptedException e) {
-          // The term ends, but the result of its work must still be recorded.
-        } catch (EmptyCellException | LeaseLostException | ClientClosedException e) {
-          throw e;
-        } catch (CoordinationException e) {
-          long pauseNanos = backoff.nextNanos();
-          context.needs.missing(this, what, e);
-          context.events.retrying(what, pauseNanos, e);
-          pause(pauseNanos);
-        }
-      }
-    }
-
-    private void pause(long nanos) {
-      try {
-        context.await(new CompletableFuture<Void>(), nanos);
-      } catch (InterruptedException e) {
-        // The interrupt only shortens the pause.
-      }
-    }
   }
 }

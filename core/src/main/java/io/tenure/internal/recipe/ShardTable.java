@@ -1,7 +1,6 @@
 package io.tenure.internal.recipe;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -12,6 +11,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -36,8 +36,11 @@ record ShardTable(List<Long> owners) {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** Gives each member the same number of shards, or one more, and moves as few as possible. */
-  ShardTable balanced(List<Long> members) {
+  /**
+   * Gives each member the same number of shards, or one more. The remainder goes to the members
+   * with the least load from other tasks. Apart from that, as few shards as possible move.
+   */
+  ShardTable balanced(List<Long> members, ToIntFunction<Long> otherLoad) {
     Map<Long, Deque<Integer>> owned = new LinkedHashMap<>();
     members.forEach(member -> owned.put(member, new ArrayDeque<>()));
     Queue<Integer> free = new ArrayDeque<>();
@@ -49,9 +52,14 @@ record ShardTable(List<Long> owners) {
         its.add(shard);
       }
     }
-    // Those with the most shards keep one more.
-    List<Deque<Integer>> shares = new ArrayList<>(owned.values());
-    shares.sort(Comparator.comparingInt(share -> -share.size()));
+    List<Deque<Integer>> shares =
+        owned.entrySet().stream()
+            .sorted(
+                Comparator.<Map.Entry<Long, Deque<Integer>>>comparingInt(
+                        share -> otherLoad.applyAsInt(share.getKey()))
+                    .thenComparingInt(share -> -share.getValue().size()))
+            .map(Map.Entry::getValue)
+            .toList();
     Map<Integer, Integer> missing = new HashMap<>();
     for (int i = 0; i < shares.size(); i++) {
       int size = owners.size() / shares.size() + (i < owners.size() % shares.size() ? 1 : 0);

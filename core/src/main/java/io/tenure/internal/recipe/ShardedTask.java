@@ -12,6 +12,7 @@ import io.tenure.internal.queue.QueueObserver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,13 +45,22 @@ public final class ShardedTask implements SingletonTask {
   private final int shards;
   private final ShardWork work;
   private final QueueObserver<List<Candidate>> observer;
-  private final Map<Integer, QueuedLatch> owned = new TreeMap<>();
+  private final Map<Integer, Shard> owned = new TreeMap<>();
+
+  /** The shards that this member has left, until their work has returned. */
+  private final Map<Integer, Shard> stopping = new HashMap<>();
+
   private final List<CompletableFuture<Void>> leaving = new ArrayList<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final CompletableFuture<Void> completion = new CompletableFuture<>();
   private ShardTable latest;
   private List<Candidate> seen = List.of();
   private boolean closed;
+
+  /** The shards that the newest table gives to this member. */
+  private Set<Integer> assigned = Set.of();
+
+  private record Shard(QueuedLatch latch, LatchTask task) {}
 
   private ShardedTask(QueuedLatch member, int shards, ShardWork work) {
     this.context = member.context();
@@ -83,11 +93,12 @@ public final class ShardedTask implements SingletonTask {
               + "' was started already");
     }
     // Deployments with another number of shards must not share them.
-    QueuedLatch member = own.named(own.name() + "/" + shards);
+    QueuedLatch member = own.memberOf(own.name() + "/" + shards);
     ShardedTask task = new ShardedTask(member, shards, work);
     // Reject a name or metadata that is too long here, and not when the first shard begins.
     own.named(task.name(shards - 1));
     task.metadata("0".repeat(2 * shards + MEMBERS_LENGTH));
+    member.onUnfit(task::standAside);
     member.start();
     member.closed().thenRun(() -> task.context.lane.execute(task::closeInLane));
     task.context.lane.execute(task.observer::begin);
@@ -109,7 +120,7 @@ public final class ShardedTask implements SingletonTask {
 
   private void changed(List<Candidate> members) {
     seen = members;
-    if (closed || members.isEmpty()) {
+    if (closed || members.isEmpty() || member.isUnfit()) {
       return;
     }
     if (member.revision().isEmpty()) {
@@ -127,10 +138,10 @@ public final class ShardedTask implements SingletonTask {
         Optional.ofNullable(members.get(0).metadata().get(TABLE))
             .flatMap(text -> ShardTable.decode(text, shards));
     latest = published.orElse(latest);
-    List<Long> revisions = members.stream().map(each -> each.token().revision()).toList();
     long own = member.revision().getAsLong();
-    if (revisions.get(0) == own) {
-      ShardTable next = latest.balanced(revisions);
+    context.plannedLoads.remove(this);
+    if (members.get(0).token().revision() == own) {
+      ShardTable next = plan(members);
       if (!published.equals(Optional.of(next))) {
         member.updateMetadata(metadata(next.encode()));
       }
@@ -138,33 +149,75 @@ public final class ShardedTask implements SingletonTask {
     published.ifPresent(table -> follow(table.ownedBy(own)));
   }
 
+  private ShardTable plan(List<Candidate> members) {
+    Map<Long, String> ids = new LinkedHashMap<>();
+    members.forEach(each -> ids.put(each.token().revision(), each.id()));
+    ShardTable next =
+        latest.balanced(
+            List.copyOf(ids.keySet()),
+            revision -> context.plannedLoads.of(requireNonNull(ids.get(revision))));
+    Map<String, Integer> loads = new HashMap<>();
+    next.owners().forEach(owner -> loads.merge(requireNonNull(ids.get(owner)), 1, Integer::sum));
+    context.plannedLoads.put(this, loads);
+    return next;
+  }
+
+  /** Gives up all shards, and the planning. */
+  private void standAside() {
+    context.plannedLoads.remove(this);
+    follow(Set.of());
+  }
+
   private void follow(Set<Integer> mine) {
+    assigned = mine;
     List.copyOf(owned.keySet()).stream()
         .filter(shard -> !mine.contains(shard))
         .forEach(this::leave);
-    mine.stream()
-        .filter(shard -> !owned.containsKey(shard) && !context.resources.isClosed())
-        .forEach(this::enter);
+    mine.forEach(this::enterIfDue);
   }
 
-  private void enter(int shard) {
-    QueuedLatch latch = member.named(name(shard));
-    owned.put(shard, latch);
-    LatchTask.run(latch, OnFailure.RETRY, term -> work.run(term.lease, shard));
+  /** Two runs of a shard must not overlap, so a shard that comes back waits for its former run. */
+  private void enterIfDue(int shard) {
+    if (assigned.contains(shard)
+        && !owned.containsKey(shard)
+        && !stopping.containsKey(shard)
+        && !context.resources.isClosed()) {
+      QueuedLatch latch = member.named(name(shard));
+      LatchTask task = LatchTask.run(latch, OnFailure.RETRY, term -> work.run(term.lease, shard));
+      owned.put(shard, new Shard(latch, task));
+    }
   }
 
   /** The work stops before the shard is released. */
-  private void leave(int shard) {
-    CompletableFuture<Void> left = requireNonNull(owned.remove(shard)).closeAsync();
+  private void leave(int number) {
+    Shard shard = requireNonNull(owned.remove(number));
+    stopping.put(number, shard);
+    CompletableFuture<Void> left = shard.latch().closeAsync();
     leaving.add(left);
     left.thenRun(() -> context.lane.execute(() -> leaving.remove(left)));
+    left.thenRun(() -> context.lane.execute(() -> awaitWork(number, shard.task())));
+  }
+
+  private void awaitWork(int shard, LatchTask task) {
+    String problem = "shard '" + name(shard) + "'";
+    if (!task.stopped.isDone()) {
+      context.problems.report(
+          problem,
+          problem + " cannot run in this process again, because its work ignores its interrupt");
+    }
+    task.stopped.thenRun(
+        () -> {
+          context.problems.clear(problem);
+          stopping.remove(shard);
+          enterIfDue(shard);
+        });
   }
 
   private void closeInLane() {
     if (!closed) {
       closed = true;
       observer.close();
-      List.copyOf(owned.keySet()).forEach(this::leave);
+      standAside();
       leaving.add(member.closeAsync());
       CompletableFuture.allOf(leaving.toArray(CompletableFuture<?>[]::new))
           .thenRun(() -> ended.complete(null));

@@ -16,6 +16,8 @@ import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.session.Failures;
 import io.tenure.internal.session.LeaseDeadline;
 import io.tenure.internal.session.LiveSession;
+import io.tenure.internal.support.Causes;
+import io.tenure.internal.support.SetupWarnings;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.DaemonThread;
 import io.tenure.spi.StoreException;
@@ -32,7 +34,7 @@ import java.util.function.Supplier;
 /**
  * The client: creates locks, latches and other views on one {@link QueueContext}, and closes it.
  */
-public final class StandardClient implements CoordinationClient {
+public final class StandardClient implements CoordinationClient, SetupWarnings {
   private static final ClientLog log = ClientLog.of("io.tenure.StandardClient");
 
   private final QueueContext context;
@@ -127,13 +129,29 @@ public final class StandardClient implements CoordinationClient {
 
   private List<String> problems(Optional<LiveSession> session, int waiting) {
     List<String> problems = new ArrayList<>(context.problems.sentences());
-    problems.addAll(context.needs.sentences());
+    List<String> needs = context.needs.sentences();
+    problems.addAll(needs);
     StoreException failure = context.sessions.newestFailure();
-    if (problems.isEmpty() && session.isEmpty() && waiting > 0 && failure != null) {
-      problems.add("no session can be opened: " + failure.getMessage());
+    if (!context.problems.hasRefusal()
+        && needs.isEmpty()
+        && session.isEmpty()
+        && waiting > 0
+        && failure != null) {
+      problems.add("no session can be opened: " + Causes.message(failure));
     }
     problems.addAll(context.store.problems());
     return problems;
+  }
+
+  @Override
+  public void warnAboutSetup(String sentence) {
+    log.warn("{}", sentence);
+    listInHealth(sentence);
+  }
+
+  @Override
+  public void listInHealth(String sentence) {
+    context.problems.report(sentence, sentence);
   }
 
   private Health.Status status(Optional<LiveSession> session, Duration remaining, int waiting) {

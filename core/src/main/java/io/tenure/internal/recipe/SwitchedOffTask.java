@@ -10,7 +10,6 @@ import io.tenure.internal.execution.Durations;
 import io.tenure.internal.execution.Stages;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.queue.QueueObserver;
-import io.tenure.internal.recipe.ScheduledWork.ScheduleCell;
 import io.tenure.spi.Scheduler;
 import java.time.Duration;
 import java.util.List;

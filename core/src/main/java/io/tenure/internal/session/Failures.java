@@ -17,11 +17,15 @@ public final class Failures {
 
   /** The failure of a request that is not a write of cells. */
   public static CoordinationException of(String what, StoreException e) {
-    return switch (e.outcome()) {
-      case REFUSED -> new BackendRefusedException(what + ": " + e.getMessage(), e);
-      case NOT_DONE, SESSION_GONE, STORE_REGRESSED, UNKNOWN ->
-          new BackendUnavailableException(what + ": " + e.getMessage(), e);
-    };
+    String message = what + ": " + e.getMessage();
+    return isRefusal(e)
+        ? new BackendRefusedException(message, e)
+        : new BackendUnavailableException(message, e);
+  }
+
+  /** Tells whether repeating the request is pointless until somebody changes the setup. */
+  public static boolean isRefusal(StoreException e) {
+    return e.outcome() == StoreException.Outcome.REFUSED || e instanceof LinkageFailure;
   }
 
   /** The failure of a write, which must not be retried if it may have been applied. */

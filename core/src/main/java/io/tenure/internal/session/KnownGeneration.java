@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.tenure.Expected;
 import io.tenure.Versioned;
+import io.tenure.internal.support.Causes;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.Mutation;
 import io.tenure.spi.StoreException;
@@ -79,7 +80,7 @@ final class KnownGeneration {
                   + " 'tenure generation raise --to {}': {}",
               highest,
               highest,
-              String.valueOf(e.getMessage()));
+              Causes.message(e));
           then.accept(highest);
         });
   }

@@ -4,6 +4,7 @@ import io.tenure.CoordinationEvent;
 import io.tenure.LossReason;
 import io.tenure.internal.execution.Backoff;
 import io.tenure.internal.session.SessionKeeper.SessionCloser;
+import io.tenure.internal.support.Causes;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.Scheduler;
 import io.tenure.spi.StoreException;
@@ -157,7 +158,7 @@ public final class LiveSession {
       if (context.sessions.endedBy(session, e)) {
         return;
       }
-      context.problems.report(problem(), "the session cannot be renewed: " + e.getMessage());
+      context.problems.report(problem(), "the session cannot be renewed: " + Causes.message(e));
       session.suspect();
       Duration left = Duration.ofNanos(session.deadline.remainingNanos(context.ticker.read()));
       context.events.emit(new CoordinationEvent.RenewalFailed(session.store.id(), left, e));

@@ -250,7 +250,7 @@ public final class RetryGate {
     private void failedOnce(StoreException e) {
       failure = e;
       ambiguous |= e.outcome() == Outcome.UNKNOWN;
-      boolean definite = e.outcome() != Outcome.UNKNOWN && e.outcome() != Outcome.NOT_DONE;
+      boolean definite = Failures.isRefusal(e) || Failures.endOfSession(e).isPresent();
       if (definite || cancelled) {
         end();
       } else if (e instanceof StoreException.InUse && !closed) {

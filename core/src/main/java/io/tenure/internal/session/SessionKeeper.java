@@ -5,6 +5,7 @@ import io.tenure.LossReason;
 import io.tenure.internal.execution.Durations;
 import io.tenure.internal.session.LiveSession.SessionEntries;
 import io.tenure.internal.session.LiveSession.SessionRenewal;
+import io.tenure.internal.support.Causes;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.Scheduler;
@@ -164,7 +165,7 @@ public final class SessionKeeper {
       closing.complete(null);
       return;
     }
-    if (e.outcome() == Outcome.REFUSED) {
+    if (Failures.isRefusal(e)) {
       List<User> refused = List.copyOf(waiting);
       waiting.clear();
       needed = false;
@@ -364,7 +365,7 @@ public final class SessionKeeper {
               log.warn(
                   "session {} was not closed and ends with its TTL: {}",
                   session.id(),
-                  e.toString());
+                  Causes.describe(e));
               context.after(session.ttl().toNanos(), () -> ended(session, closed));
               closed.complete(null);
             }

@@ -3,6 +3,7 @@ package io.tenure.internal.session;
 import io.tenure.internal.execution.Durations;
 import io.tenure.internal.execution.Lane;
 import io.tenure.internal.execution.Stages;
+import io.tenure.internal.support.Causes;
 import io.tenure.spi.Scheduler;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
@@ -150,6 +151,14 @@ public final class StoreRequests {
   public static StoreException storeException(Throwable error) {
     Throwable cause =
         error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+    if (cause instanceof StoreException known && Failures.isRefusal(known)) {
+      return known;
+    }
+    for (Throwable link : Causes.chain(cause)) {
+      if (link instanceof LinkageError) {
+        return new LinkageFailure(link, cause);
+      }
+    }
     return cause instanceof StoreException known
         ? known
         : new StoreException(Outcome.UNKNOWN, "the request failed: " + cause, cause);

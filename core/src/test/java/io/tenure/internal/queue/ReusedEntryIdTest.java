@@ -23,7 +23,7 @@ class ReusedEntryIdTest extends ContenderFixture {
 
   /** Whether the next entry has the id of the previous one. */
   private boolean nextEntryHasTheSameId() {
-    script.inLane(contender()::admit);
+    script.inLane(contender()::passedLocalQueue);
     assertThat(store.ids).hasSize(2);
     return store.ids.get(1).equals(store.ids.get(0));
   }

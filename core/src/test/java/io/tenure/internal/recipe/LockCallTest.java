@@ -11,7 +11,6 @@ import io.tenure.LossReason;
 import io.tenure.internal.queue.HeldLease;
 import io.tenure.internal.queue.LeakDetector.LeaseHandle;
 import io.tenure.internal.queue.Script;
-import io.tenure.internal.recipe.QueuedLock.WaitTimeout;
 import io.tenure.internal.session.ScriptedStore;
 import io.tenure.spi.StoreException.Outcome;
 import java.time.Duration;

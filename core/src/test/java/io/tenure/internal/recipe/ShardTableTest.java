@@ -18,7 +18,7 @@ class ShardTableTest {
       List<Long> members = new ArrayList<>(List.of(1L));
       for (long next = 2; next < 30; next++) {
         ShardTable before = table;
-        table = before.balanced(members);
+        table = before.balanced(members, any -> 0);
         check(before, table, members);
         if (members.size() > 1 && random.nextBoolean()) {
           members.remove(random.nextInt(members.size()));
@@ -57,7 +57,7 @@ class ShardTableTest {
 
   @Test
   void textThatIsNoTableOfThisSizeIsIgnored() {
-    String table = ShardTable.empty(3).balanced(List.of(40L, 7L)).encode();
+    String table = ShardTable.empty(3).balanced(List.of(40L, 7L), any -> 0).encode();
     assertThat(ShardTable.decode(table, 3)).isPresent();
     assertThat(ShardTable.decode(table, 4)).isEmpty();
     for (String text : List.of("", "*", "1*", "1*000", "x!*000000", "1*000102", "*000000", "1.2")) {

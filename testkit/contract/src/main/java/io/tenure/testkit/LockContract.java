@@ -133,6 +133,23 @@ abstract class LockContract extends ContractGroup {
   }
 
   @Test
+  void aClientWithManyCallersDoesNotStarveAnotherClient() throws InterruptedException {
+    TestClient busy = clients.join("busy");
+    Lease first = busy.lock("x").acquire();
+    CompletableFuture<Lease> second = busy.lock("x").acquireAsync();
+    CompletableFuture<Lease> third = busy.lock("x").acquireAsync();
+    CompletableFuture<Lease> latecomer = clients.join("other").lock("x").acquireAsync();
+    eventually(() -> assertThat(entries(lockQueue("x"))).hasSize(2));
+
+    first.close();
+
+    // The clients take turns, so the latecomer passes the callers that wait behind their client.
+    for (CompletableFuture<Lease> next : List.of(latecomer, second, third)) {
+      answer(next).close();
+    }
+  }
+
+  @Test
   void tryAcquireOnAHeldLockReturnsEmptyAndLeavesNoEntry() throws InterruptedException {
     Lease held = clients.join("a").lock("x").acquire();
     TestClient b = clients.join("b");

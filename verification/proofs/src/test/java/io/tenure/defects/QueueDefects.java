@@ -80,7 +80,7 @@ final class QueueDefects {
               .inContract("Losses.aWaiterWhoseEntryIsDeletedExternallyEnqueuesAgainAtTheEnd"),
           CoreDefect.of(
                   "LEASE_WITHOUT_A_CALLER",
-                  "internal/recipe/QueuedLock.java",
+                  "internal/recipe/AsyncAcquire.java",
                   "if (!result.complete(value)) {",
                   "if (granted.token().revision() % 8 != 0 && !result.complete(value)) {")
               .inSchedules("LOCK", "MEMORY", Set.of(), "a lease reaches its caller"),
@@ -202,14 +202,14 @@ final class QueueDefects {
           CoreDefect.of(
                   "LOCAL_QUEUE_FORGETS_THE_NEXT",
                   "internal/queue/LocalQueues.java",
-                  "toList()); admit(name);",
-                  "toList());")
+                  "left.forEach(LocalQueue::advance);",
+                  "")
               .inContract("Cancellation.aWaiterThatGivesUpInTheLocalQueueLetsTheNextOneEnqueue"),
           CoreDefect.of(
                   "LOCAL_QUEUE_STARTS_THE_FIRST_TWICE",
-                  "internal/queue/LocalQueues.java",
-                  "if (!next.isAdmitted()) {",
-                  "if (next != null) {")
+                  "internal/queue/Contender.java",
+                  "if (isAdmitted()) { enterStore(); }",
+                  "if (isAdmitted()) { enterStore(); enterStore(); }")
               .inSchedules(
                   "LOCK",
                   "MEMORY",
@@ -219,24 +219,21 @@ final class QueueDefects {
                   "what has ended departs"),
           CoreDefect.of(
                   "LOCAL_QUEUE_SERVES_THE_LAST",
-                  "internal/queue/LocalQueues.java",
-                  "toList()); admit(name);",
-                  "collect(java.util.stream.Collectors.toList()));"
-                      + " if (!queue(name).get(0).isAdmitted()) {"
-                      + " java.util.Collections.rotate(queue(name), 1); }"
-                      + " admit(name);")
+                  "internal/queue/LocalQueue.java",
+                  "waiting.add(contender);",
+                  "waiting.addFirst(contender);")
               .inSchedules("LOCK", "MEMORY", Set.of(), "callers of one process are served in order")
               .inContract("Locks.callersOfOneClientAreServedInTheirOrderAndHaveOneEntryInTheStore"),
           // jetcd 291: the lock is granted to a call that returned long ago.
           CoreDefect.of(
                   "TIMED_OUT_WAITER_STAYS",
-                  "internal/recipe/QueuedLock.java",
+                  "internal/recipe/LockCall.java",
                   "contender.leave(); if (unanswered) {",
                   "if (unanswered) {")
               .inContract("Orphans.aWaiterThatTimedOutIsNeverGranted"),
           CoreDefect.of(
                   "CANCELLED_WAITER_STAYS",
-                  "internal/recipe/QueuedLock.java",
+                  "internal/recipe/LockCall.java",
                   "timer.cancel(); contender.leave();",
                   "timer.cancel();")
               .inContract("Cancellation.aWaiterThatGivesUpDoesNotAffectOtherWaiters"));

@@ -1,0 +1,40 @@
+package io.tenure.internal.execution;
+
+import io.tenure.spi.DaemonThread;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the threads that run the application's code. They find classes as the application does,
+ * which matters in Quarkus' dev mode and with Spring Boot's devtools, where the application has
+ * another class loader than its libraries.
+ */
+public record ApplicationThreads(String candidate, @Nullable ClassLoader loader) {
+  /** Uses the calling thread's context class loader, if that loader can see this library. */
+  public static ApplicationThreads ofCaller(String candidate) {
+    ClassLoader callers = Thread.currentThread().getContextClassLoader();
+    return new ApplicationThreads(
+        candidate, seesThisLibrary(callers) ? callers : ApplicationThreads.class.getClassLoader());
+  }
+
+  /** The threads of the common pool, for example, see only the system class path. */
+  private static boolean seesThisLibrary(@Nullable ClassLoader loader) {
+    try {
+      return Class.forName(DaemonThread.class.getName(), false, loader) == DaemonThread.class;
+    } catch (ClassNotFoundException | LinkageError e) {
+      return false;
+    }
+  }
+
+  /** Returns a factory of threads with the names {@code tenure-<candidate>-<job>-<number>}. */
+  public ThreadFactory named(String job) {
+    AtomicInteger number = new AtomicInteger();
+    return task -> {
+      String name = "tenure-" + candidate + "-" + job + "-" + number.incrementAndGet();
+      Thread thread = DaemonThread.of(name, task);
+      thread.setContextClassLoader(loader);
+      return thread;
+    };
+  }
+}

@@ -1,0 +1,108 @@
+package io.tenure.internal.recipe;
+
+import io.tenure.Lease;
+import io.tenure.internal.execution.Stages;
+import io.tenure.internal.queue.Contender;
+import io.tenure.internal.queue.HeldLease;
+import io.tenure.internal.queue.QueueContext;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An asynchronous acquire. It repeats a {@link LockCall} until the user's future has a lease that
+ * is still held, or the call has timed out or failed.
+ *
+ * @param <T> the type of the result: a lease, or an optional lease
+ */
+final class AsyncAcquire<T> {
+  private static final String WHERE = "a lock's future";
+
+  private final QueueContext context;
+  private final Contender.Terms terms;
+  private final Function<Optional<Lease>, T> shape;
+  private final String caller;
+  private final CompletableFuture<T> result = new CompletableFuture<>();
+
+  /** Belongs to the lane. */
+  private @Nullable LockCall call;
+
+  private AsyncAcquire(
+      QueueContext context,
+      Contender.Terms terms,
+      Function<Optional<Lease>, T> shape,
+      String caller) {
+    this.context = context;
+    this.terms = terms;
+    this.shape = shape;
+    this.caller = caller;
+  }
+
+  static <T> CompletableFuture<T> start(
+      QueueContext context,
+      Contender.Terms terms,
+      WaitTimeout timeout,
+      Function<Optional<Lease>, T> shape,
+      String caller) {
+    AsyncAcquire<T> acquire = new AsyncAcquire<>(context, terms, shape, caller);
+    acquire.attempt(timeout);
+    Stages.whenOver(acquire.result, (value, error) -> context.lane.execute(acquire::abandon));
+    return acquire.result;
+  }
+
+  private void attempt(WaitTimeout timeout) {
+    LockCall next = new LockCall(context, terms, timeout);
+    Stages.whenOver(
+        next.result,
+        (lease, error) -> {
+          if (error != null) {
+            context.dispatcher.report(WHERE, () -> result.completeExceptionally(error));
+          } else if (lease.isEmpty()) {
+            context.dispatcher.report(WHERE, this::timeOut);
+          } else {
+            context.dispatcher.execute(WHERE, () -> deliver(lease.get(), timeout));
+          }
+        });
+    context.lane.execute(
+        () -> {
+          if (!result.isDone()) {
+            call = next;
+            next.begin();
+          }
+        });
+  }
+
+  /** The caller's future is complete. A lease that still waits for the executor is not needed. */
+  private void abandon() {
+    LockCall last = call;
+    if (last != null) {
+      last.abandon();
+      if (result.isCompletedExceptionally() && !last.result.isCompletedExceptionally()) {
+        last.result.getNow(Optional.empty()).ifPresent(HeldLease::release);
+      }
+    }
+  }
+
+  private void timeOut() {
+    result.complete(shape.apply(Optional.empty()));
+  }
+
+  private void deliver(HeldLease granted, WaitTimeout timeout) {
+    if (granted.isHeld()) {
+      T value = shape.apply(Optional.of(context.leaks.handle(granted, caller)));
+      if (!result.complete(value)) {
+        granted.release();
+      }
+      return;
+    }
+    // The lease has ended since the grant, for example because the executor was busy.
+    granted.release();
+    WaitTimeout left = timeout.after(granted.entry().contender.waitedNanos());
+    if (left.isOver()) {
+      timeOut();
+    } else {
+      attempt(left);
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package io.tenure.internal.recipe;
+
+import io.tenure.internal.execution.Context;
+import io.tenure.internal.support.Causes;
+import io.tenure.spi.Scheduler;
+
+/** Lists a task in the client's health while its work keeps failing. Belongs to the lane. */
+final class FailureStreak {
+  private static final int REPORTED_FROM = 3;
+
+  private final Context context;
+  private final String name;
+  private final String problem;
+  private int failures;
+
+  /** How long the latest failed attempt has run. */
+  private long lastedNanos;
+
+  private Scheduler.Cancellable recovery = () -> {};
+
+  FailureStreak(Context context, String name) {
+    this.context = context;
+    this.name = name;
+    this.problem = "failures of '" + name + "'";
+  }
+
+  void failed(Throwable cause, long afterNanos) {
+    recovery.cancel();
+    failures++;
+    lastedNanos = afterNanos;
+    if (failures >= REPORTED_FROM) {
+      context.problems.report(
+          problem,
+          "task '%s' has failed %d times in a row: %s"
+              .formatted(name, failures, Causes.describe(cause)));
+    }
+  }
+
+  /**
+   * Ends the streak unless another failure comes in time. Healthy work never returns, so it counts
+   * as recovered when it has run for much longer than the failed attempt.
+   */
+  void endIfQuiet() {
+    recovery.cancel();
+    if (failures > 0) {
+      recovery = context.after(2 * Math.max(context.config.ttlNanos(), lastedNanos), this::end);
+    }
+  }
+
+  void end() {
+    recovery.cancel();
+    failures = 0;
+    context.problems.clear(problem);
+  }
+}

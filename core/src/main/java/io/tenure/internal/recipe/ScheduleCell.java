@@ -1,0 +1,121 @@
+package io.tenure.internal.recipe;
+
+import io.tenure.CasResult;
+import io.tenure.Cells;
+import io.tenure.ClientClosedException;
+import io.tenure.CoordinationException;
+import io.tenure.EmptyCellException;
+import io.tenure.Expected;
+import io.tenure.LeaseLostException;
+import io.tenure.Versioned;
+import io.tenure.internal.execution.Backoff;
+import io.tenure.internal.queue.QueueContext;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** A cell with facts about a schedule, written under a term's lease. */
+final class ScheduleCell {
+  /** Of the key of the {@link ScheduleRecord}. */
+  static final String RECORD = "schedule:";
+
+  /**
+   * Of the key of the {@link ScheduleChanges}; not longer, since names of elections may be long.
+   */
+  static final String CHANGES = "planned:";
+
+  /** The prefix of the key of the {@link UpcomingTimes}. */
+  static final String UPCOMING = "upcoming:";
+
+  /** What such a cell holds: text that an operator can read. */
+  interface Content {
+    byte[] encode();
+  }
+
+  private final QueueContext context;
+  private final TaskTerm term;
+  private final String key;
+  private final Cells cells;
+
+  /** The cell as it was last read or written, which the next write expects. */
+  private Expected version = Expected.absent();
+
+  private interface Request<T> {
+    T send() throws InterruptedException;
+  }
+
+  ScheduleCell(QueueContext context, TaskTerm term, String prefix) {
+    this.context = context;
+    this.term = term;
+    this.key = prefix + term.lease.name();
+    this.cells = new StoreCells(context).guardedBy(term.lease);
+  }
+
+  Optional<Versioned> read() {
+    Optional<Versioned> stored = untilAnswered("read", () -> cells.get(key));
+    version =
+        stored.<Expected>map(it -> Expected.version(it.version())).orElseGet(Expected::absent);
+    return stored;
+  }
+
+  /**
+   * Writes the cell; false if an operator has changed or deleted it meanwhile. A retry expects the
+   * same version, so it is applied once.
+   *
+   * @throws LeaseLostException if the lease has ended
+   */
+  boolean write(Content next) {
+    byte[] bytes = next.encode();
+    try {
+      CasResult result = untilAnswered("write", () -> cells.compareAndSwap(key, version, bytes));
+      if (result instanceof CasResult.Swapped swapped) {
+        version = Expected.version(swapped.version());
+        return true;
+      }
+      // It may have been written by an attempt whose answer was lost.
+      Versioned current = ((CasResult.Differs) result).current();
+      version = Expected.version(current.version());
+      return Arrays.equals(current.value(), bytes);
+    } catch (EmptyCellException e) {
+      return false;
+    }
+  }
+
+  /** Retries a request until it is answered or the lease has ended. */
+  private <T> T untilAnswered(String what, Request<T> request) {
+    Backoff backoff = context.backoff();
+    try {
+      return untilAnswered(
+          "task '" + term.lease.name() + "': " + what + " of its schedule", request, backoff);
+    } finally {
+      context.needs.met(this);
+    }
+  }
+
+  private <T> T untilAnswered(String what, Request<T> request, Backoff backoff) {
+    for (; ; ) {
+      term.lease.ensureHeld(Duration.ZERO);
+      try {
+        return request.send();
+      } catch (InterruptedException e) {
+        // The term ends, but the result of its work must still be recorded.
+      } catch (EmptyCellException | LeaseLostException | ClientClosedException e) {
+        throw e;
+      } catch (CoordinationException e) {
+        long pauseNanos = backoff.nextNanos();
+        context.needs.missing(this, what, e);
+        context.events.retrying(what, pauseNanos, e);
+        pause(pauseNanos);
+      }
+    }
+  }
+
+  private void pause(long nanos) {
+    try {
+      context.await(new CompletableFuture<Void>(), nanos);
+    } catch (InterruptedException e) {
+      // The interrupt only shortens the pause.
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package io.tenure.internal.recipe;
+
+import io.tenure.Schedule;
+import io.tenure.Versioned;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Keeps the {@link UpcomingTimes} of a job current during one term, in the job's thread. */
+final class UpcomingCell {
+  private final ScheduleCell cell;
+  private final Schedule schedule;
+  private Optional<UpcomingTimes> stored = Optional.empty();
+
+  /** Whether the application has a cell of its own under this key. */
+  private boolean isForeign;
+
+  UpcomingCell(ScheduleCell cell, Schedule schedule) {
+    this.cell = cell;
+    this.schedule = schedule;
+  }
+
+  Optional<UpcomingTimes> read() {
+    Optional<Versioned> content = cell.read();
+    stored = content.flatMap(UpcomingTimes::decode);
+    isForeign = content.isPresent() && stored.isEmpty();
+    return stored;
+  }
+
+  /** Writes a new plan if the stored plan is outdated. */
+  void refresh(Instant done) {
+    if (isForeign || stored.filter(plan -> plan.isCurrent(schedule, done)).isPresent()) {
+      return;
+    }
+    UpcomingTimes plan = UpcomingTimes.of(schedule, done);
+    if (cell.write(plan)) {
+      stored = Optional.of(plan);
+    } else {
+      read();
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package io.tenure.internal.recipe;
+
+/**
+ * How long a call waits for a lock.
+ *
+ * @param waits false for a single attempt, which ends as soon as the store has answered
+ * @param nanos the remaining time, or the time limit for a single attempt; {@link Long#MAX_VALUE}
+ *     for no timeout
+ */
+record WaitTimeout(boolean waits, long nanos) {
+  static final WaitTimeout NONE = new WaitTimeout(true, Long.MAX_VALUE);
+
+  static WaitTimeout noWait(long answerWithinNanos) {
+    return new WaitTimeout(false, answerWithinNanos);
+  }
+
+  static WaitTimeout of(long nanos) {
+    return new WaitTimeout(true, nanos);
+  }
+
+  /** Returns the time that is left after waiting; zero for a single attempt. */
+  WaitTimeout after(long waitedNanos) {
+    return this == NONE ? this : new WaitTimeout(waits, waits ? nanos - waitedNanos : 0);
+  }
+
+  boolean isOver() {
+    return nanos <= 0;
+  }
+}

@@ -1,0 +1,21 @@
+package io.tenure.internal.session;
+
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+
+/**
+ * A request has failed because the libraries on the class path do not fit together. That is not an
+ * outage, so the request is not repeated. Its outcome is still unknown, because the error may have
+ * come from reading the answer.
+ */
+final class LinkageFailure extends StoreException {
+  private static final long serialVersionUID = 1L;
+
+  LinkageFailure(Throwable linkageError, Throwable cause) {
+    super(
+        Outcome.UNKNOWN,
+        "the store's client library does not fit the other libraries on the class path: "
+            + linkageError,
+        cause);
+  }
+}

@@ -1,0 +1,10 @@
+package io.tenure.internal.support;
+
+/** A client that lists doubtful settings in its health. The integrations add their own warnings. */
+public interface SetupWarnings {
+  /** Logs a warning, and lists it in the health for as long as the client is open. */
+  void warnAboutSetup(String sentence);
+
+  /** Like {@link #warnAboutSetup}, for a warning that the caller has already logged. */
+  void listInHealth(String sentence);
+}
