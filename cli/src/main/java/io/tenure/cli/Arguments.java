@@ -94,9 +94,9 @@ record Arguments(
         case "--force" -> force = true;
         case "--json" -> json = true;
         case "--to" -> least = Optional.of((int) number(option, line, FencingToken.MAX_GENERATION));
-        case "--wait" -> patience = Optional.of(Durations.parse(line.valueOf(option)));
-        case "--ttl" -> ttl = Optional.of(Durations.parse(line.valueOf(option)));
-        case "--kill-after" -> grace = Optional.of(Durations.parse(line.valueOf(option)));
+        case "--wait" -> patience = Optional.of(Durations.parse(option, line.valueOf(option)));
+        case "--ttl" -> ttl = Optional.of(Durations.parse(option, line.valueOf(option)));
+        case "--kill-after" -> grace = Optional.of(Durations.parse(option, line.valueOf(option)));
         default -> throw CommandLine.unknown(option);
       }
     }

@@ -1,29 +1,29 @@
 package io.tenure.cli;
 
+import io.tenure.internal.support.SettingText;
 import java.time.Duration;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
-/** Parses durations such as {@code 4s} and {@code 1500ms}. */
+/** Parses durations such as {@code 1500ms}, {@code 4s} and {@code 1h30m}. */
 public final class Durations {
-  private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s)");
-
   private Durations() {}
 
   /**
    * Reads a duration.
    *
-   * @param text a number and a unit, {@code s} or {@code ms}
+   * @param text numbers with units, or the form of ISO 8601
    * @return the duration
-   * @throws IllegalArgumentException if it has another form
+   * @throws IllegalArgumentException if it has another form, or is negative
    */
   public static Duration parse(String text) {
-    Matcher parts = DURATION.matcher(text);
-    if (!parts.matches()) {
+    return parse("a duration", text);
+  }
+
+  static Duration parse(String option, String text) {
+    Duration duration = SettingText.duration(option, text);
+    if (duration.isNegative()) {
       throw new IllegalArgumentException(
-          "a duration must be a number and a unit, such as 4s or 1500ms, but is '" + text + "'");
+          option + " must not be negative, but is '" + SettingText.strip(text) + "'");
     }
-    long number = Long.parseLong(parts.group(1));
-    return parts.group(2).equals("s") ? Duration.ofSeconds(number) : Duration.ofMillis(number);
+    return duration;
   }
 }

@@ -1,8 +1,7 @@
 package io.tenure.cli;
 
+import io.tenure.internal.support.SettingText;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -14,22 +13,16 @@ final class Secrets {
   /**
    * Reads a secret: from the file if there is one, otherwise from the environment.
    *
-   * @throws IllegalArgumentException if the file cannot be read, or there is nothing in it
+   * @return empty if the secret is missing or empty
+   * @throws IllegalArgumentException if the file cannot be read
    */
   static Optional<String> find(Optional<Path> file, Map<String, String> environment, String name) {
-    return file.isPresent()
-        ? Optional.of(read(file.get()))
-        : Optional.ofNullable(environment.get(name)).filter(value -> !value.isEmpty());
+    return file.isPresent() ? read(file.get()) : SettingText.credential(environment.get(name));
   }
 
-  /** Removes the trailing newline that editors add. */
-  private static String read(Path file) {
+  private static Optional<String> read(Path file) {
     try {
-      String secret = Files.readString(file, StandardCharsets.UTF_8).stripTrailing();
-      if (secret.isEmpty()) {
-        throw new IllegalArgumentException("the file for the secret has no secret in it");
-      }
-      return secret;
+      return SettingText.credential(file);
     } catch (IOException e) {
       /* Do not print the file's name: users may have given the secret itself by mistake. */
       throw new IllegalArgumentException(

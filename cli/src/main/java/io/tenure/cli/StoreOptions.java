@@ -1,5 +1,6 @@
 package io.tenure.cli;
 
+import io.tenure.internal.support.SettingText;
 import io.tenure.spi.Backend;
 import io.tenure.spi.StoreAddress;
 import io.tenure.spi.StoreProvider;
@@ -39,7 +40,7 @@ final class StoreOptions {
       }
       case "--namespace" -> namespace = Optional.of(line.valueOf(option));
       case "--root" -> root = Optional.of(line.valueOf(option));
-      case "--user" -> user = Optional.of(line.valueOf(option));
+      case "--user" -> user = SettingText.credential(line.valueOf(option));
       case "--password-file" -> passwordFile = Optional.of(file(option, line));
       case "--token-file" -> tokenFile = Optional.of(file(option, line));
       case "--tls" -> tls = true;

@@ -3,6 +3,8 @@ package io.tenure.cli;
 import com.google.gson.GsonBuilder;
 import io.tenure.CoordinationException;
 import io.tenure.OutcomeUnknownException;
+import io.tenure.internal.support.Causes;
+import io.tenure.internal.support.SettingText;
 import io.tenure.spi.Printable;
 import java.io.FileDescriptor;
 import java.io.PrintStream;
@@ -73,8 +75,13 @@ public final class TenureCommand {
         Arguments.parse(
             new CommandLine(invocation.words().toArray(String[]::new)), invocation.environment());
     if (arguments.action() == Action.EXEC) {
+      SettingText.suspiciousName("the name", arguments.name().substring("lock/".length()))
+          .ifPresent(warning -> err.println(NAME + ": " + warning));
       return Execution.run(arguments, invocation.last(arguments.program().size()), err);
     }
+    // For exec, the client logs this warning.
+    SettingText.suspiciousName("the namespace", arguments.namespace())
+        .ifPresent(warning -> err.println(NAME + ": " + warning));
     Answer answer = Operations.run(arguments);
     if (arguments.json()) {
       out.println(new GsonBuilder().disableHtmlEscaping().create().toJson(answer.json()));
@@ -93,7 +100,8 @@ public final class TenureCommand {
   }
 
   private static int failed(PrintStream err, RuntimeException e, int code) {
-    err.println(Printable.line(NAME + ": " + e.getMessage()));
+    err.println(
+        Printable.line(NAME + ": " + (code == MISUSED ? e.getMessage() : Causes.message(e))));
     return code;
   }
 }

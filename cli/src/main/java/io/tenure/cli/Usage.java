@@ -50,7 +50,7 @@ final class Usage {
       exec: the program finds the token in TENURE_FENCING_TOKEN. If the lock is lost, the program
       and everything that it has started is stopped first. If the command gets SIGTERM, so do
       they, and it holds the lock until they have ended.
-        --wait TIME         give up if the lock is not free in time: 500ms, 10s
+        --wait TIME         give up if the lock is not free in time: 500ms, 10s, 1h30m
         --kill-after TIME   kill them if they have not ended in this time after SIGTERM
         --ttl TIME          how long the lock blocks others after a crash of this machine
 

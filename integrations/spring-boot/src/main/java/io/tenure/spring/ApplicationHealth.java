@@ -34,7 +34,9 @@ record ApplicationHealth(Map<String, CoordinationClient> clients, LeaderSchedule
     details.put("held", health.held());
     details.put(
         "elections", client.latches().stream().map(latch -> latch.standing().toString()).toList());
-    details.put("problems", Stream.concat(health.problems().stream(), problems.stream()).toList());
+    details.put(
+        "problems",
+        Stream.concat(health.problems().stream(), problems.stream()).distinct().toList());
     return details;
   }
 }

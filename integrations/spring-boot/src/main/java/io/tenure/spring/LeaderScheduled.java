@@ -40,8 +40,9 @@ public @interface LeaderScheduled {
   String cron() default "";
 
   /**
-   * The time zone of the cron expression. It does not depend on the host, so that all replicas
-   * agree.
+   * The time zone of the cron expression. Unlike with {@code @Scheduled}, the default is UTC and
+   * not the host's zone, so that all replicas agree. If you set no zone and the host is not in UTC,
+   * the log has a warning.
    *
    * @return a zone's id
    */

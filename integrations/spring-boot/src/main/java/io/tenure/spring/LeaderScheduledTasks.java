@@ -3,15 +3,18 @@ package io.tenure.spring;
 import static java.util.Objects.requireNonNull;
 
 import io.tenure.CoordinationClient;
+import io.tenure.SingletonTask;
 import io.tenure.spi.ClientLog;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopInfrastructureBean;
@@ -24,9 +27,7 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.EmbeddedValueResolverAware;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.StringValueResolver;
 
@@ -52,6 +53,11 @@ final class LeaderScheduledTasks
   private final Set<String> withJobs = new ConcurrentSkipListSet<>();
   private final Set<String> present = new ConcurrentSkipListSet<>();
   private final Set<String> mistakes = new ConcurrentSkipListSet<>();
+  private final Set<String> zoneWarnings = new ConcurrentSkipListSet<>();
+
+  /** How many beans of type {@link SingletonTask} have not ended. */
+  private final AtomicInteger tasks = new AtomicInteger();
+
   private StringValueResolver placeholders = text -> text;
   private @Nullable Thread keeper;
   private volatile boolean running;
@@ -88,35 +94,37 @@ final class LeaderScheduledTasks
     placeholders = resolver;
   }
 
-  static Map<Method, LeaderScheduled> methods(Class<?> type) {
-    return AnnotationUtils.isCandidateClass(type, LeaderScheduled.class)
-        ? MethodIntrospector.selectMethods(
-            type,
-            (Method method) ->
-                AnnotatedElementUtils.findMergedAnnotation(method, LeaderScheduled.class))
-        : Map.of();
-  }
-
   @Override
   public Object postProcessAfterInitialization(Object bean, String beanName) {
     // A scoped proxy stands for beans that come here too.
     if (!(bean instanceof AopInfrastructureBean)) {
-      methods(AopProxyUtils.ultimateTargetClass(bean))
+      JobMethods.of(AopProxyUtils.ultimateTargetClass(bean))
           .forEach((method, annotation) -> add(bean, beanName, method, annotation));
     }
+    if (bean instanceof SingletonTask task) {
+      keepAliveFor(task);
+    }
     return bean;
+  }
+
+  private void keepAliveFor(SingletonTask task) {
+    tasks.incrementAndGet();
+    keepAlive();
+    task.completion()
+        .whenComplete(
+            (done, error) -> {
+              tasks.decrementAndGet();
+              keepAlive();
+            });
   }
 
   private void add(Object bean, String beanName, Method method, LeaderScheduled annotation) {
     withJobs.add(beanName);
     present.add(beanName);
     if (!AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class).isEmpty()) {
-      String mistake =
-          method + " is also @Scheduled, which runs it in every replica: remove that annotation";
-      mistakes.add(mistake);
-      log.warn("{}", mistake);
+      warn(method + " is also @Scheduled, which runs it in every replica: remove that annotation");
     }
-    jobs.add(
+    ScheduledMethod job =
         ScheduledMethod.of(
             bean,
             beanName,
@@ -124,8 +132,33 @@ final class LeaderScheduledTasks
             annotation,
             placeholders,
             context.getBeanFactory(),
-            requireNonNull(context.getClassLoader())));
+            requireNonNull(context.getClassLoader()));
+    job.warnings().forEach(this::warn);
+    if (job.isCronInUtc()) {
+      warnAboutZone(job.name(), method);
+    }
+    jobs.add(job);
     keepAlive();
+  }
+
+  private void warn(String mistake) {
+    if (mistakes.add(mistake)) {
+      log.warn("{}", mistake);
+    }
+  }
+
+  /** A job that was migrated from {@code @Scheduled} used to follow the host's zone. */
+  private void warnAboutZone(String job, Method method) {
+    ZoneId host = ZoneId.systemDefault();
+    boolean differs = !host.normalized().equals(ZoneOffset.UTC);
+    if (differs && WrittenZone.isMissingOn(method) && zoneWarnings.add(job)) {
+      log.warn(
+          "the job '{}' has no zone, so its cron expression is in UTC and not in this host's zone"
+              + " {}, as it would be with @Scheduled: set zone = \"{}\" or zone = \"UTC\"",
+          job,
+          host,
+          host);
+    }
   }
 
   @Override
@@ -161,17 +194,10 @@ final class LeaderScheduledTasks
 
   private void startJobs() {
     jobs.start();
-    Stream.of(context.getBeanNamesForType(Object.class, true, false))
-        .filter(name -> !context.getBeanFactory().containsSingleton(name) && hasJobs(name))
-        .forEach(withJobs::add);
+    UncreatedBeans uncreated = new UncreatedBeans(context);
+    withJobs.addAll(uncreated.withJobs());
     absent().forEach(sentence -> log.warn("{}", sentence));
-  }
-
-  private boolean hasJobs(String beanName) {
-    Class<?> type = context.getType(beanName, false);
-    return type != null
-        && !AopInfrastructureBean.class.isAssignableFrom(type)
-        && !methods(type).isEmpty();
+    uncreated.hiddenClasses().ifPresent(this::warn);
   }
 
   private Stream<String> absent() {
@@ -187,10 +213,14 @@ final class LeaderScheduledTasks
 
   /** The threads of the jobs are daemons, but an application may have nothing else. */
   private synchronized void keepAlive() {
-    if (running && keeper == null && jobs.anyMatch(method -> !method.isOff())) {
+    boolean isNeeded = running && (tasks.get() > 0 || jobs.anyMatch(method -> !method.isOff()));
+    if (isNeeded && keeper == null) {
       keeper = new Thread(this::awaitStop, "tenure-jobs");
       keeper.setDaemon(false);
       keeper.start();
+    } else if (!isNeeded && keeper != null) {
+      keeper.interrupt();
+      keeper = null;
     }
   }
 
@@ -209,13 +239,8 @@ final class LeaderScheduledTasks
 
   @Override
   public void stop() {
-    synchronized (this) {
-      running = false;
-      if (keeper != null) {
-        keeper.interrupt();
-        keeper = null;
-      }
-    }
+    running = false;
+    keepAlive();
     jobs.stop();
   }
 

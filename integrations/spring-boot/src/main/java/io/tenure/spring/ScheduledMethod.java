@@ -5,16 +5,21 @@ import io.tenure.LeaderLatch;
 import io.tenure.Lease;
 import io.tenure.Schedule;
 import io.tenure.SingletonTask;
+import io.tenure.internal.support.SettingText;
+import io.tenure.internal.support.SetupWarnings;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.convert.DurationStyle;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringValueResolver;
@@ -28,7 +33,9 @@ record ScheduledMethod(
     String beanName,
     Method method,
     Optional<ConfigurableListableBeanFactory> fencedBy,
-    ClassLoader classLoader) {
+    ClassLoader classLoader,
+    boolean isCronInUtc,
+    List<String> warnings) {
   private static final Set<Class<?>> PARAMETERS = Set.of(Lease.class, Instant.class);
 
   static ScheduledMethod of(
@@ -53,19 +60,28 @@ record ScheduledMethod(
       }
       ReflectionUtils.makeAccessible(method);
       String name = String.valueOf(placeholders.resolveStringValue(annotation.name()));
+      List<String> warnings = new ArrayList<>();
+      SettingText.suspiciousName("the job's name", name).ifPresent(warnings::add);
+      Function<String, String> resolve =
+          text -> SettingText.strip(String.valueOf(placeholders.resolveStringValue(text)));
+      Consumer<String> warn = sentence -> warnings.add("the job '" + name + "': " + sentence);
       Optional<Duration> drainWithin =
           Optional.ofNullable(placeholders.resolveStringValue(annotation.drainWithin()))
-              .filter(text -> !text.isEmpty())
-              .map(DurationStyle::detectAndParse);
+              .filter(text -> !text.isBlank())
+              .map(text -> SettingText.durationOrMillis("drainWithin", text, warn));
+      Schedule schedule = schedule(annotation, resolve, warn);
+      boolean isCron = !resolve.apply(annotation.cron()).isEmpty() && schedule != Schedule.never();
       return new ScheduledMethod(
           name,
-          schedule(annotation, placeholders),
+          schedule,
           drainWithin,
           bean,
           beanName,
           method,
           annotation.fenced() ? Optional.of(beans) : Optional.empty(),
-          classLoader);
+          classLoader,
+          isCron && annotation.zone().equals("UTC"),
+          List.copyOf(warnings));
     } catch (RuntimeException e) {
       throw mistake(declared, e);
     }
@@ -75,20 +91,22 @@ record ScheduledMethod(
     return new SetupException("@LeaderScheduled on " + declared + ": " + cause.getMessage(), cause);
   }
 
-  private static Schedule schedule(LeaderScheduled annotation, StringValueResolver placeholders) {
-    String cron = String.valueOf(placeholders.resolveStringValue(annotation.cron()));
-    String every = String.valueOf(placeholders.resolveStringValue(annotation.every()));
+  private static Schedule schedule(
+      LeaderScheduled annotation, Function<String, String> resolve, Consumer<String> warn) {
+    String cron = resolve.apply(annotation.cron());
+    String every = resolve.apply(annotation.every());
     if (cron.isEmpty() == every.isEmpty()) {
       throw new IllegalArgumentException("set either cron or every");
     }
-    if (cron.isEmpty()) {
-      return Schedule.every(DurationStyle.detectAndParse(every));
-    }
-    return CronSchedule.of(
-        cron, String.valueOf(placeholders.resolveStringValue(annotation.zone())));
+    return cron.isEmpty()
+        ? Schedule.every(SettingText.durationOrMillis("every", every, warn))
+        : CronSchedule.of(cron, resolve.apply(annotation.zone()));
   }
 
   SingletonTask start(CoordinationClient client) {
+    if (client instanceof SetupWarnings health) {
+      warnings.forEach(health::listInHealth);
+    }
     LeaderLatch latch = client.leaderLatch(name);
     try {
       return SingletonTask.schedule(

@@ -1,15 +1,18 @@
 package io.tenure.spring;
 
-import static java.util.Objects.requireNonNull;
-
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tenure.ClientBuilder;
 import io.tenure.CoordinationClient;
+import io.tenure.SingletonTask;
+import io.tenure.internal.support.SetupWarnings;
 import io.tenure.micrometer.TenureMetrics;
 import io.tenure.postgres.PostgresBackend;
 import io.tenure.spi.Backend;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -51,15 +54,23 @@ public class TenureAutoConfiguration {
       ObjectProvider<DataSource> source,
       ObjectProvider<DatabaseStore> database,
       ApplicationContext context) {
+    List<String> warnings = new ArrayList<>();
+    Thread thread = Thread.currentThread();
+    ClassLoader before = thread.getContextClassLoader();
     try {
       ClientBuilder builder =
           CoordinationClient.builder(
-              backend.getIfAvailable(() -> backend(properties, source, database)));
-      properties.applyTo(builder);
-      ApplicationThreads.applyTo(builder, requireNonNull(context.getClassLoader()));
-      return builder.build();
+              backend.getIfAvailable(() -> backend(properties, source, database, warnings::add)));
+      properties.applyTo(builder, warnings::add);
+      // The client's threads get this loader. With devtools, it is not that of the libraries.
+      thread.setContextClassLoader(context.getClassLoader());
+      CoordinationClient client = builder.build();
+      warnings.forEach(((SetupWarnings) client)::warnAboutSetup);
+      return client;
     } catch (IllegalArgumentException | IllegalStateException e) {
       throw new SetupException(e.getMessage(), e);
+    } finally {
+      thread.setContextClassLoader(before);
     }
   }
 
@@ -67,10 +78,11 @@ public class TenureAutoConfiguration {
   private static Backend backend(
       TenureProperties properties,
       ObjectProvider<DataSource> source,
-      ObjectProvider<DatabaseStore> database) {
+      ObjectProvider<DatabaseStore> database,
+      Consumer<String> warnings) {
     boolean isClear = properties.hasNoStore() && source.getIfUnique() != null;
     DatabaseStore own = isClear ? database.getIfAvailable() : null;
-    return own == null ? properties.backend() : own.backend(properties.database());
+    return own == null ? properties.backend(warnings) : own.backend(properties.database(warnings));
   }
 
   @Bean
@@ -84,10 +96,11 @@ public class TenureAutoConfiguration {
     return new Candidacies(context);
   }
 
-  /** With lazy initialization, a job that no other bean uses would never run. */
+  /** With lazy initialization, a job or task that no other bean uses would never run. */
   @Bean
   static LazyInitializationExcludeFilter leaderScheduledBeans() {
-    return (name, definition, type) -> !LeaderScheduledTasks.methods(type).isEmpty();
+    return (name, definition, type) ->
+        SingletonTask.class.isAssignableFrom(type) || JobMethods.existIn(type);
   }
 
   /** A replica that waits is healthy. */

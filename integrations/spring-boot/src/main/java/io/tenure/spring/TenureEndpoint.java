@@ -71,6 +71,7 @@ final class TenureEndpoint {
         health.stream().map(Health::status).max(Comparator.naturalOrder()).orElseThrow(),
         Stream.concat(health.stream().map(Health::problems), Stream.of(problems.get()))
             .flatMap(List::stream)
+            .distinct()
             .toList(),
         elections.stream().map(CompletableFuture::join).toList(),
         clients.stream()

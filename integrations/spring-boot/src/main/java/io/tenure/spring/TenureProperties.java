@@ -1,6 +1,9 @@
 package io.tenure.spring;
 
+import static java.util.function.Predicate.not;
+
 import io.tenure.ClientBuilder;
+import io.tenure.internal.support.SettingText;
 import io.tenure.spi.Backend;
 import java.time.Duration;
 import java.util.Map;
@@ -12,6 +15,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
  * The properties {@code tenure.*}. What is not set keeps the default of {@link ClientBuilder}.
+ * Durations are bound as text, so that they are read as in the annotation and the command line.
  *
  * @param store where the leases are kept: {@code etcd://host:port,host:port}, {@code
  *     zookeeper://host:port,host:port}, {@code consul://host:port}, {@code
@@ -35,22 +39,34 @@ record TenureProperties(
     @Nullable String username,
     @Nullable String password,
     @Nullable String schema,
-    @Nullable Duration pollEvery,
+    @Nullable String pollEvery,
     @Nullable String namespace,
     @Nullable String candidate,
     @DefaultValue Map<String, String> metadata,
-    @Nullable Duration leaseTtl,
-    @Nullable Duration safetyMargin,
-    @Nullable Duration renewEvery,
-    @Nullable Duration requestTimeout) {
-  void applyTo(ClientBuilder builder) {
-    set(namespace, builder::namespace);
-    set(candidate, builder::candidate);
+    @Nullable String leaseTtl,
+    @Nullable String safetyMargin,
+    @Nullable String renewEvery,
+    @Nullable String requestTimeout) {
+  TenureProperties {
+    username = SettingText.credential(username).orElse(null);
+    password = SettingText.credential(password).orElse(null);
+  }
+
+  void applyTo(ClientBuilder builder, Consumer<String> warnings) {
+    Optional.ofNullable(namespace).ifPresent(builder::namespace);
+    Optional.ofNullable(candidate).ifPresent(builder::candidate);
     builder.metadata(metadata);
-    set(leaseTtl, builder::leaseTtl);
-    set(safetyMargin, builder::safetyMargin);
-    set(renewEvery, builder::renewEvery);
-    set(requestTimeout, builder::requestTimeout);
+    duration("lease-ttl", leaseTtl, warnings).ifPresent(builder::leaseTtl);
+    duration("safety-margin", safetyMargin, warnings).ifPresent(builder::safetyMargin);
+    duration("renew-every", renewEvery, warnings).ifPresent(builder::renewEvery);
+    duration("request-timeout", requestTimeout, warnings).ifPresent(builder::requestTimeout);
+  }
+
+  private static Optional<Duration> duration(
+      String property, @Nullable String text, Consumer<String> warnings) {
+    return Optional.ofNullable(text)
+        .filter(not(String::isBlank))
+        .map(given -> SettingText.durationOrMillis("tenure." + property, given, warnings));
   }
 
   /** Whether nothing is said about a store. */
@@ -58,25 +74,19 @@ record TenureProperties(
     return (store == null || store.isBlank()) && username == null && password == null;
   }
 
-  Backend backend() {
-    return StoreUri.backend(store, username, password, database());
+  Backend backend(Consumer<String> warnings) {
+    return StoreUri.backend(store, username, password, database(warnings));
   }
 
-  StoreUri.Database database() {
+  StoreUri.Database database(Consumer<String> warnings) {
     return new StoreUri.Database(
-        Optional.ofNullable(schema).filter(name -> !name.isEmpty()),
-        Optional.ofNullable(pollEvery));
+        Optional.ofNullable(schema).filter(not(String::isEmpty)),
+        duration("poll-every", pollEvery, warnings));
   }
 
   /** Leaves out the store, whose address may contain a password. */
   @Override
   public String toString() {
     return "TenureProperties[" + namespace + "]";
-  }
-
-  private static <T> void set(@Nullable T value, Consumer<T> setting) {
-    if (value != null) {
-      setting.accept(value);
-    }
   }
 }

@@ -1,0 +1,96 @@
+package io.tenure.spring;
+
+import java.lang.reflect.Modifier;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.springframework.aop.framework.AopInfrastructureBean;
+import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.AbstractApplicationContext;
+import org.springframework.core.type.MethodMetadata;
+
+/** Looks for jobs in the beans that Spring has not created, and never creates a bean. */
+final class UncreatedBeans {
+  private static final List<String> FRAMEWORKS = List.of("org.springframework.", "io.micrometer.");
+
+  private final ConfigurableApplicationContext context;
+
+  UncreatedBeans(ConfigurableApplicationContext context) {
+    this.context = context;
+  }
+
+  /** Returns the names of the beans whose declared class has jobs. */
+  List<String> withJobs() {
+    return names()
+        .filter(
+            name ->
+                type(name)
+                    .filter(type -> !AopInfrastructureBean.class.isAssignableFrom(type))
+                    .filter(JobMethods::existIn)
+                    .isPresent())
+        .toList();
+  }
+
+  /**
+   * Returns a warning if global lazy initialization hides the classes of the application's beans.
+   */
+  Optional<String> hiddenClasses() {
+    if (!isLazyEverywhere()) {
+      return Optional.empty();
+    }
+    List<String> hidden = names().filter(this::hidesItsClass).sorted().toList();
+    return hidden.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            ("with spring.main.lazy-initialization, jobs cannot be found in beans that are declared"
+                    + " by an interface: %s. If such a bean has a job, mark it @Lazy(false)")
+                .formatted(hidden));
+  }
+
+  private boolean isLazyEverywhere() {
+    return context instanceof AbstractApplicationContext known
+        && known.getBeanFactoryPostProcessors().stream()
+            .anyMatch(LazyInitializationBeanFactoryPostProcessor.class::isInstance);
+  }
+
+  private boolean hidesItsClass(String name) {
+    ConfigurableListableBeanFactory beans = context.getBeanFactory();
+    BeanDefinition definition =
+        beans.containsBeanDefinition(name) ? beans.getBeanDefinition(name) : null;
+    MethodMetadata factory =
+        definition instanceof AnnotatedBeanDefinition annotated
+            ? annotated.getFactoryMethodMetadata()
+            : null;
+    return factory != null
+        && !isFramework(factory.getDeclaringClassName())
+        && type(name).filter(UncreatedBeans::isAbstract).isPresent();
+  }
+
+  private static boolean isFramework(String configuration) {
+    return configuration.startsWith(TenureAutoConfiguration.class.getName())
+        || FRAMEWORKS.stream().anyMatch(configuration::startsWith);
+  }
+
+  private static boolean isAbstract(Class<?> type) {
+    return type == Object.class || Modifier.isAbstract(type.getModifiers());
+  }
+
+  private Stream<String> names() {
+    return Stream.of(context.getBeanNamesForType(Object.class, true, false))
+        .filter(name -> !context.getBeanFactory().containsSingleton(name));
+  }
+
+  private Optional<Class<?>> type(String name) {
+    try {
+      return Optional.ofNullable(context.getType(name, false));
+    } catch (BeansException | LinkageError e) {
+      // Spring reports this itself if anything ever uses the bean.
+      return Optional.empty();
+    }
+  }
+}
