@@ -60,6 +60,10 @@
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
       <artifactId>grpc-stub</artifactId>
     </dependency>
     <dependency>
@@ -69,6 +73,10 @@
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport</artifactId>
     </dependency>
     <dependency>
       <groupId>io.tenure</groupId>
@@ -138,13 +146,6 @@
               <usedDependencies>
                 <dependency>io.tenure:tenure-fencing</dependency>
               </usedDependencies>
-              <ignoredUsedUndeclaredDependencies combine.children="append">
-                <!-- It comes with jetcd. Only tests name it, so that their servers listen on loopback. -->
-                <dependency>io.grpc:grpc-netty</dependency>
-              </ignoredUsedUndeclaredDependencies>
-              <ignoredNonTestScopedDependencies>
-                <dependency>io.grpc:grpc-netty</dependency>
-              </ignoredNonTestScopedDependencies>
             </configuration>
           </execution>
         </executions>

@@ -61,7 +61,7 @@ final class ChannelInterceptor implements ClientInterceptor {
           .getKVClient()
           .get(ByteSequence.from(key, UTF_8))
           .whenComplete((answer, error) -> shown.completeExceptionally(unseen(error)));
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | LinkageError e) {
       shown.completeExceptionally(unseen(e));
     }
     return shown
@@ -75,6 +75,14 @@ final class ChannelInterceptor implements ClientInterceptor {
 
   /** The failure of a probe that has ended without passing this interceptor. */
   private static StoreException unseen(@Nullable Throwable error) {
+    if (error != null && !JetcdTransport.fitsTheClassPath()) {
+      return new StoreException(
+          Outcome.REFUSED,
+          "jetcd 0.8.7 needs Vert.x 5, but the class path has an older version: pin"
+              + " io.vertx:vertx-core and vertx-grpc to version 5, or use EtcdBackend.connect,"
+              + " which needs no Vert.x",
+          error);
+    }
     return error == null
         ? new StoreException(
             Outcome.REFUSED,

@@ -1,9 +1,6 @@
 package io.tenure.etcd;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.grpc.CallCredentials;
 import io.tenure.spi.StoreException;
@@ -39,10 +36,10 @@ final class Connection implements AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
-  private final Set<Client> replaced = new HashSet<>();
+  private final Set<Transport> replaced = new HashSet<>();
 
   @GuardedBy("lock")
-  private Client client;
+  private Transport client;
 
   @GuardedBy("lock")
   private int number;
@@ -71,14 +68,14 @@ final class Connection implements AutoCloseable {
   /** Creates the backend's own clients. */
   interface Source {
     /** Creates a client. Each number starts with another member. */
-    Client client(int number);
+    Transport client(int number);
 
     /** Provides the tokens of requests, unless the client does that itself. */
     Optional<Tokens> tokens();
   }
 
   private Connection(
-      Client client,
+      Transport client,
       int number,
       Optional<Source> source,
       String root,
@@ -101,7 +98,7 @@ final class Connection implements AutoCloseable {
 
   /** Uses a client that belongs to the application, which closes it. */
   static Connection lent(Client client, String root, Duration timeout, LongSupplier clock) {
-    return new Connection(client, 0, Optional.empty(), root, timeout, clock);
+    return new Connection(new JetcdTransport(client), 0, Optional.empty(), root, timeout, clock);
   }
 
   /** The current channel for requests. */
@@ -114,10 +111,7 @@ final class Connection implements AutoCloseable {
       }
       if (channel == null || channel.isCompletedExceptionally()) {
         int now = number;
-        channel =
-            ChannelInterceptor.INSTANCE
-                .probe(client, root, timeout)
-                .thenApply(seen -> prepared(seen, now));
+        channel = client.channel(root, timeout).thenApply(seen -> prepared(seen, now));
       }
       return channel;
     } finally {
@@ -140,9 +134,7 @@ final class Connection implements AutoCloseable {
     return channel().thenApply(now -> new Keys(now.namespace(), root));
   }
 
-  /**
-   * Gets a new token. jetcd does so when one of its own requests is refused because of the old one.
-   */
+  /** Gets a new token. */
   CompletableFuture<@Nullable Void> renewToken() {
     Optional<Tokens> own = source.flatMap(Source::tokens);
     if (own.isPresent()) {
@@ -154,8 +146,7 @@ final class Connection implements AutoCloseable {
       if (tokenRenewal == null || tokenRenewal.isDone()) {
         tokenRenewal =
             client
-                .getKVClient()
-                .get(ByteSequence.from(ChannelInterceptor.key(root), UTF_8))
+                .renewToken(root)
                 .<@Nullable Void>thenApply(answer -> null)
                 .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
       }
@@ -238,8 +229,8 @@ final class Connection implements AutoCloseable {
     }
   }
 
-  private void replace(Client next, int its) {
-    Client old = next;
+  private void replace(Transport next, int its) {
+    Transport old = next;
     boolean idle = true;
     lock.lock();
     try {
@@ -260,7 +251,7 @@ final class Connection implements AutoCloseable {
       close(old);
     } else {
       // Pending requests may still be answered.
-      Client late = old;
+      Transport late = old;
       after(timeout.toNanos()).execute(() -> close(late));
     }
   }
@@ -269,7 +260,7 @@ final class Connection implements AutoCloseable {
     return CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS);
   }
 
-  private void close(Client old) {
+  private void close(Transport old) {
     lock.lock();
     try {
       replaced.remove(old);
@@ -301,7 +292,7 @@ final class Connection implements AutoCloseable {
 
   @Override
   public void close() {
-    List<Client> all;
+    List<Transport> all;
     lock.lock();
     try {
       if (closed) {

@@ -117,23 +117,28 @@ final class OwnClient {
    * @throws IllegalArgumentException if a file cannot be read or has invalid content
    */
   Function<Duration, Connection.Source> source() {
+    return source(JetcdTransport.fitsTheClassPath());
+  }
+
+  Function<Duration, Connection.Source> source(boolean throughJetcd) {
     ClientBuilder settings = settings();
+    Optional<Supplier<Tokens>> login = throughJetcd ? user : user.or(() -> userOf(settings));
     boolean readsFiles =
         tls && (settings.sslContext() == null || trusted.isPresent() || identity.isPresent());
     Optional<PemFiles> files =
         readsFiles ? Optional.of(new PemFiles(trusted, identity)) : Optional.empty();
     return timeout -> {
-      Optional<Tokens> tokens = user.map(Supplier::get);
+      Optional<Tokens> tokens = login.map(Supplier::get);
       return new Connection.Source() {
         @Override
-        public Client client(int number) {
+        public Transport client(int number) {
           ClientBuilder next =
               settings
                   .copy()
                   .target(MemberResolver.target(endpoints, number))
                   .connectTimeout(timeout);
           files.ifPresent(read -> read.secure(next));
-          return next.build();
+          return throughJetcd ? new JetcdTransport(next.build()) : new NettyTransport(next);
         }
 
         @Override
@@ -147,6 +152,16 @@ final class OwnClient {
         }
       };
     };
+  }
+
+  /** Returns the user that the application has set on jetcd's builder. */
+  private static Optional<Supplier<Tokens>> userOf(ClientBuilder settings) {
+    if (settings.user() == null || settings.password() == null) {
+      return Optional.empty();
+    }
+    String name = settings.user().toString(UTF_8);
+    return Optional.of(
+        () -> new Tokens(name, () -> settings.password().toString(UTF_8).toCharArray()));
   }
 
   /** Sets everything but certificates and time limits. */

@@ -37,9 +37,9 @@ class ConnectionTest {
     Source source =
         new Source() {
           @Override
-          public Client client(int number) {
+          public Transport client(int number) {
             assertThat(number).isEqualTo(made.size());
-            return ConnectionTest.this.client();
+            return new JetcdTransport(ConnectionTest.this.client());
           }
 
           @Override

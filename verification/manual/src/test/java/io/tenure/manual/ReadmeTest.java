@@ -19,8 +19,12 @@ final class ReadmeTest {
   @CsvSource({
     "README.md, manual/ReadmeLines",
     "docs/guides/one-active-replica.md, manual/ReadmeLines main/FittestLeaderExample",
-    "docs/guides/locks.md, manual/ReadmeLines main/LockExample main/SharedLockExample",
+    "docs/guides/locks.md, manual/ReadmeLines main/LockExample main/SharedLockExample"
+        + " integrations/spring-boot/src/test/java/io/tenure/spring/ReactorIdiomTest.java",
     "docs/guides/scheduled-jobs.md, main/ScheduledJobExample",
+    "docs/guides/frameworks.md,"
+        + " examples/frameworks/quarkus/src/main/java/com/example/Reports.java"
+        + " examples/frameworks/micronaut/src/main/java/com/example/Reports.java",
     "docs/guides/shards.md, main/ShardsExample",
     "docs/concepts/how-it-works.md, main/SeveralCellsExample",
     "docs/backends/etcd.md, manual/StorePageLines",

@@ -1,0 +1,37 @@
+package io.tenure.etcd;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** Uses the channel of a jetcd client. */
+record JetcdTransport(Client client) implements Transport {
+  /** jetcd's stubs need Vert.x 5, but some frameworks, such as Quarkus 3, impose Vert.x 4. */
+  static boolean fitsTheClassPath() {
+    try {
+      Class.forName("io.vertx.core.internal.ContextInternal", false, Client.class.getClassLoader());
+      return true;
+    } catch (ClassNotFoundException e) {
+      return false;
+    }
+  }
+
+  @Override
+  public CompletableFuture<GrpcChannel> channel(String root, Duration timeout) {
+    return ChannelInterceptor.INSTANCE.probe(client, root, timeout);
+  }
+
+  /** jetcd fetches a new token when one of its own requests is refused because of the old token. */
+  @Override
+  public CompletableFuture<?> renewToken(String root) {
+    return client.getKVClient().get(ByteSequence.from(ChannelInterceptor.key(root), UTF_8));
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

@@ -1,0 +1,39 @@
+package com.example;
+
+import io.micronaut.context.annotation.Bean;
+import io.micronaut.context.annotation.Context;
+import io.micronaut.context.annotation.Factory;
+import io.micronaut.context.annotation.Value;
+import io.micronaut.runtime.Micronaut;
+import io.tenure.CoordinationClient;
+import io.tenure.Schedule;
+import io.tenure.SingletonTask;
+import io.tenure.etcd.EtcdBackend;
+import jakarta.inject.Singleton;
+import java.time.Duration;
+
+/** Runs a job every two seconds, in one of all replicas. */
+@Factory
+public class Reports {
+  @Singleton
+  @Bean(preDestroy = "close")
+  CoordinationClient client(@Value("${etcd.url}") String url) {
+    return CoordinationClient.create(EtcdBackend.connect(url));
+  }
+
+  @Context
+  @Bean(preDestroy = "close")
+  SingletonTask reports(CoordinationClient client) {
+    return SingletonTask.schedule(
+        client.leaderLatch("reports"),
+        Schedule.every(Duration.ofSeconds(2)),
+        (lease, due) -> System.out.println("report of " + due + ", token " + lease.token()));
+  }
+
+  /** Without a web server, nothing else keeps the JVM alive or stops the context. */
+  public static void main(String[] args) throws InterruptedException {
+    var context = Micronaut.run(Reports.class, args);
+    Runtime.getRuntime().addShutdownHook(new Thread(context::close));
+    Thread.currentThread().join();
+  }
+}

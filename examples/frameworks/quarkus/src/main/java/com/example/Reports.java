@@ -1,0 +1,34 @@
+package com.example;
+
+import io.quarkus.runtime.StartupEvent;
+import io.tenure.CoordinationClient;
+import io.tenure.Schedule;
+import io.tenure.SingletonTask;
+import io.tenure.etcd.EtcdBackend;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.inject.Disposes;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Singleton;
+import java.time.Duration;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
+
+/** Runs a job every two seconds, in one of all replicas. */
+@Singleton
+class Reports {
+  @Produces
+  @Singleton
+  CoordinationClient client(@ConfigProperty(name = "etcd.url") String url) {
+    return CoordinationClient.create(EtcdBackend.connect(url));
+  }
+
+  void close(@Disposes CoordinationClient client) {
+    client.close();
+  }
+
+  void schedule(@Observes StartupEvent event, CoordinationClient client) {
+    SingletonTask.schedule(
+        client.leaderLatch("reports"),
+        Schedule.every(Duration.ofSeconds(2)),
+        (lease, due) -> System.out.println("report of " + due + ", token " + lease.token()));
+  }
+}
