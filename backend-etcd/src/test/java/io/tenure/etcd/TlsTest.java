@@ -65,7 +65,7 @@ class TlsTest {
     }
   }
 
-  private static void servesAClientWithoutVertx(StoreServer server) {
+  private static void servesAClientWithoutVertx(StoreServer server) throws Exception {
     OwnClient settings = new OwnClient(List.of(server.url()));
     settings.trust(certificates.certificate("authority"));
     settings.identity(certificates.certificate("client"), certificates.key("client"));

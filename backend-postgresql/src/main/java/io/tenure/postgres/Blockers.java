@@ -141,7 +141,7 @@ final class Blockers {
 
   /** Forgets the sessions that are no longer dead and blocked. */
   void retainAll(Set<Long> dead) {
-    for (Long session : blocked.keySet()) {
+    for (Long session : List.copyOf(blocked.keySet())) {
       if (!dead.contains(session)) {
         blocked.remove(session);
         warnings.clear(key(session));

@@ -102,8 +102,9 @@ record Annotations(Map<String, String> texts) {
 
   /** Returns the numbers of a queue's entries, including those of sessions that have ended. */
   Set<Long> entryNumbers(String annotation) {
-    return Stream.ofNullable(texts.get(annotation))
-        .flatMap(text -> parse(text, StoredQueue::parse).stream())
+    return Optional.ofNullable(texts.get(annotation))
+        .flatMap(text -> parse(text, StoredQueue::parse))
+        .stream()
         .flatMap(queue -> queue.entries().stream())
         .map(StoredEntry::number)
         .collect(Collectors.toSet());

@@ -94,10 +94,10 @@ class StoredLeasesTest extends StoreTest {
     return Json.write(lease).replaceAll("host=.*?%0Apid=\\d+", "host=host%0Apid=1");
   }
 
-  /** Without ids, numbers and times; a hash has 40 digits. */
-  private static String form(List<String> leases) {
-    return String.join("\n", leases)
-        .replaceAll("\\b[0-9a-f]{12,32}\\b|[-0-9]{10}T[0-9:.]+Z|\\d+(?= 1000\")", "…");
+  /** Parses the Leases without their ids, numbers and times. A hash has 40 digits, and stays. */
+  private static List<Map<String, Object>> form(List<String> leases) {
+    String varying = "\\b[0-9a-f]{12,32}\\b|[-0-9]{10}T[0-9:.]+Z|\\d+(?= 1000\")";
+    return leases.stream().map(lease -> Json.parse(lease.replaceAll(varying, "…"))).toList();
   }
 
   @Test

@@ -50,8 +50,10 @@ interface PlainClient extends AutoCloseable {
 
   /** The message is a write to the WAL, so its commit waits for a synchronous standby. */
   private static void commit(String address) throws IOException {
-    String url = "jdbc:postgresql://%s/postgres?sslmode=disable&connectTimeout=1&socketTimeout=1";
-    try (Connection connection = DriverManager.getConnection(url.formatted(address));
+    String url =
+        "jdbc:postgresql://%s/postgres?sslmode=disable&connectTimeout=1&socketTimeout=1"
+            .formatted(address);
+    try (Connection connection = DriverManager.getConnection(url);
         Statement statement = connection.createStatement()) {
       statement.execute("SELECT pg_logical_emit_message(true, 'probe', 'x')");
     } catch (SQLException e) {
