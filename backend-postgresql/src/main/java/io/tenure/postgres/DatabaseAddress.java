@@ -211,6 +211,10 @@ record DatabaseAddress(
 
   /** Returns the driver's URL for a database on this server. */
   String url(String encodedName) {
+    return url(hosts, encodedName);
+  }
+
+  static String url(String hosts, String encodedName) {
     return "jdbc:postgresql://" + hosts + "/" + encodedName;
   }
 

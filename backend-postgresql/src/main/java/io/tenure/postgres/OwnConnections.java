@@ -9,6 +9,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
@@ -26,6 +27,7 @@ final class OwnConnections implements Connector {
   private final Optional<String> user;
   private final Optional<Supplier<char[]>> password;
   private final Warnings warnings;
+  private final PrimaryFinder primary;
 
   /** The encoded name of the database, once it is chosen. */
   private final AtomicReference<@Nullable String> database = new AtomicReference<>();
@@ -45,6 +47,7 @@ final class OwnConnections implements Connector {
     this.user = user;
     this.password = password;
     this.warnings = warnings;
+    this.primary = new PrimaryFinder(List.of(address.hosts().split(",", -1)));
   }
 
   @Override
@@ -94,7 +97,11 @@ final class OwnConnections implements Connector {
             properties.setProperty(
                 "password", new String(Settings.ask(source, "PostgreSQL password"))));
     PemSocketFactory.useIfNeeded(properties);
-    return requireNonNull(new Driver().connect(address.url(name), properties));
+    if (!address.hosts().contains(",") || !properties.remove("targetServerType", "primary")) {
+      return requireNonNull(new Driver().connect(address.url(name), properties));
+    }
+    return primary.open(
+        host -> requireNonNull(new Driver().connect(DatabaseAddress.url(host, name), properties)));
   }
 
   @Override

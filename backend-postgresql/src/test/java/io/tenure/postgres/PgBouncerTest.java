@@ -9,6 +9,7 @@ import io.tenure.Expected;
 import io.tenure.Lease;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.PgBouncer;
+import io.tenure.testkit.server.PostgresCluster;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
@@ -58,6 +59,26 @@ class PgBouncerTest extends WithDatabase {
                   .guardedBy(held)
                   .compareAndSwap("k", Expected.absent(), new byte[1]))
           .isInstanceOf(CasResult.Swapped.class);
+    }
+  }
+
+  /** PgBouncer keeps announcing the role that its server had at the first login. */
+  @Test
+  void aClientWithAPoolerForEachHostFindsThePromotedStandby() throws Exception {
+    try (PostgresCluster servers = PostgresCluster.start();
+        PgBouncer first = PgBouncer.before(servers.cluster().nodes().get(0));
+        PgBouncer second = PgBouncer.before(servers.cluster().nodes().get(1));
+        patient) {
+      String address =
+          "postgresql://%s,%s/postgres?prepareThreshold=0&pollMillis=20"
+              .formatted(second.address(), first.address());
+      answer(patient.client(address).lock("before").acquireAsync()).close();
+      servers.awaitReplication();
+
+      servers.cluster().nodes().get(0).kill();
+      servers.promote();
+
+      assertThat(answer(patient.client(address).lock("after").acquireAsync()).isHeld()).isTrue();
     }
   }
 }
