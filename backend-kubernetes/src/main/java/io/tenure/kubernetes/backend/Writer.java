@@ -92,6 +92,21 @@ final class Writer {
     this.cache = cache;
     this.executor = executor;
     this.patience = patience;
+    raiseFloorAfterRegression();
+  }
+
+  /** A change that does nothing still raises the floor, before other clients repeat numbers. */
+  private void raiseFloorAfterRegression() {
+    cache
+        .regressions()
+        .mark()
+        .epoch()
+        .end()
+        .thenRun(
+            () -> {
+              raiseFloorAfterRegression();
+              executor.execute(() -> change(transaction -> true));
+            });
   }
 
   <T> CompletableFuture<T> change(Step<T> step) {
@@ -179,6 +194,11 @@ final class Writer {
     try {
       Transaction transaction = new Transaction(snapshot, leastNumber());
       batch.changes().forEach(change -> results.add(change.apply(transaction)));
+      // After an older copy was restored, clients that never saw the lost numbers must skip them.
+      if (snapshot.annotations().greatestNumber() < cache.greatestNumber()
+          && snapshot == cache.newest()) {
+        transaction.raiseFloor();
+      }
       if (!transaction.isChanged()) {
         if (isRead) {
           finish(results);
@@ -186,11 +206,6 @@ final class Writer {
           readAndWrite(batch);
         }
         return;
-      }
-      // After an older copy was restored, clients that never saw the lost numbers must skip them.
-      if (snapshot.annotations().greatestNumber() < cache.greatestNumber()
-          && snapshot == cache.newest()) {
-        transaction.raiseFloor();
       }
       if (batch.conflicts() == 0) {
         transaction.deleteEmpty(MAX_EMPTY);

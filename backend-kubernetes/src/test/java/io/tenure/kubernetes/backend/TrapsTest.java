@@ -190,17 +190,13 @@ class TrapsTest extends StoreTest {
 
   @Test
   void anOlderCopyOfTheLeaseEndsTheSessionsAndNoTokenIsRepeated() throws InterruptedException {
-    CoordinationClient a = client("a");
-    Lease first = a.lock("x").acquire();
-    CompletableFuture<Lease> waiting = waiting(client("b"));
+    Lease first = quickToClose("a").lock("x").acquire();
+    CompletableFuture<Lease> waiting = waiting(quickToClose("b"));
     Runnable restore = cluster.backUp(name);
     first.close();
     Lease second = answer(waiting);
     second.close();
-    Lease last =
-        closing(settings("c", cluster.builder()).renewEvery(Duration.ofSeconds(1)).build())
-            .lock("x")
-            .acquire();
+    Lease last = quickToClose("c").lock("x").acquire();
     restore.run();
 
     assertThat(answer(last.lost())).isEqualTo(LossReason.STORE_REGRESSED);
@@ -208,7 +204,15 @@ class TrapsTest extends StoreTest {
         () ->
             assertThat(Snapshot.of(lease(name)).annotations().greatestNumber())
                 .isGreaterThan(last.token().revision()));
-    assertThat(answer(a.lock("y").acquireAsync()).token().isNewerThan(last.token())).isTrue();
+    assertThat(answer(client("new").lock("y").acquireAsync()).token().isNewerThan(last.token()))
+        .isTrue();
+  }
+
+  /** A client closes a lost session only after the safety margin. */
+  private CoordinationClient quickToClose(String candidate) {
+    Duration second = Duration.ofSeconds(1);
+    return closing(
+        settings(candidate, cluster.builder()).renewEvery(second).safetyMargin(second).build());
   }
 
   @Test

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.tenure.Lease;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -87,8 +88,9 @@ final class FencedRun {
   private static Stream<String> fenceTables(ConfigurableListableBeanFactory beans) {
     return isAutoConfigured(beans, "springFencingGuard")
         ? Stream.of(SpringFencingGuard.DEFAULT_TABLE)
-        : Stream.ofNullable(beans.getBeanProvider(SpringFencingGuard.class).getIfUnique())
-            .map(SpringFencingGuard::table);
+        : Optional.ofNullable(beans.getBeanProvider(SpringFencingGuard.class).getIfUnique())
+            .map(SpringFencingGuard::table)
+            .stream();
   }
 
   private static boolean isAutoConfigured(ConfigurableListableBeanFactory beans, String name) {
