@@ -72,7 +72,9 @@ class PgBouncerTest extends WithDatabase {
       String address =
           "postgresql://%s,%s/postgres?prepareThreshold=0&pollMillis=20"
               .formatted(second.address(), first.address());
-      answer(patient.client(address).lock("before").acquireAsync()).close();
+      try (CoordinationClient before = patient.client(address)) {
+        answer(before.lock("before").acquireAsync()).close();
+      }
       servers.awaitReplication();
 
       servers.cluster().nodes().get(0).kill();

@@ -175,8 +175,11 @@ class RestoreTest {
     Lease later = client.lock("later").acquire();
     snapshot.restore();
 
-    writer.cells().compareAndSwap("k", Expected.absent(), new byte[1]);
-    assertThat(writer.cells().get("k").orElseThrow().version()).isGreaterThan(version);
+    // A write on a connection from before the restart would have an unknown outcome.
+    writer.close();
+    CoordinationClient next = patient.client(server.url());
+    next.cells().compareAndSwap("k", Expected.absent(), new byte[1]);
+    assertThat(next.cells().get("k").orElseThrow().version()).isGreaterThan(version);
     assertThat(answer(held.lost())).isEqualTo(LossReason.STORE_REGRESSED);
     assertThat(later.isHeld()).isFalse();
     assertThat(answer(client.lock("used").acquireAsync()).token().isNewerThan(last)).isTrue();
