@@ -100,6 +100,17 @@ public interface CoordinationClient extends AutoCloseable {
   Cells cells();
 
   /**
+   * Returns the scheduled jobs of this client's namespace, including those of other replicas. Does
+   * no I/O.
+   *
+   * @return a view with nothing to close
+   * @throws UnsupportedOperationException if this is not a client of {@link ClientBuilder}
+   */
+  default Jobs jobs() {
+    throw new UnsupportedOperationException(getClass().getName() + " has no access to jobs");
+  }
+
+  /**
    * Returns the candidacies of this client: its latches that were started and are not closed. Does
    * no I/O.
    *

@@ -1,21 +1,22 @@
 package io.tenure;
 
+import static io.tenure.internal.session.BlockingStore.request;
 import static java.util.Objects.requireNonNull;
 
-import io.tenure.internal.execution.Durations;
 import io.tenure.internal.execution.Identity;
 import io.tenure.internal.execution.Names;
 import io.tenure.internal.queue.GrantRule;
 import io.tenure.internal.queue.QueueObserver.QueueReader;
-import io.tenure.internal.session.Failures;
+import io.tenure.internal.recipe.StoreJobs;
+import io.tenure.internal.session.BlockingStore;
 import io.tenure.internal.session.GenerationCell;
-import io.tenure.internal.session.StoreRequests;
 import io.tenure.spi.Backend;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.Mutation;
 import io.tenure.spi.QueueName;
+import io.tenure.spi.Scheduler;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
@@ -24,19 +25,17 @@ import io.tenure.spi.WriteOutcome;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * An operator's access to a namespace: shows who holds and who waits, takes leases away, and raises
- * the generation. {@code tenure-cli} is its command line.
+ * An operator's access to a namespace: shows who holds and who waits, takes leases away, controls
+ * jobs, and raises the generation. {@code tenure-cli} is its command line.
  *
  * <p>Locks and elections have names with their kind in front: {@code lock/accounts}, {@code
  * election/reports}.
@@ -54,6 +53,7 @@ public final class Operator implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final StoreConnection store;
+  private final BlockingStore requests;
   private final Traits traits;
   private final Names names;
   private final String namespace;
@@ -63,6 +63,7 @@ public final class Operator implements AutoCloseable {
     this.namespace = namespace;
     this.traits = requireNonNull(backend, "backend").traits();
     this.store = backend.open(new ClientBuilder(backend).requestTimeout(TIMEOUT).spec("operator"));
+    this.requests = new BlockingStore(store, Scheduler.create("tenure-operator"), TIMEOUT);
   }
 
   /**
@@ -125,10 +126,7 @@ public final class Operator implements AutoCloseable {
         () -> {
           List<String> all = new ArrayList<>();
           for (String kind : List.of(Names.ELECTION, Names.LOCK)) {
-            read(() -> store.queues(names.directory(kind))).stream()
-                .flatMap(segment -> Names.name(segment).stream())
-                .sorted()
-                .forEach(name -> all.add(kind + name));
+            requests.queues(names, kind).forEach(name -> all.add(kind + name));
           }
           return all;
         });
@@ -148,14 +146,48 @@ public final class Operator implements AutoCloseable {
         "reading '" + name + "'",
         () -> {
           int generation = GenerationCell.of(cell());
-          List<Contender> contenders = new ArrayList<>();
-          List<Entry> entries = read(() -> store.read(queue, Detail.PAYLOADS)).entries();
-          for (Entry entry : entries) {
-            List<Entry> ahead = entries.subList(0, contenders.size());
-            contenders.add(contender(entry, generation, ahead));
-          }
-          return List.copyOf(contenders);
+          return contenders(
+              requests.read(() -> store.read(queue, Detail.PAYLOADS)).entries(), generation);
         });
+  }
+
+  /**
+   * Reads all locks and elections that are held or waited for. This is faster than calling {@link
+   * #queue} for each name, but it is not an atomic snapshot.
+   *
+   * @return the queues by their {@linkplain #names names}, in that order; no queue is empty
+   * @throws InterruptedException if the thread is interrupted
+   */
+  public Map<String, List<Contender>> queues() throws InterruptedException {
+    List<String> inUse = names();
+    return request(
+        "reading all queues",
+        () -> {
+          int generation = GenerationCell.of(cell());
+          Map<String, List<Contender>> queues = new LinkedHashMap<>();
+          requests
+              .readAll(inUse, name -> store.read(names.queue(name), Detail.PAYLOADS))
+              .forEach((name, view) -> queues.put(name, contenders(view.entries(), generation)));
+          queues.values().removeIf(List::isEmpty);
+          return queues;
+        });
+  }
+
+  /**
+   * Returns the scheduled jobs of the namespace. Does no I/O.
+   *
+   * @return a view that works until this operator is closed
+   */
+  public Jobs jobs() {
+    return new StoreJobs(requests, names, InstantSource.system());
+  }
+
+  private List<Contender> contenders(List<Entry> entries, int generation) {
+    List<Contender> contenders = new ArrayList<>();
+    for (Entry entry : entries) {
+      contenders.add(contender(entry, generation, entries.subList(0, contenders.size())));
+    }
+    return List.copyOf(contenders);
   }
 
   private Contender contender(Entry entry, int generation, List<Entry> ahead) {
@@ -211,9 +243,9 @@ public final class Operator implements AutoCloseable {
     return request(
         "revoking '" + name + "'",
         () -> {
-          for (Entry entry : read(() -> store.read(queue, Detail.PAYLOADS)).entries()) {
+          for (Entry entry : requests.read(() -> store.read(queue, Detail.PAYLOADS)).entries()) {
             if (entry.revision() == token.revision()) {
-              return await(() -> store.change(entry, change.apply(entry.payload())));
+              return requests.await(() -> store.change(entry, change.apply(entry.payload())));
             }
           }
           return false;
@@ -309,61 +341,24 @@ public final class Operator implements AutoCloseable {
   }
 
   private Optional<Versioned> cell() throws InterruptedException {
-    return read(() -> store.get(names.generation()));
+    return requests.read(() -> store.get(names.generation()));
   }
 
   private WriteOutcome write(Optional<Versioned> found, int next) throws InterruptedException {
     Expected expected = found.map(it -> Expected.version(it.version())).orElse(Expected.absent());
     byte[] text = Integer.toString(next).getBytes(StandardCharsets.UTF_8);
     Mutation write = new Mutation(names.generation(), expected, Optional.of(text), false);
-    return await(() -> store.write(List.of(write)));
+    return requests.await(() -> store.write(List.of(write)));
   }
 
   private String generationName() {
     return "the generation of namespace '" + namespace + "'";
   }
 
-  /** Several requests. */
-  private interface Steps<T> {
-    T take() throws InterruptedException;
-  }
-
-  private static <T> T request(String what, Steps<T> steps) throws InterruptedException {
-    try {
-      return steps.take();
-    } catch (StoreException e) {
-      throw Failures.ofWrite(what, e);
-    }
-  }
-
-  private static <T> T read(Supplier<CompletionStage<T>> request) throws InterruptedException {
-    try {
-      return await(request);
-    } catch (StoreException e) {
-      if (Failures.isRefusal(e)) {
-        throw e;
-      }
-      // A read that was not answered has changed nothing.
-      throw new StoreException(Outcome.NOT_DONE, String.valueOf(e.getMessage()), e);
-    }
-  }
-
-  private static <T> T await(Supplier<CompletionStage<T>> request) throws InterruptedException {
-    try {
-      return request.get().toCompletableFuture().get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (ExecutionException e) {
-      throw StoreRequests.storeException(e.getCause() == null ? e : e.getCause());
-    } catch (TimeoutException e) {
-      throw new StoreException(
-          Outcome.UNKNOWN, "the store did not answer within " + Durations.format(TIMEOUT), e);
-    } catch (RuntimeException e) {
-      throw StoreRequests.storeException(e);
-    }
-  }
-
   /** Closes the connection. */
   @Override
   public void close() {
     store.close();
+    requests.scheduler().close();
   }
 }

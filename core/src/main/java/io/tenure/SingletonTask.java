@@ -5,6 +5,8 @@ import io.tenure.internal.recipe.ScheduledWork;
 import io.tenure.internal.recipe.ShardedTask;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -131,9 +133,9 @@ public interface SingletonTask extends AutoCloseable {
    * <p>The clocks of the hosts may differ by less than the interval. A replica whose clock is
    * further behind refuses to run, resigns, and lists the problem in {@link Health#problems()}.
    *
-   * <p>The state is in the {@linkplain Cells cells} {@code schedule:<election>}, {@code
-   * planned:<election>} and {@code upcoming:<election>}. A run costs two reads and two writes of
-   * the store, and every eighth run costs another write.
+   * <p>{@link Jobs} shows the last run, and can pause the job or start an extra run. The state is
+   * in {@linkplain Cells cells} whose keys end in {@code :<election>}. A run costs about three
+   * reads and three writes of the store.
    *
    * @param latch a new candidacy, which this starts and {@link #close()} closes; its name has 246
    *     bytes at most
@@ -146,7 +148,8 @@ public interface SingletonTask extends AutoCloseable {
    * @throws ClientClosedException if the latch or its client is closed
    */
   static SingletonTask schedule(LeaderLatch latch, Schedule schedule, DueWork work) {
-    return ScheduledWork.start(latch, schedule, work);
+    ZoneId zone = schedule instanceof ZonedSchedule zoned ? zoned.zone() : ZoneId.of("UTC");
+    return ScheduledWork.start(latch, schedule, zone, work);
   }
 
   /**
@@ -176,6 +179,17 @@ public interface SingletonTask extends AutoCloseable {
    */
   static SingletonTask startShards(LeaderLatch latch, int shards, ShardWork work) {
     return ShardedTask.start(latch, shards, work);
+  }
+
+  /**
+   * Reads the last and the next run of a {@linkplain #schedule scheduled} task from the store,
+   * whichever replica leads. Blocks and fails like {@link Jobs#status}.
+   *
+   * @return empty if this task has no schedule, or no replica has started it yet
+   * @throws InterruptedException if the thread is interrupted
+   */
+  default Optional<JobStatus> jobStatus() throws InterruptedException {
+    return Optional.empty();
   }
 
   /**

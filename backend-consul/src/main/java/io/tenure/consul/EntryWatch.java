@@ -56,7 +56,10 @@ final class EntryWatch extends EntrySubscription implements Follower {
   @Override
   public boolean isAffectedBy(Snapshot shared) {
     Optional<Pair> found = shared.find(keys, entry);
-    return found.isEmpty() || (hasRevocation(found) && !isRevoked());
+    return found.isEmpty()
+        || (hasRevocation(found)
+            ? !isRevoked()
+            : isNewMark(EntrySpec.wakeMark(found.get().bytes())));
   }
 
   @Override
@@ -68,6 +71,8 @@ final class EntryWatch extends EntrySubscription implements Follower {
       deleted();
     } else if (hasRevocation(found)) {
       revoked();
+    } else {
+      woken(EntrySpec.wakeMark(found.get().bytes()));
     }
     return found.isPresent();
   }

@@ -182,11 +182,13 @@ final class EntryWatches {
   void update(WatchedKey watched, Runnable change) {
     List<EntryListener> gone;
     List<EntryListener> revoked;
+    Runnable wakeUp;
     lock.lock();
     try {
       change.run();
       gone = watched.removeGone();
       revoked = watched.revoked();
+      wakeUp = watched.wakeUp();
       // An unused watch stays open for a while.
       if (watched.isUnused() && known.get(watched.name()) == watched) {
         unused.computeIfAbsent(watched, its -> new Unused());
@@ -196,6 +198,7 @@ final class EntryWatches {
     }
     gone.forEach(EntryListener::deleted);
     revoked.forEach(EntryListener::revoked);
+    wakeUp.run();
     endOldest();
   }
 

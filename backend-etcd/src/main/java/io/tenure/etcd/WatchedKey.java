@@ -35,6 +35,11 @@ final class WatchedKey extends Watch {
 
   private long revoked;
 
+  /** The mark of the newest write that had one, and the create revision of its entry. */
+  private long wakeMark;
+
+  private long woken;
+
   WatchedKey(EntryWatches entryWatches, Name name) {
     this.entryWatches = entryWatches;
     this.name = name;
@@ -90,8 +95,12 @@ final class WatchedKey extends Watch {
   }
 
   private void written(KeyValue entry) {
-    if (EntrySpec.isRevoked(entry.getValue().toByteArray())) {
+    byte[] payload = entry.getValue().toByteArray();
+    if (EntrySpec.isRevoked(payload)) {
       revoked = entry.getCreateRevision();
+    } else if (EntrySpec.wakeMark(payload) != 0) {
+      wakeMark = EntrySpec.wakeMark(payload);
+      woken = entry.getCreateRevision();
     }
   }
 
@@ -132,6 +141,13 @@ final class WatchedKey extends Watch {
   /** Returns the listeners whose entry is revoked. */
   List<EntryListener> revoked() {
     return List.copyOf(listeners.stream().filter(it -> it.created == revoked).toList());
+  }
+
+  /** Returns the report of the newest wake-up, which the caller runs without the lock. */
+  Runnable wakeUp() {
+    long mark = wakeMark;
+    List<Member> marked = listeners.stream().filter(it -> it.created == woken).toList();
+    return () -> marked.forEach(listener -> listener.woken(mark));
   }
 
   /** A listener for one of the entries. */

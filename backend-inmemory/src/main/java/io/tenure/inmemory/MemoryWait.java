@@ -61,6 +61,16 @@ final class MemoryWait implements StoredWait, Subscription {
   }
 
   @Override
+  public void entryWoken(long mark) {
+    store.emit(
+        () -> {
+          if (!over.get()) {
+            listener.woken(mark);
+          }
+        });
+  }
+
+  @Override
   public void entryDeparted() {
     // If the entry ended with the waiting session, the session's end is reported instead, which
     // follows.

@@ -15,6 +15,7 @@ final class EntryWatch implements Subscription {
   private final EntryListener listener;
   private final Set<EntryWatch> all;
   private boolean revoked;
+  private long wakeMark;
 
   EntryWatch(
       PostgresSession session,
@@ -51,8 +52,17 @@ final class EntryWatch implements Subscription {
     } else if (own && !revoked && EntrySpec.isRevoked(row.bytes(2))) {
       revoked = true;
       listener.revoked();
+    } else if (own) {
+      wake(EntrySpec.wakeMark(row.bytes(2)));
     }
     return true;
+  }
+
+  private void wake(long mark) {
+    if (mark != 0 && mark != wakeMark) {
+      wakeMark = mark;
+      listener.woken(mark);
+    }
   }
 
   void fail(StoreException cause) {

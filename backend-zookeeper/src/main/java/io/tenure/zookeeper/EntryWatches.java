@@ -59,6 +59,7 @@ final class EntryWatches {
     Optional<StoreException> refusal;
     boolean first = false;
     boolean revoked = false;
+    long wakeMark = 0;
     WatchedNode node = new WatchedNode(path);
     lock.lock();
     try {
@@ -72,6 +73,7 @@ final class EntryWatches {
                 ? List.of(listener)
                 : Stream.concat(node.listeners.stream(), Stream.of(listener)).toList();
         revoked = node.revoked;
+        wakeMark = node.wakeMark;
       }
     } finally {
       lock.unlock();
@@ -82,6 +84,8 @@ final class EntryWatches {
       node.watch();
     } else if (revoked) {
       listener.revoked();
+    } else {
+      listener.woken(wakeMark);
     }
     return listener;
   }
@@ -129,6 +133,7 @@ final class EntryWatches {
     private final String path;
     private List<EntryListener> listeners = List.of();
     private boolean revoked;
+    private long wakeMark;
 
     WatchedNode(String path) {
       this.path = path;
@@ -147,6 +152,8 @@ final class EntryWatches {
                   unwatch();
                 } else if (EntrySpec.isRevoked(content.data())) {
                   revoke();
+                } else {
+                  wake(EntrySpec.wakeMark(content.data()));
                 }
               });
     }
@@ -161,6 +168,18 @@ final class EntryWatches {
         lock.unlock();
       }
       notified.forEach(EntryListener::revoked);
+    }
+
+    private void wake(long mark) {
+      List<EntryListener> notified;
+      lock.lock();
+      try {
+        notified = listeners;
+        wakeMark = mark;
+      } finally {
+        lock.unlock();
+      }
+      notified.forEach(listener -> listener.woken(mark));
     }
 
     private void failed(Throwable error) {

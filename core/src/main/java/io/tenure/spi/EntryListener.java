@@ -22,4 +22,13 @@ public interface EntryListener {
    * EntrySpec#revoke}.
    */
   default void revoked() {}
+
+  /**
+   * An operator has a command for the entry's client: the payload has a {@linkplain EntrySpec#wake
+   * mark}. A backend may report the same mark repeatedly. If a backend never calls this, a job sees
+   * the command only before its next run.
+   *
+   * @param mark the result of {@link EntrySpec#wakeMark}, which is not 0
+   */
+  default void woken(long mark) {}
 }

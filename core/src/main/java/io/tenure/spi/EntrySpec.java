@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * An entry to be created in a queue.
@@ -22,6 +24,9 @@ public record EntrySpec(String id, String kind, byte[] payload) {
 
   /** The last line of a payload whose entry an operator has revoked. */
   private static final byte[] REVOKED = "revoked\n".getBytes(StandardCharsets.US_ASCII);
+
+  private static final Pattern WAKE = Pattern.compile("(?<=\\n)wake=([0-9]{1,18})\\n\\z");
+  private static final int MAX_WAKE_BYTES = 32;
 
   /**
    * Checks the form and copies the payload.
@@ -107,6 +112,36 @@ public record EntrySpec(String id, String kind, byte[] payload) {
   public static boolean isRevoked(byte[] payload) {
     int begin = payload.length - REVOKED.length;
     return begin >= 0 && Arrays.equals(payload, begin, payload.length, REVOKED, 0, REVOKED.length);
+  }
+
+  /**
+   * Marks a payload so that its client wakes up; see {@link EntryListener#woken}.
+   *
+   * @param payload an entry's payload
+   * @param mark a positive number that differs from the marks before it
+   * @return the payload with this mark instead of an earlier mark. A revoked payload is unchanged
+   */
+  public static byte[] wake(byte[] payload, long mark) {
+    if (isRevoked(payload)) {
+      return payload;
+    }
+    String text = new String(payload, StandardCharsets.ISO_8859_1);
+    return (WAKE.matcher(text).replaceFirst("") + "wake=" + mark + "\n")
+        .getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  /**
+   * Reads the mark of {@link #wake}.
+   *
+   * @param payload an entry's payload
+   * @return the mark, or 0 if there is none
+   */
+  public static long wakeMark(byte[] payload) {
+    int length = Math.min(payload.length, MAX_WAKE_BYTES);
+    Matcher tail =
+        WAKE.matcher(
+            new String(payload, payload.length - length, length, StandardCharsets.ISO_8859_1));
+    return tail.find() ? Long.parseLong(tail.group(1)) : 0;
   }
 
   @Override

@@ -22,6 +22,7 @@ public abstract class EntrySubscription implements EntryListener, Subscription {
 
   private final EntryListener listener;
   private volatile int state = OPEN;
+  private volatile long wakeMark;
 
   /**
    * Creates an open one.
@@ -54,6 +55,24 @@ public abstract class EntrySubscription implements EntryListener, Subscription {
     if (STATE.compareAndSet(this, OPEN, REVOKED)) {
       listener.revoked();
     }
+  }
+
+  @Override
+  public final void woken(long mark) {
+    if (isNewMark(mark) && state == OPEN) {
+      wakeMark = mark;
+      listener.woken(mark);
+    }
+  }
+
+  /**
+   * Tells whether {@link #woken} would report a mark.
+   *
+   * @param mark the mark of the entry's payload, or 0
+   * @return false for 0, and for the mark that was reported last
+   */
+  public final boolean isNewMark(long mark) {
+    return mark != 0 && mark != wakeMark;
   }
 
   @Override

@@ -142,7 +142,8 @@ public interface StoreSession {
   Subscription watch(Entry entry, long fromVersion, EntryListener listener);
 
   /**
-   * Watches an entry of this session like any other, and also reports its revocation.
+   * Watches an entry of this session like any other, and also reports its revocation and its
+   * {@linkplain EntryListener#woken wake-ups}.
    *
    * @param own the entry
    * @param fromVersion as for {@link #watch}

@@ -243,6 +243,8 @@ public abstract class StoreModel {
     nextRevision();
     if (entry.isRevoked()) {
       List.copyOf(entry.waits()).forEach(StoredWait::entryRevoked);
+    } else if (entry.wakeMark() != 0) {
+      List.copyOf(entry.waits()).forEach(wait -> wait.entryWoken(entry.wakeMark()));
     }
     changed(entry.queue(), Detail.PAYLOADS);
   }
@@ -294,6 +296,8 @@ public abstract class StoreModel {
     wait.session().waits().add(wait);
     if (entry.get().isRevoked()) {
       wait.entryRevoked();
+    } else if (entry.get().wakeMark() != 0) {
+      wait.entryWoken(entry.get().wakeMark());
     }
     return false;
   }

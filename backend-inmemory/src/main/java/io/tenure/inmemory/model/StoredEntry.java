@@ -61,6 +61,10 @@ public final class StoredEntry {
     payload = newPayload.clone();
   }
 
+  long wakeMark() {
+    return EntrySpec.wakeMark(payload);
+  }
+
   boolean isRevoked() {
     return EntrySpec.isRevoked(payload);
   }

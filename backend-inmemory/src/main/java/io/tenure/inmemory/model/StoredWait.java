@@ -14,6 +14,9 @@ public interface StoredWait {
   /** Called when the entry is revoked, or was before. */
   void entryRevoked();
 
+  /** Called when an operator has marked the entry, or had marked it before. */
+  void entryWoken(long mark);
+
   /** Called when the entry has departed. */
   void entryDeparted();
 

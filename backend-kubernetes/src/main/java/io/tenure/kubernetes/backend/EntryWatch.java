@@ -38,8 +38,13 @@ final class EntryWatch extends EntrySubscription {
       Optional<StoredEntry> stored = snapshot.annotations().queue(entry.queue().path()).find(entry);
       if (stored.isEmpty()) {
         deleted();
-      } else if (EntrySpec.isRevoked(Encoding.decode(stored.get().payload()))) {
+        return;
+      }
+      byte[] payload = Encoding.decode(stored.get().payload());
+      if (EntrySpec.isRevoked(payload)) {
         revoked();
+      } else {
+        woken(EntrySpec.wakeMark(payload));
       }
     } catch (StoreException e) {
       failed(e);

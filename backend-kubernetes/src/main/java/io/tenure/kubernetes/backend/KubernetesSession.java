@@ -295,6 +295,11 @@ final class KubernetesSession implements StoreSession {
           public void revoked() {
             listener.revoked();
           }
+
+          @Override
+          public void woken(long mark) {
+            listener.woken(mark);
+          }
         });
   }
 

@@ -33,6 +33,9 @@ public record Identity(String id, String host, long pid, Map<String, String> met
   public static final String CREATED = "at";
   public static final String TTL = "ttl";
 
+  /** The key with which a job's candidate says that it obeys the commands of operators. */
+  public static final String COMMANDS = "commands";
+
   /** Copies metadata, and rejects text that could forge a line of a log. */
   public static Map<String, String> checked(Map<String, String> metadata) {
     requireNonNull(metadata, "metadata").forEach(Identity::requireText);

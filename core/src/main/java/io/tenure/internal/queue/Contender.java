@@ -104,6 +104,9 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
     /** The contender has no entry any more, or one that its ended session takes along. */
     default void left() {}
 
+    /** An operator may have a command for this contender. */
+    default void woken() {}
+
     /** The client is closing, and there is no lease yet. */
     default void clientClosing() {}
   }
@@ -289,6 +292,10 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
     } else if (reason != LossReason.CLIENT_CLOSED) {
       enterStore();
     }
+  }
+
+  void woken() {
+    listener.woken();
   }
 
   /** An operator has revoked the entry: a lease ends, and a waiting contender enqueues again. */

@@ -24,6 +24,9 @@ final class EntryWatch implements EntryListener {
 
     /** An operator has revoked the client's own entry. */
     default void revoked() {}
+
+    /** An operator has a command for the owner of the entry. */
+    default void woken() {}
   }
 
   private final SessionContext context;
@@ -69,6 +72,11 @@ final class EntryWatch implements EntryListener {
   @Override
   public void revoked() {
     report(owner::revoked);
+  }
+
+  @Override
+  public void woken(long mark) {
+    report(owner::woken);
   }
 
   private void end(Runnable event) {

@@ -267,6 +267,11 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     contender.revoked(this);
   }
 
+  @Override
+  public void woken() {
+    contender.woken();
+  }
+
   /** The watch on this entry, or on one that blocks it, may have missed something. */
   @Override
   public void watchFailed(StoreException e) {
@@ -477,6 +482,8 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
             writeAnswered();
             sending = false;
             stored = next;
+            // The update may have overwritten an operator's mark before the watch saw it.
+            contender.woken();
             context.needs.met(this);
             send();
           },

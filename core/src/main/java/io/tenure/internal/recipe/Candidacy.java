@@ -39,6 +39,10 @@ final class Candidacy implements Contender.Listener {
   /** What a fitness function adds to the payload. */
   private String numbers = "";
 
+  /** What a job adds to the payload. */
+  private String abilities = "";
+
+  private Runnable onWake = () -> {};
   private @Nullable Contender contender;
 
   /** Why the store refused the present contender, if it did. */
@@ -73,6 +77,17 @@ final class Candidacy implements Contender.Listener {
     this.backoff = context.backoff();
     this.payload = context.config.payload();
     this.fitness = function == null ? null : new Fitness(context, terms, latch, this, function);
+  }
+
+  /** Tells operators that this candidate obeys commands. Call this before {@link #begin}. */
+  void acceptCommands(Runnable wake) {
+    abilities = Identity.number(Identity.COMMANDS, 1);
+    onWake = wake;
+  }
+
+  @Override
+  public void woken() {
+    onWake.run();
   }
 
   /** The latch was started. */
@@ -123,7 +138,7 @@ final class Candidacy implements Contender.Listener {
   void update(byte[] description) {
     payload = description;
     if (contender != null) {
-      contender.update(Identity.append(payload, numbers));
+      contender.update(Identity.append(payload, abilities + numbers));
     }
   }
 

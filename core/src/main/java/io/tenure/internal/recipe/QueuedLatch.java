@@ -113,6 +113,11 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
             context, other, policy, drainNanos, () -> Math.min(1, function.getAsInt()));
   }
 
+  /** Sets what runs in the lane when an operator has a command. Call this before the start. */
+  void acceptCommands(Runnable wake) {
+    context.lane.execute(() -> candidacy.acceptCommands(wake));
+  }
+
   /** Sets what runs in the lane each time that this candidate becomes unfit. */
   void onUnfit(Runnable action) {
     onUnfit = action;

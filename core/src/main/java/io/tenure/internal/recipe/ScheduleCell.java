@@ -28,6 +28,12 @@ final class ScheduleCell {
   /** The prefix of the key of the {@link UpcomingTimes}. */
   static final String UPCOMING = "upcoming:";
 
+  /** The prefix of the key of the {@link RunRecord}. */
+  static final String RUNS = "runs:";
+
+  /** The prefix of the key of the {@link JobCommands}. */
+  static final String COMMANDS = "commands:";
+
   /** What such a cell holds: text that an operator can read. */
   interface Content {
     byte[] encode();
@@ -54,9 +60,13 @@ final class ScheduleCell {
 
   Optional<Versioned> read() {
     Optional<Versioned> stored = untilAnswered("read", () -> cells.get(key));
-    version =
-        stored.<Expected>map(it -> Expected.version(it.version())).orElseGet(Expected::absent);
+    version = expecting(stored);
     return stored;
+  }
+
+  /** Returns the condition that a cell is still as it was read. */
+  static Expected expecting(Optional<Versioned> cell) {
+    return cell.<Expected>map(it -> Expected.version(it.version())).orElseGet(Expected::absent);
   }
 
   /**

@@ -7,6 +7,7 @@ import io.tenure.CoordinationClient;
 import io.tenure.CoordinationEvent;
 import io.tenure.DistributedLock;
 import io.tenure.Health;
+import io.tenure.Jobs;
 import io.tenure.LeaderElection;
 import io.tenure.LeaderLatch;
 import io.tenure.Lease;
@@ -73,6 +74,12 @@ public final class StandardClient implements CoordinationClient, SetupWarnings {
   public Cells cells() {
     requireOpen();
     return new StoreCells(context);
+  }
+
+  @Override
+  public Jobs jobs() {
+    requireOpen();
+    return StoreJobs.of(context);
   }
 
   @Override

@@ -1,7 +1,6 @@
 package io.tenure.internal.recipe;
 
 import io.tenure.Cells;
-import io.tenure.Expected;
 import io.tenure.SingletonTask;
 import io.tenure.Versioned;
 import io.tenure.internal.execution.Backoff;
@@ -95,7 +94,7 @@ final class SwitchedOffTask implements SingletonTask, ClientResource {
     // If it has been changed meanwhile, another replica has switched the task off, or on.
     return cells.compareAndSwapAsync(
         ScheduleCell.CHANGES + name,
-        changes.<Expected>map(it -> Expected.version(it.version())).orElseGet(Expected::absent),
+        ScheduleCell.expecting(changes),
         ScheduleChanges.off(context.config.clock().instant()));
   }
 

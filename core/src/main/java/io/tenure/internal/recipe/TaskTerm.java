@@ -197,7 +197,12 @@ final class TaskTerm {
   }
 
   /** Returns false if the term ended meanwhile. */
-  boolean pause(long nanos) {
+  private boolean pause(long nanos) {
+    return pause(nanos, new CompletableFuture<Void>());
+  }
+
+  /** Like {@link #pause(long)}, but the pause also ends when the future completes. */
+  boolean pause(long nanos, CompletableFuture<?> wake) {
     // Clear an interrupt that the failed work has left, since it would end the pause. The end of
     // the term is checked separately.
     Thread.interrupted();
@@ -205,7 +210,7 @@ final class TaskTerm {
       return false;
     }
     try {
-      context.await(new CompletableFuture<Void>(), nanos);
+      context.await(wake, nanos);
       return true;
     } catch (InterruptedException e) {
       return isOn();

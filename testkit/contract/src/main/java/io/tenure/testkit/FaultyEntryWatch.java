@@ -57,6 +57,13 @@ final class FaultyEntryWatch implements EntryListener, Subscription {
     }
   }
 
+  @Override
+  public void woken(long mark) {
+    if (!over.get()) {
+      listener.woken(mark);
+    }
+  }
+
   private void end(@Nullable Throwable error) {
     if (!over.compareAndSet(false, true)) {
       return;

@@ -46,7 +46,8 @@ abstract class ScheduleContract extends ContractGroup {
   void deleteCells() throws InterruptedException {
     clients.close();
     Cells cells = clients.join("cleaner").client().cells();
-    for (String key : List.of(CELL, "planned:e")) {
+    for (String key :
+        List.of(CELL, "planned:e", "upcoming:e", "runs:e", "commands:e", "tenure:jobs")) {
       Optional<Versioned> stored = cells.get(key);
       if (stored.isPresent()) {
         cells.delete(key, Expected.version(stored.get().version()));

@@ -110,6 +110,23 @@ abstract class WatchContract extends SpiGroup {
   }
 
   @Test
+  void eachWakeUpIsReportedToTheOwnerWithoutRevokingTheEntry() {
+    StoreSession session = session();
+    Enqueued own = enqueue(session);
+    byte[] marked = EntrySpec.wake(new byte[] {'\n'}, 7);
+    answer(probe.change(own.self(), Optional.of(marked)));
+    WatchedEntry watched = WatchedEntry.ofOwn(session, own.self(), own.version());
+    eventually(() -> assertThat(watched.wakeMark()).isEqualTo(7));
+
+    answer(probe.change(own.self(), Optional.of(EntrySpec.wake(marked, 8))));
+
+    eventually(() -> assertThat(watched.wakeMark()).isEqualTo(8));
+    assertThat(watched.revoked()).isNotDone();
+    answer(session.remove(own.self()));
+    answer(watched.deleted());
+  }
+
+  @Test
   void aRevocationIsReportedToWhoWatchesItsOwnEntryBeforeOrAfterwards() {
     StoreSession session = session();
     Enqueued own = enqueue(session);

@@ -12,6 +12,7 @@ public final class WatchedEntry implements Subscription {
   private final CompletableFuture<@Nullable Void> deleted = new CompletableFuture<>();
   private final CompletableFuture<@Nullable Void> revoked = new CompletableFuture<>();
   private Subscription watch = () -> {};
+  private volatile long wakeMark;
 
   private final class Listener implements EntryListener {
     @Override
@@ -27,6 +28,11 @@ public final class WatchedEntry implements Subscription {
     @Override
     public void revoked() {
       revoked.complete(null);
+    }
+
+    @Override
+    public void woken(long mark) {
+      wakeMark = mark;
     }
   }
 
@@ -76,6 +82,11 @@ public final class WatchedEntry implements Subscription {
    */
   public CompletableFuture<@Nullable Void> revoked() {
     return revoked;
+  }
+
+  /** Returns the mark of the latest wake-up, or 0. */
+  long wakeMark() {
+    return wakeMark;
   }
 
   @Override

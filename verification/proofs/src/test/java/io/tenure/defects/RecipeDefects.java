@@ -110,8 +110,8 @@ final class RecipeDefects {
           // A run that kills its process is then repeated forever.
           CoreDefect.of(
                   "START_OF_A_RUN_NOT_RECORDED",
-                  "internal/recipe/ScheduledWork.java",
-                  "if (!cell.write(started)) { return; }",
+                  "internal/recipe/JobTerm.java",
+                  "if (!progress.write(started)) { return; }",
                   "")
               .inContract("ScheduledTasks.aRunThatThrowsIsStartedThreeTimesAndThenSkipped"),
           CoreDefect.of(

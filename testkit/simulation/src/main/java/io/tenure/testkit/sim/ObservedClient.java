@@ -5,6 +5,7 @@ import io.tenure.CoordinationClient;
 import io.tenure.CoordinationEvent;
 import io.tenure.DistributedLock;
 import io.tenure.Health;
+import io.tenure.Jobs;
 import io.tenure.LeaderElection;
 import io.tenure.LeaderLatch;
 import io.tenure.Lease;
@@ -53,6 +54,11 @@ final class ObservedClient implements CoordinationClient {
   @Override
   public Cells cells() {
     return real.cells();
+  }
+
+  @Override
+  public Jobs jobs() {
+    return real.jobs();
   }
 
   @Override

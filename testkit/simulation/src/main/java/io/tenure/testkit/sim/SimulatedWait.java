@@ -65,6 +65,17 @@ final class SimulatedWait implements StoredWait, Subscription {
   }
 
   @Override
+  public void entryWoken(long mark) {
+    link.event(
+        () -> {
+          if (!over) {
+            listener.woken(mark);
+          }
+        },
+        this::fail);
+  }
+
+  @Override
   public void entryDeparted() {
     link.event(this::complete, this::fail);
   }

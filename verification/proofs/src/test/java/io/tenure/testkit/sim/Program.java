@@ -31,6 +31,7 @@ enum Program {
       "runs interrupted",
       "due times missed",
       "due times skipped"),
+  JOB_CONTROL(2, JobControlProgram::new, "manual runs finished", "pauses", "commands that fail"),
   SHARED(
       10,
       SharedProgram::new,

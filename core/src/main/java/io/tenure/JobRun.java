@@ -1,0 +1,41 @@
+package io.tenure;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * One attempt of a scheduled job that has ended. An attempt whose process died leaves no record.
+ * All times come from the clock of the replica that ran it.
+ *
+ * @param due the due time; for a manual run, the time of the request
+ * @param started when the attempt began
+ * @param duration how long the attempt took
+ * @param replica the candidate id of the client that ran it
+ * @param attempt counted from 1. An interruption by a shutdown does not count
+ * @param manual whether an operator has requested the run
+ * @param outcome how it ended
+ * @param error the class name of the exception, if the work threw. The message is not stored,
+ *     because it may contain secrets
+ */
+public record JobRun(
+    Instant due,
+    Instant started,
+    Duration duration,
+    String replica,
+    int attempt,
+    boolean manual,
+    Outcome outcome,
+    Optional<String> error) {
+  /** How an attempt ended. */
+  public enum Outcome {
+    /** The work returned normally. */
+    SUCCEEDED,
+    /** The work threw an exception. The run starts again, unless this was its third attempt. */
+    FAILED,
+    /** The term ended during the work. The next leader starts the run again. */
+    INTERRUPTED,
+    /** Three attempts have not finished, so the run does not start again. */
+    GIVEN_UP
+  }
+}

@@ -1,0 +1,37 @@
+package io.tenure;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the store says about a scheduled job. The parts are read one after the other, so they may
+ * not fit together while a run begins or ends.
+ *
+ * @param name the job's name, which is also the name of its election
+ * @param leader the replica that runs the job; empty if no replica is a candidate
+ * @param lastRun the latest attempt that has ended
+ * @param lastSuccess when a run last succeeded
+ * @param nextDue the due time of the next unfinished run, which is in the past while that run is in
+ *     progress or overdue. Empty if no leader has recorded it, or if the schedule has ended
+ * @param running the due time of a run that has started and has not finished, also between attempts
+ * @param requested the time of a request for a manual run that has not finished
+ * @param pausedSince when an operator paused the job; empty if it is not paused
+ * @param outdatedReplicas the ids of the candidates that are too old to obey commands. Such a
+ *     replica runs the job when it leads, even during a pause
+ */
+public record JobStatus(
+    String name,
+    Optional<Candidate> leader,
+    Optional<JobRun> lastRun,
+    Optional<Instant> lastSuccess,
+    Optional<Instant> nextDue,
+    Optional<Instant> running,
+    Optional<Instant> requested,
+    Optional<Instant> pausedSince,
+    List<String> outdatedReplicas) {
+  /** Copies the list. */
+  public JobStatus {
+    outdatedReplicas = List.copyOf(outdatedReplicas);
+  }
+}

@@ -1,0 +1,195 @@
+package io.tenure.internal.recipe;
+
+import io.tenure.CasResult;
+import io.tenure.Cells;
+import io.tenure.CoordinationEvent;
+import io.tenure.CoordinationException;
+import io.tenure.Expected;
+import io.tenure.JobRun;
+import io.tenure.SingletonTask;
+import io.tenure.Versioned;
+import io.tenure.internal.execution.Durations;
+import io.tenure.internal.queue.HeldLease;
+import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.support.Causes;
+import io.tenure.spi.ClientLog;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Publishes a job's runs during one term: in the store, as events and in the log. A write that
+ * fails is logged and repeated with the next change, so it never fails or repeats a run. Only the
+ * job's thread calls it.
+ */
+final class RunJournal {
+  private static final ClientLog log = ClientLog.of(SingletonTask.class);
+  private static final long LOG_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final int ATTEMPTS = 3;
+
+  private final QueueContext context;
+  private final HeldLease lease;
+  private final String name;
+  private final Cells cells;
+  private RunRecord record = RunRecord.NONE;
+
+  /** The cell as it was last seen; empty if it has to be read again. */
+  private Optional<Stored> stored = Optional.empty();
+
+  private Optional<CoordinationEvent> announced = Optional.empty();
+  private boolean isIndexed;
+  private boolean hasWarned;
+  private long loggedAtNanos;
+  private int unlogged;
+
+  /** The content is empty if the cell belongs to the application. */
+  private record Stored(Expected version, Optional<RunRecord> content) {}
+
+  RunJournal(QueueContext context, HeldLease lease) {
+    this.context = context;
+    this.lease = lease;
+    this.name = lease.name();
+    this.cells = new StoreCells(context);
+    this.loggedAtNanos = context.ticker.read() - LOG_EVERY_NANOS;
+  }
+
+  /** Publishes the next due time, and the latest run if that has not been stored yet. */
+  void plan(Instant nextDue, boolean paused) {
+    record = record.dueAt(nextDue);
+    save();
+    CoordinationEvent event =
+        new CoordinationEvent.JobPlanned(name, record.lastSuccess(), record.nextDue(), paused);
+    if (!announced.equals(Optional.of(event))) {
+      announced = Optional.of(event);
+      context.events.emit(event);
+    }
+  }
+
+  /** Publishes an attempt, after its end has been recorded in the job's other cells. */
+  void ended(JobRun run, Instant nextDue) {
+    record = record.after(run).dueAt(nextDue);
+    context.events.emit(new CoordinationEvent.RunEnded(name, run));
+    log(run);
+    save();
+  }
+
+  /** Keeps the details of the run's last attempt, unless its process has died. */
+  void gaveUp(Instant due, int attempts, boolean manual, Instant nextDue) {
+    Optional<JobRun> last = record.lastRun().filter(run -> run.due().equals(due));
+    ended(
+        new JobRun(
+            due,
+            last.map(JobRun::started).orElseGet(context.config.clock()::instant),
+            last.map(JobRun::duration).orElse(Duration.ZERO),
+            last.map(JobRun::replica).orElse(context.config.candidate()),
+            attempts,
+            manual,
+            JobRun.Outcome.GIVEN_UP,
+            last.flatMap(JobRun::error)),
+        nextDue);
+  }
+
+  /** Logs at most one line a minute at INFO. A failure has a line of its own at ERROR anyway. */
+  private void log(JobRun run) {
+    String line =
+        "job '%s': the %s for %s %s"
+            .formatted(name, run.manual() ? "manual run" : "run", run.due(), ending(run));
+    long nowNanos = context.ticker.read();
+    if (run.manual() || nowNanos - loggedAtNanos >= LOG_EVERY_NANOS) {
+      log.info(
+          "{}",
+          unlogged == 0 ? line : line + " (" + unlogged + " earlier runs are logged at DEBUG)");
+      loggedAtNanos = nowNanos;
+      unlogged = 0;
+    } else {
+      log.debug("{}", line);
+      unlogged++;
+    }
+  }
+
+  private static String ending(JobRun run) {
+    String took = Durations.format(run.duration());
+    return switch (run.outcome()) {
+      case SUCCEEDED -> "succeeded in " + took;
+      case FAILED -> "failed in attempt " + run.attempt() + " after " + took;
+      case INTERRUPTED -> "was interrupted after " + took;
+      case GIVEN_UP -> "was given up after " + run.attempt() + " attempts";
+    };
+  }
+
+  private void save() {
+    // The work may have left an interrupt. The end of the term is checked separately.
+    Thread.interrupted();
+    try {
+      for (int i = 0; i < ATTEMPTS && lease.isHeld(); i++) {
+        if (write() && index()) {
+          return;
+        }
+      }
+    } catch (InterruptedException e) {
+      log.debug("job '{}': the term ended while its last run was being stored", name);
+    } catch (CoordinationException | IllegalArgumentException e) {
+      warn(Causes.message(e));
+    }
+  }
+
+  /** Returns false if somebody else has changed the cell. */
+  private boolean write() throws InterruptedException {
+    String key = ScheduleCell.RUNS + name;
+    Stored present = stored.isPresent() ? stored.get() : read(key);
+    stored = Optional.of(present);
+    if (present.content().isEmpty()) {
+      warn("the cell '" + key + "' has content that Tenure did not write");
+      return true;
+    }
+    if (!present.content().get().equals(record)) {
+      stored = Optional.empty();
+      if (cells.guardedBy(lease).compareAndSwap(key, present.version(), record.encode())
+          instanceof CasResult.Swapped swapped) {
+        stored = Optional.of(new Stored(Expected.version(swapped.version()), Optional.of(record)));
+      }
+    }
+    return stored.isPresent();
+  }
+
+  /** Continues from what earlier leaders have stored. */
+  private Stored read(String key) throws InterruptedException {
+    Optional<Versioned> cell = cells.get(key);
+    Optional<RunRecord> content = cell.map(RunRecord::decode).orElse(Optional.of(RunRecord.NONE));
+    RunRecord earlier = content.orElse(RunRecord.NONE);
+    record =
+        new RunRecord(
+            record.lastRun().or(earlier::lastRun),
+            record.lastSuccess().or(earlier::lastSuccess),
+            record.nextDue());
+    return new Stored(ScheduleCell.expecting(cell), content);
+  }
+
+  /** Adds all jobs of this client at once, so that they do not compete for the index. */
+  private boolean index() throws InterruptedException {
+    if (!isIndexed) {
+      Optional<Versioned> cell = cells.get(JobIndex.KEY);
+      Optional<JobIndex> index = cell.map(JobIndex::decode).orElse(Optional.of(JobIndex.NONE));
+      if (index.isEmpty()) {
+        warn("the cell '" + JobIndex.KEY + "' has content that Tenure did not write");
+      }
+      isIndexed =
+          index.isEmpty()
+              || index.get().names().contains(name)
+              || cells.compareAndSwap(
+                      JobIndex.KEY,
+                      ScheduleCell.expecting(cell),
+                      index.get().with(context.jobs).encode())
+                  instanceof CasResult.Swapped;
+    }
+    return isIndexed;
+  }
+
+  private void warn(String reason) {
+    if (!hasWarned && lease.isHeld()) {
+      hasWarned = true;
+      log.warn("job '{}' keeps running, but operators may not see its last run: {}", name, reason);
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package io.tenure.internal.session;
+
+import io.tenure.internal.execution.Durations;
+import io.tenure.internal.execution.Names;
+import io.tenure.spi.Scheduler;
+import io.tenure.spi.StoreConnection;
+import io.tenure.spi.StoreException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Sends requests without a session, and blocks the calling thread until they are answered. Nothing
+ * is retried. Thread-safe.
+ *
+ * @param scheduler lets the calling thread wait
+ * @param timeout the longest wait for one answer
+ */
+public record BlockingStore(StoreConnection connection, Scheduler scheduler, Duration timeout) {
+  /** Enough to hide the latency, and too few to delay the renewals of clients. */
+  private static final int READS_AT_ONCE = 32;
+
+  /** Several requests. */
+  public interface Steps<T> {
+    T take() throws InterruptedException;
+  }
+
+  /** Takes the steps, and converts their failure to the exception that users see. */
+  public static <T> T request(String what, Steps<T> steps) throws InterruptedException {
+    try {
+      return steps.take();
+    } catch (StoreException e) {
+      throw Failures.ofWrite(what, e);
+    }
+  }
+
+  public <T> T read(Supplier<CompletionStage<T>> request) throws InterruptedException {
+    try {
+      return await(request);
+    } catch (StoreException e) {
+      if (e.outcome() == StoreException.Outcome.REFUSED) {
+        throw e;
+      }
+      // A read that was not answered has changed nothing.
+      StoreException.Outcome outcome =
+          Failures.isRefusal(e) ? StoreException.Outcome.REFUSED : StoreException.Outcome.NOT_DONE;
+      throw new StoreException(outcome, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Reads something for each key, several keys at a time, and keeps the order of the keys. */
+  public <K, T> Map<K, T> readAll(List<K> keys, Function<K, CompletionStage<T>> request)
+      throws InterruptedException {
+    Map<K, T> answers = new LinkedHashMap<>();
+    Deque<CompletionStage<T>> pending = new ArrayDeque<>();
+    int sent = 0;
+    for (K key : keys) {
+      while (sent < keys.size() && pending.size() < READS_AT_ONCE) {
+        pending.add(request.apply(keys.get(sent++)));
+      }
+      answers.put(key, read(pending::remove));
+    }
+    return answers;
+  }
+
+  /** Returns the sorted names of the queues of a kind, such as {@link Names#LOCK}. */
+  public List<String> queues(Names names, String kind) throws InterruptedException {
+    return read(() -> connection.queues(names.directory(kind))).stream()
+        .flatMap(segment -> Names.name(segment).stream())
+        .sorted()
+        .toList();
+  }
+
+  /** Sends a request that may change something. */
+  public <T> T await(Supplier<CompletionStage<T>> request) throws InterruptedException {
+    try {
+      CompletableFuture<T> answer = request.get().toCompletableFuture();
+      if (!scheduler.await(answer, timeout.toNanos())) {
+        throw new StoreException(
+            StoreException.Outcome.UNKNOWN,
+            "the store did not answer within " + Durations.format(timeout));
+      }
+      return answer.join();
+    } catch (RuntimeException e) {
+      throw StoreRequests.storeException(e);
+    }
+  }
+}

@@ -1,0 +1,138 @@
+package io.tenure.testkit.sim;
+
+import io.tenure.CoordinationException;
+import io.tenure.FencingToken;
+import io.tenure.Jobs;
+import io.tenure.Lease;
+import io.tenure.Schedule;
+import io.tenure.SingletonTask;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** A scheduled job that an operator in one of the replicas runs by hand, pauses and resumes. */
+final class JobControlProgram implements Consumer<Simulation> {
+  private static final String JOB = "nightly";
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+  /** Each due time and each request may take three attempts. */
+  private static final Duration LONGEST_IDLE = INTERVAL.multipliedBy(3);
+
+  @Override
+  public void accept(Simulation sim) {
+    Desk desk = new Desk(sim);
+    sim.replicas(
+        3,
+        replica -> {
+          SingletonTask.schedule(
+              replica.client().leaderLatch(JOB),
+              Schedule.every(INTERVAL),
+              (lease, due) -> desk.run(replica, lease, due));
+          if (desk.isOperator(replica)) {
+            replica.start(() -> desk.operate(replica));
+          }
+        });
+    sim.whenCalm(desk::requireProgress);
+  }
+
+  /** What the operator has been told, and what the runs have done. */
+  private static final class Desk {
+    private final Simulation sim;
+    private final Map<Instant, Integer> failedAttempts = new HashMap<>();
+    private final Set<Instant> finished = new HashSet<>();
+    private Optional<Replica> operator = Optional.empty();
+
+    /** From the answer to a pause until the operator sends a resume. */
+    private boolean isPaused;
+
+    /** The leaders that have begun a scheduled run during this pause. */
+    private final Set<FencingToken> begunInPause = new HashSet<>();
+
+    private Duration lastActivity = Duration.ZERO;
+
+    Desk(Simulation sim) {
+      this.sim = sim;
+    }
+
+    /** One process at a time is the operator. A restarted process takes over. */
+    boolean isOperator(Replica replica) {
+      if (operator.isEmpty() || operator.get().name().equals(replica.name())) {
+        operator = Optional.of(replica);
+      }
+      return operator.get() == replica;
+    }
+
+    void run(Replica replica, Lease lease, Instant due) throws InterruptedException {
+      boolean isManual = due.toEpochMilli() % INTERVAL.toMillis() != 0;
+      if (lease.isHeld()) {
+        lastActivity = sim.now();
+        sim.require(
+            "a finished manual run is not repeated", !finished.contains(due), due + " began again");
+        sim.require(
+            "a run starts three times at most",
+            failedAttempts.getOrDefault(due, 0) < 3,
+            due + " began a fourth time");
+        // A leader may have read the commands just before the pause.
+        sim.require(
+            "a paused job does not run",
+            isManual || !isPaused || begunInPause.add(lease.token()),
+            due + " began during the pause");
+      }
+      replica.sleep(Duration.ofMillis(replica.random().nextInt(1_500)));
+      if (replica.random().nextInt(3) == 0 && lease.isHeld()) {
+        sim.sometimes("runs that throw");
+        // The leader's end may turn this into an interruption, which does not count.
+        failedAttempts.merge(due, replica.isEnding() ? 0 : 1, Integer::sum);
+        throw new IllegalStateException("for this simulation");
+      }
+    }
+
+    Void operate(Replica replica) throws InterruptedException {
+      Jobs jobs = replica.client().jobs();
+      while (!replica.isEnding()) {
+        replica.sleep(Duration.ofMillis(replica.random().nextInt(4_000)));
+        try {
+          command(replica, jobs);
+        } catch (CoordinationException | IllegalStateException e) {
+          sim.sometimes("commands that fail");
+        }
+      }
+      return null;
+    }
+
+    private void command(Replica replica, Jobs jobs) throws InterruptedException {
+      if (replica.random().nextBoolean()) {
+        Instant due = jobs.runNow(JOB);
+        if (jobs.awaitRun(JOB, due, LONGEST_IDLE).isPresent()) {
+          finished.add(due);
+          sim.sometimes("manual runs finished");
+        }
+        return;
+      }
+      try {
+        jobs.pause(JOB);
+        isPaused = true;
+        lastActivity = sim.now();
+        replica.sleep(INTERVAL.multipliedBy(2).plusSeconds(1));
+        sim.sometimes("pauses");
+      } finally {
+        isPaused = false;
+        begunInPause.clear();
+        lastActivity = sim.now();
+      }
+      jobs.resume(JOB);
+    }
+
+    void requireProgress() {
+      sim.require(
+          "commands are obeyed",
+          sim.now().minus(lastActivity).compareTo(LONGEST_IDLE.multipliedBy(2)) < 0,
+          "nothing has happened since " + lastActivity);
+    }
+  }
+}
