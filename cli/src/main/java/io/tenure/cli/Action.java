@@ -3,14 +3,21 @@ package io.tenure.cli;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** What the command can do, each with its words and its own options. */
 enum Action {
+  STATUS("status", false, "--json", "--watch"),
   LIST("list", false, "--json"),
   SHOW("show", true, "--json"),
   REVOKE("revoke", true, "--token", "--force", "--json"),
   GENERATION_SHOW("generation show", false, "--json"),
   GENERATION_RAISE("generation raise", false, "--to", "--json"),
+  JOB_RUN("job run", true, "--wait", "--json"),
+  JOB_PAUSE("job pause", true, "--json"),
+  JOB_RESUME("job resume", true, "--json"),
+  JOB_RESET("job reset", true, "--json"),
+  JOB_REMOVE("job remove", true, "--json"),
   EXEC("exec", true, "--wait", "--ttl", "--kill-after");
 
   private final String words;
@@ -26,6 +33,15 @@ enum Action {
   /** Whether it needs the name of a lock or an election. */
   boolean isNamed() {
     return named;
+  }
+
+  /** Whether its name is that of a job, which has no kind in front. */
+  boolean isForJob() {
+    return first().equals("job");
+  }
+
+  Set<String> options() {
+    return options;
   }
 
   boolean has(String option) {
@@ -56,7 +72,10 @@ enum Action {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "missing or unknown action: use generation show or generation raise"));
+                    "missing or unknown action: use "
+                        + actions.stream()
+                            .map(Action::toString)
+                            .collect(Collectors.joining(" or "))));
   }
 
   private String first() {

@@ -1,5 +1,6 @@
 package io.tenure.cli;
 
+import com.google.gson.GsonBuilder;
 import java.util.List;
 import java.util.Optional;
 
@@ -9,9 +10,32 @@ import java.util.Optional;
  * @param lines for people
  * @param json the same as lists, maps, texts and numbers
  * @param remark only for people at a terminal
+ * @param warning for the error output
+ * @param isDone false if the exit code has to show a failure
  */
-record Answer(List<String> lines, Object json, Optional<String> remark) {
+record Answer(
+    List<String> lines,
+    Object json,
+    Optional<String> remark,
+    Optional<String> warning,
+    boolean isDone) {
   Answer(List<String> lines, Object json) {
     this(lines, json, Optional.empty());
+  }
+
+  Answer(List<String> lines, Object json, Optional<String> remark) {
+    this(lines, json, remark, Optional.empty(), true);
+  }
+
+  Answer withWarning(String sentence) {
+    return new Answer(lines, json, remark, Optional.of(sentence), isDone);
+  }
+
+  Answer notDone() {
+    return new Answer(lines, json, remark, warning, false);
+  }
+
+  static String toJson(Object value) {
+    return new GsonBuilder().disableHtmlEscaping().create().toJson(value);
   }
 }

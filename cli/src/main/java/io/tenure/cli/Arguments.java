@@ -29,6 +29,7 @@ record Arguments(
     Optional<FencingToken> token,
     boolean force,
     boolean json,
+    boolean watch,
     Optional<Integer> least,
     Optional<Duration> patience,
     Optional<Duration> ttl,
@@ -59,6 +60,7 @@ record Arguments(
     private Optional<FencingToken> token = Optional.empty();
     private boolean force;
     private boolean json;
+    private boolean watch;
     private Optional<Integer> least = Optional.empty();
     private Optional<Duration> patience = Optional.empty();
     private Optional<Duration> ttl = Optional.empty();
@@ -74,7 +76,10 @@ record Arguments(
       if (word.equals(Invocation.PROGRAM_FOLLOWS) && action == Action.EXEC) {
         program = line.rest();
       } else if (!word.startsWith("-") && action.isNamed() && name.isEmpty()) {
-        name = word.startsWith(LOCK) || word.startsWith("election/") ? word : LOCK + word;
+        name =
+            action.isForJob() || word.startsWith(LOCK) || word.startsWith("election/")
+                ? word
+                : LOCK + word;
       } else if (!store.take(word, line)) {
         takeOwn(word, line);
       }
@@ -93,6 +98,7 @@ record Arguments(
             token = Optional.of(FencingToken.of(number(option, line, Long.MAX_VALUE)));
         case "--force" -> force = true;
         case "--json" -> json = true;
+        case "--watch" -> watch = true;
         case "--to" -> least = Optional.of((int) number(option, line, FencingToken.MAX_GENERATION));
         case "--wait" -> patience = Optional.of(Durations.parse(option, line.valueOf(option)));
         case "--ttl" -> ttl = Optional.of(Durations.parse(option, line.valueOf(option)));
@@ -138,6 +144,7 @@ record Arguments(
           token,
           force,
           json,
+          watch,
           least,
           patience,
           ttl,

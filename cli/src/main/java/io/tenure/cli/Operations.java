@@ -60,12 +60,15 @@ final class Operations {
 
   private Answer run() throws InterruptedException {
     return switch (arguments.action()) {
+      case JOB_RUN, JOB_PAUSE, JOB_RESUME, JOB_RESET, JOB_REMOVE ->
+          new JobOperations(operator.jobs(), arguments).run();
       case LIST -> list();
       case SHOW -> show();
       case REVOKE -> revoke(arguments.token().orElseThrow());
       case GENERATION_SHOW -> generation();
       case GENERATION_RAISE -> raiseGeneration();
-      case EXEC -> throw new IllegalArgumentException("exec has no answer");
+      case STATUS, EXEC ->
+          throw new IllegalArgumentException(arguments.action() + " prints its own output");
     };
   }
 

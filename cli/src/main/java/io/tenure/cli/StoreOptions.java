@@ -7,11 +7,25 @@ import io.tenure.spi.StoreProvider;
 import io.tenure.spi.StoreProvider.Login;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** The options that say which store is meant, and what it asks for. */
 final class StoreOptions {
+  static final List<String> NAMES =
+      List.of(
+          "--store",
+          "--namespace",
+          "--root",
+          "--user",
+          "--password-file",
+          "--token-file",
+          "--tls",
+          "--trust",
+          "--certificate",
+          "--key");
+
   private final Map<String, String> environment;
   private String storeSetting = "TENURE_STORE";
   private Optional<String> store;

@@ -1,6 +1,5 @@
 package io.tenure.cli;
 
-import com.google.gson.GsonBuilder;
 import io.tenure.CoordinationException;
 import io.tenure.OutcomeUnknownException;
 import io.tenure.internal.support.Causes;
@@ -71,6 +70,10 @@ public final class TenureCommand {
       out.println(NAME + " " + version());
       return DONE;
     }
+    if (own.get(0).equals("completion")) {
+      out.print(Completion.script());
+      return DONE;
+    }
     Arguments arguments =
         Arguments.parse(
             new CommandLine(invocation.words().toArray(String[]::new)), invocation.environment());
@@ -82,16 +85,21 @@ public final class TenureCommand {
     // For exec, the client logs this warning.
     SettingText.suspiciousName("the namespace", arguments.namespace())
         .ifPresent(warning -> err.println(NAME + ": " + warning));
+    if (arguments.action() == Action.STATUS) {
+      new StatusCommand(arguments, out, err, Terminal.of(invocation.environment())).run();
+      return DONE;
+    }
     Answer answer = Operations.run(arguments);
     if (arguments.json()) {
-      out.println(new GsonBuilder().disableHtmlEscaping().create().toJson(answer.json()));
+      out.println(Answer.toJson(answer.json()));
     } else {
       answer.lines().forEach(line -> out.println(Printable.line(line)));
       if (System.console() != null) {
         answer.remark().ifPresent(remark -> err.println(Printable.line(remark)));
       }
     }
-    return DONE;
+    answer.warning().ifPresent(warning -> err.println(NAME + ": " + Printable.line(warning)));
+    return answer.isDone() ? DONE : NOT_DONE;
   }
 
   private static String version() {

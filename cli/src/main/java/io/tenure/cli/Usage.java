@@ -6,16 +6,22 @@ final class Usage {
       """
       Shows and changes what Tenure's clients have in a store.
 
+        tenure status [--watch]           all jobs, elections and locks, once or live
+        tenure job run NAME               start an extra run of a job
+        tenure job pause NAME             stop its scheduled runs, until: tenure job resume NAME
+        tenure job reset NAME             forget which due times are done; one may then repeat
+        tenure job remove NAME            delete the record of a retired job
         tenure list                       the locks and elections that are in use
         tenure show NAME                  who holds it, and who waits
         tenure revoke NAME --token N      ask a client to give it up, and wait until it has
         tenure generation show            the upper part of every fencing token
         tenure generation raise [--to N]  raise it, after the store has lost data
         tenure exec NAME -- PROGRAM ...   run a program while holding a lock
+        tenure completion                 for Bash and Zsh: source <(tenure completion)
         tenure help                       show this; tenure --version shows the version
 
-      "tenure" stands for: java -jar tenure.jar. A NAME is lock/accounts or election/reports, as
-      list prints it; without a kind it is a lock.
+      "java -jar tenure.jar" does the same as "tenure". A job's NAME is as status prints it. Any
+      other NAME is lock/accounts or election/reports, as list prints it; without a kind it is a lock.
 
         --store URI         etcd://host:2379,host:2379
                             consul://host:8500,host:8500
@@ -32,6 +38,9 @@ final class Usage {
                             namespace in front of it: team-a/tenure. On PostgreSQL, the schema
                             On Kubernetes, the name of the store's Lease
         --json              print JSON; not for exec
+
+      job run:
+        --wait TIME         wait for the outcome; the exit code is 0 only if the run succeeded
 
       revoke:
         --token N           the token of the client's entry, as show prints it

@@ -53,6 +53,7 @@ class DatabaseTest {
       Lease lease = billing.lock("accounts/42").acquire();
 
       assertPrints(environment, "list", "lock/accounts/42");
+      assertPrints(environment, "status", "accounts/42  billing-1");
       assertPrints(environment, "show accounts/42", "billing-1 (host");
       assertPrints(
           environment,

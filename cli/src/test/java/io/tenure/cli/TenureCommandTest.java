@@ -51,7 +51,7 @@ class TenureCommandTest {
           revoke x COMPLETE --token 0                       | greater than 0
           exec x COMPLETE                                   | give a program
           exec x COMPLETE --json -- true                    | no option '--json'
-          exec x COMPLETE --wait 3 -- true                  | a duration must be
+          exec x COMPLETE --wait 3 -- true                  | --wait must be a number and a unit
           exec election/x COMPLETE -- true                  | not an election
           generation raise COMPLETE --to three              | needs a number
           generation raise COMPLETE --to -1                 | needs a number
@@ -143,7 +143,7 @@ class TenureCommandTest {
             CommandResult.command(
                     "generation show" + COMPLETE + "--user a --password-file " + empty)
                 .err())
-        .contains("no secret");
+        .contains("--user needs a password");
   }
 
   @Test

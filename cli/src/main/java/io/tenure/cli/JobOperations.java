@@ -1,0 +1,69 @@
+package io.tenure.cli;
+
+import static io.tenure.testkit.Eventually.answer;
+
+import io.tenure.JobRun;
+import io.tenure.Jobs;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The commands that control a job. */
+record JobOperations(Jobs jobs, Arguments arguments) {
+  Answer run() throws InterruptedException {
+    String name = arguments.name();
+    return switch (arguments.action()) {
+      case JOB_RUN -> runNow(name);
+      case JOB_PAUSE -> {
+        jobs.pause(name);
+        yield answer("paused", "is paused; a run in progress continues");
+      }
+      case JOB_RESUME -> {
+        jobs.resume(name);
+        yield answer("resumed", "is resumed; the due times of the pause are not caught up");
+      }
+      case JOB_RESET -> {
+        jobs.reset(name);
+        yield answer("reset", "is reset")
+            .withWarning("a due time that has already run may run again");
+      }
+      case JOB_REMOVE -> {
+        jobs.remove(name);
+        yield answer("removed", "is removed");
+      }
+      default -> throw new IllegalArgumentException(arguments.action() + " is not about a job");
+    };
+  }
+
+  private Answer runNow(String name) throws InterruptedException {
+    Instant due = jobs.runNow(name);
+    Map<String, Object> json = json("requested");
+    json.put("due", due.toString());
+    if (arguments.patience().isEmpty()) {
+      return new Answer(List.of("job " + name + " will run for " + due), json);
+    }
+    Optional<JobRun.Outcome> outcome = jobs.awaitRun(name, due, arguments.patience().get());
+    outcome.ifPresent(known -> json.put("result", OverviewJson.word(known)));
+    boolean succeeded = outcome.equals(Optional.of(JobRun.Outcome.SUCCEEDED));
+    String ending =
+        succeeded
+            ? "succeeded"
+            : outcome.isPresent() ? "was given up after three attempts" : "has not finished yet";
+    Answer answer =
+        new Answer(List.of("job " + name + ": the run for " + due + " " + ending), json);
+    return succeeded ? answer : answer.notDone();
+  }
+
+  private Answer answer(String result, String sentence) {
+    return new Answer(List.of("job " + arguments.name() + " " + sentence), json(result));
+  }
+
+  private Map<String, Object> json(String result) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("job", arguments.name());
+    json.put("result", result);
+    return json;
+  }
+}

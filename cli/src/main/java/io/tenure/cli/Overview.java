@@ -1,0 +1,77 @@
+package io.tenure.cli;
+
+import io.tenure.Candidate;
+import io.tenure.JobStatus;
+import io.tenure.Operator;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The jobs, elections and locks of a namespace.
+ *
+ * @param elections the elections that do not belong to a job
+ */
+record Overview(List<JobStatus> jobs, List<Queue> elections, List<Queue> locks) {
+  /** A name with at least one holder. */
+  record Queue(String name, List<Candidate> holders, int waiting) {}
+
+  static Overview read(Operator operator) throws InterruptedException {
+    List<JobStatus> jobs = operator.jobs().list();
+    Set<String> ofJobs = jobs.stream().map(JobStatus::name).collect(Collectors.toSet());
+    Map<String, List<Operator.Contender>> queues = operator.queues();
+    return new Overview(
+        jobs,
+        ofKind("election/", queues).filter(queue -> !ofJobs.contains(queue.name())).toList(),
+        ofKind("lock/", queues).toList());
+  }
+
+  private static Stream<Queue> ofKind(String kind, Map<String, List<Operator.Contender>> queues) {
+    return queues.entrySet().stream()
+        .filter(queue -> queue.getKey().startsWith(kind))
+        .map(queue -> queue(queue.getKey().substring(kind.length()), queue.getValue()));
+  }
+
+  private static Queue queue(String name, List<Operator.Contender> contenders) {
+    List<Candidate> holders =
+        contenders.stream()
+            .filter(Operator.Contender::isHolder)
+            .map(Operator.Contender::candidate)
+            .toList();
+    return new Queue(name, holders, contenders.size() - holders.size());
+  }
+
+  /** Returns a sentence for each job and election whose leader has changed since an overview. */
+  List<String> changesSince(Overview earlier) {
+    Map<String, Candidate> before = earlier.leaders();
+    Map<String, Candidate> now = leaders();
+    List<String> changes = new ArrayList<>();
+    now.forEach(
+        (name, leader) -> {
+          Candidate former = before.get(name);
+          if (former == null || !former.token().equals(leader.token())) {
+            changes.add(
+                name
+                    + ": "
+                    + leader.id()
+                    + " leads"
+                    + (former == null ? "" : " after " + former.id()));
+          }
+        });
+    before.keySet().stream()
+        .filter(name -> !now.containsKey(name))
+        .forEach(name -> changes.add(name + ": nobody leads"));
+    return changes;
+  }
+
+  private Map<String, Candidate> leaders() {
+    Map<String, Candidate> leaders = new TreeMap<>();
+    jobs.forEach(job -> job.leader().ifPresent(leader -> leaders.put(job.name(), leader)));
+    elections.forEach(election -> leaders.put(election.name(), election.holders().get(0)));
+    return leaders;
+  }
+}

@@ -1,0 +1,74 @@
+package io.tenure.cli;
+
+import io.tenure.Candidate;
+import io.tenure.JobRun;
+import io.tenure.JobStatus;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** An overview as lists and maps. Tokens are text, because many readers round such numbers. */
+final class OverviewJson {
+  private OverviewJson() {}
+
+  static Map<String, Object> of(Overview overview) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("jobs", overview.jobs().stream().map(OverviewJson::job).toList());
+    json.put("elections", overview.elections().stream().map(OverviewJson::election).toList());
+    json.put("locks", overview.locks().stream().map(OverviewJson::lock).toList());
+    return json;
+  }
+
+  private static Map<String, Object> job(JobStatus job) {
+    Map<String, Object> json = named(job.name());
+    job.leader().ifPresent(leader -> json.put("leader", holder(leader)));
+    job.lastRun().ifPresent(run -> json.put("lastRun", run(run)));
+    job.lastSuccess().ifPresent(time -> json.put("lastSuccess", time.toString()));
+    job.nextDue().ifPresent(time -> json.put("nextDue", time.toString()));
+    job.running().ifPresent(time -> json.put("running", time.toString()));
+    job.requested().ifPresent(time -> json.put("requested", time.toString()));
+    job.pausedSince().ifPresent(time -> json.put("pausedSince", time.toString()));
+    json.put("outdatedReplicas", job.outdatedReplicas());
+    return json;
+  }
+
+  private static Map<String, Object> run(JobRun run) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("due", run.due().toString());
+    json.put("started", run.started().toString());
+    json.put("durationMillis", run.duration().toMillis());
+    json.put("replica", run.replica());
+    json.put("attempt", run.attempt());
+    json.put("manual", run.manual());
+    json.put("outcome", word(run.outcome()));
+    run.error().ifPresent(error -> json.put("error", error));
+    return json;
+  }
+
+  static String word(JobRun.Outcome outcome) {
+    return outcome.name().toLowerCase(Locale.ROOT);
+  }
+
+  private static Map<String, Object> election(Overview.Queue election) {
+    Map<String, Object> json = named(election.name());
+    json.put("leader", holder(election.holders().get(0)));
+    json.put("standbys", election.waiting());
+    return json;
+  }
+
+  private static Map<String, Object> lock(Overview.Queue lock) {
+    Map<String, Object> json = named(lock.name());
+    json.put("holders", lock.holders().stream().map(OverviewJson::holder).toList());
+    json.put("waiting", lock.waiting());
+    return json;
+  }
+
+  private static Map<String, Object> holder(Candidate holder) {
+    return new TreeMap<>(Map.of("candidate", holder.id(), "token", holder.token().toString()));
+  }
+
+  private static Map<String, Object> named(String name) {
+    return new LinkedHashMap<>(Map.of("name", name));
+  }
+}

@@ -1,0 +1,87 @@
+package io.tenure.cli;
+
+import io.tenure.BackendUnavailableException;
+import io.tenure.Operator;
+import io.tenure.internal.support.Causes;
+import io.tenure.spi.Printable;
+import java.io.PrintStream;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+
+/** Prints the overview of a namespace once, or keeps it up to date until it is interrupted. */
+final class StatusCommand {
+  private static final long REFRESH_MILLIS = 1_000;
+  private static final int CHANGES_SHOWN = 10;
+
+  private final Arguments arguments;
+  private final PrintStream out;
+  private final PrintStream err;
+  private final Terminal terminal;
+  private final Deque<String> recentChanges = new ArrayDeque<>();
+
+  StatusCommand(Arguments arguments, PrintStream out, PrintStream err, Terminal terminal) {
+    this.arguments = arguments;
+    this.out = out;
+    this.err = err;
+    this.terminal = arguments.json() ? Terminal.NONE : terminal;
+  }
+
+  void run() throws InterruptedException {
+    try (Operator operator = Operator.create(arguments.backend(), arguments.namespace())) {
+      Overview shown = Overview.read(operator);
+      print(shown);
+      // An error means that the reader of a pipe has gone.
+      while (arguments.watch() && !out.checkError()) {
+        TimeUnit.MILLISECONDS.sleep(REFRESH_MILLIS);
+        try {
+          Overview next = Overview.read(operator);
+          update(shown, next);
+          shown = next;
+        } catch (BackendUnavailableException e) {
+          err.println(stamped(Causes.message(e)));
+        }
+      }
+    }
+  }
+
+  private void print(Overview overview) {
+    if (arguments.json()) {
+      out.println(Answer.toJson(OverviewJson.of(overview)));
+    } else {
+      new OverviewText(ZonedDateTime.now(ZoneId.systemDefault()), terminal)
+          .lines(overview)
+          .forEach(out::println);
+    }
+  }
+
+  /** A screen is redrawn. A pipe gets only the changes, or one JSON document for each new state. */
+  private void update(Overview shown, Overview next) {
+    List<String> changes = next.changesSince(shown).stream().map(StatusCommand::stamped).toList();
+    if (terminal.isInteractive()) {
+      recentChanges.addAll(changes);
+      while (recentChanges.size() > CHANGES_SHOWN) {
+        recentChanges.remove();
+      }
+      out.print(Terminal.CLEAR_SCREEN);
+      print(next);
+      out.println();
+      recentChanges.forEach(change -> out.println(Table.fit(change, Table.WIDTH)));
+    } else if (!arguments.json()) {
+      changes.forEach(out::println);
+    } else if (!next.equals(shown)) {
+      print(next);
+    }
+  }
+
+  private static String stamped(String sentence) {
+    return DateTimeFormatter.ofPattern("HH:mm:ss  ", Locale.ROOT)
+            .format(ZonedDateTime.now(ZoneId.systemDefault()))
+        + Printable.line(sentence);
+  }
+}

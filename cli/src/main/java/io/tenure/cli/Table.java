@@ -1,0 +1,97 @@
+package io.tenure.cli;
+
+import io.tenure.spi.Printable;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Rows of untrusted text in aligned columns, which are shortened to fit a terminal. */
+final class Table {
+  static final int WIDTH = 80;
+
+  private static final String GAP = "  ";
+  private static final String CUT = "..";
+
+  /** The scripts from here on are mostly two columns wide, and so are emoji. */
+  private static final int FIRST_WIDE = 0x2E80;
+
+  private final List<String> header;
+  private final List<Row> rows = new ArrayList<>();
+
+  private record Row(boolean isTrouble, List<String> cells) {}
+
+  Table(String... header) {
+    this.header = List.of(header);
+  }
+
+  void add(boolean isTrouble, String... cells) {
+    rows.add(new Row(isTrouble, Stream.of(cells).map(Printable::escape).toList()));
+  }
+
+  /** Returns no line if there is no row. */
+  List<String> lines(Terminal terminal) {
+    if (rows.isEmpty()) {
+      return List.of();
+    }
+    int[] widths = widths();
+    List<String> lines = new ArrayList<>(List.of(terminal.bold(line(header, widths))));
+    for (Row row : rows) {
+      String line = line(row.cells(), widths);
+      lines.add(row.isTrouble() ? terminal.red(line) : line);
+    }
+    return lines;
+  }
+
+  /** Only the first two columns, which have names, are shortened below the length of a sentence. */
+  private int[] widths() {
+    int[] widths = header.stream().mapToInt(Table::width).toArray();
+    for (Row row : rows) {
+      for (int column = 0; column < widths.length; column++) {
+        widths[column] = Math.max(widths[column], width(row.cells().get(column)));
+      }
+    }
+    int room = WIDTH - GAP.length() * (widths.length - 1);
+    for (int excess = IntStream.of(widths).sum() - room; excess > 0; excess--) {
+      int widest =
+          IntStream.range(0, widths.length)
+              .boxed()
+              .max(Comparator.comparingInt(column -> widths[column] * (column < 2 ? 5 : 2)))
+              .orElseThrow();
+      widths[widest]--;
+    }
+    return widths;
+  }
+
+  private static String line(List<String> cells, int[] widths) {
+    StringBuilder line = new StringBuilder();
+    for (int column = 0; column < widths.length; column++) {
+      String text = fit(cells.get(column), widths[column]);
+      line.append(text).append(" ".repeat(widths[column] - width(text))).append(GAP);
+    }
+    return line.toString().stripTrailing();
+  }
+
+  /** Escapes a text and cuts out its middle, because names often differ only at their ends. */
+  static String fit(String untrusted, int width) {
+    String text = Printable.escape(untrusted);
+    if (width(text) <= width) {
+      return text;
+    }
+    int[] points = text.codePoints().toArray();
+    for (int kept = Math.min(points.length, width); ; kept--) {
+      String shortened =
+          new String(points, 0, kept / 2)
+              + CUT
+              + new String(points, points.length - (kept + 1) / 2, (kept + 1) / 2);
+      if (width(shortened) <= width || kept == 0) {
+        return shortened;
+      }
+    }
+  }
+
+  private static int width(String text) {
+    return text.codePoints().map(point -> point >= FIRST_WIDE ? 2 : 1).sum();
+  }
+}
