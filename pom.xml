@@ -39,6 +39,7 @@
     <module>integrations/spring-boot</module>
     <module>cli</module>
     <module>integrations/shedlock</module>
+    <module>integrations/cron</module>
     <module>examples</module>
     <module>verification/drills</module>
     <module>examples/spring-reports</module>

@@ -26,9 +26,8 @@
 
   <dependencies>
     <dependency>
-      <groupId>com.cronutils</groupId>
-      <artifactId>cron-utils</artifactId>
-      <version>9.2.1</version>
+      <groupId>io.tenure</groupId>
+      <artifactId>tenure-cron</artifactId>
     </dependency>
     <dependency>
       <groupId>com.h2database</groupId>

@@ -1,19 +1,13 @@
 package io.tenure.examples;
 
-import com.cronutils.model.CronType;
-import com.cronutils.model.definition.CronDefinitionBuilder;
-import com.cronutils.model.time.ExecutionTime;
-import com.cronutils.parser.CronParser;
 import io.tenure.CoordinationClient;
 import io.tenure.FencingToken;
 import io.tenure.Schedule;
 import io.tenure.SingletonTask;
+import io.tenure.cron.Cron;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDateTime;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -43,17 +37,8 @@ public final class ScheduledJobExample {
     new CountDownLatch(1).await();
   }
 
-  /** Any cron library fits; this one is cron-utils. */
-  static Schedule cron(String expression, ZoneId zone) {
-    var syntax = CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX);
-    var times = ExecutionTime.forCron(new CronParser(syntax).parse(expression));
-    return Schedule.inZone(
-        zone,
-        after ->
-            times
-                .nextExecution(after.atZone(ZoneOffset.UTC))
-                .map(ZonedDateTime::toLocalDateTime)
-                .orElse(LocalDateTime.MAX));
+  static Schedule nightly() {
+    return Cron.schedule("0 2 * * *", ZoneId.of("Europe/Berlin"));
   }
 
   private static void rebuild(FencingToken token, Instant due) {

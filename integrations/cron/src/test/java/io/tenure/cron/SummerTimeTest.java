@@ -1,7 +1,6 @@
-package io.tenure.examples;
+package io.tenure.cron;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.Schedule;
 import java.time.Instant;
@@ -10,12 +9,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The guide's cron expressions, on the nights when summer time ends and begins. */
-class CronExampleTest {
+/** Cron expressions on the nights when summer time ends and begins. */
+class SummerTimeTest {
   private static final ZoneId BERLIN = ZoneId.of("Europe/Berlin");
 
   private static List<String> next(String expression, String after, int count) {
-    Schedule schedule = ScheduledJobExample.cron(expression, BERLIN);
+    Schedule schedule = Cron.schedule(expression, BERLIN);
     return Stream.iterate(schedule.next(Instant.parse(after)), schedule::next)
         .limit(count)
         .map(due -> due.atZone(BERLIN).toOffsetDateTime().toString())
@@ -34,11 +33,5 @@ class CronExampleTest {
   void anHourlyJobRunsInEachHour() {
     assertThat(next("0 * * * *", "2026-10-25T00:00:00Z", 2))
         .containsExactly("2026-10-25T02:00+01:00", "2026-10-25T03:00+01:00");
-  }
-
-  @Test
-  void anExpressionWithoutADateIsRefused() {
-    assertThatThrownBy(() -> ScheduledJobExample.cron("0 0 30 2 *", BERLIN))
-        .isInstanceOf(IllegalArgumentException.class);
   }
 }

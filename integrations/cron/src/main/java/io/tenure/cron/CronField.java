@@ -1,0 +1,79 @@
+package io.tenure.cron;
+
+import com.cronutils.model.CronType;
+import com.cronutils.model.definition.CronDefinitionBuilder;
+import com.cronutils.model.time.ExecutionTime;
+import com.cronutils.parser.CronParser;
+import io.tenure.spi.Printable;
+import java.time.DateTimeException;
+import java.time.DayOfWeek;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * One field of a cron expression. The library parses and evaluates each field apart, as part of an
+ * expression whose other fields match everything. So an error can name its field, and {@link
+ * CronTimes} decides how the two day fields combine.
+ */
+final class CronField {
+  private static final int FIELDS = 6;
+  private static final CronParser PARSER =
+      new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.SPRING53));
+
+  private static final List<String> ALLOWED =
+      List.of("0-59", "0-59", "0-23", "1-31, L or W", "1-12 or JAN-DEC", "0-7, SUN-SAT, L or #");
+
+  /** A list matches if any of its parts matches. */
+  private final List<Predicate<ZonedDateTime>> parts;
+
+  private CronField(List<Predicate<ZonedDateTime>> parts) {
+    this.parts = parts;
+  }
+
+  static CronField parse(int position, String name, String text) {
+    try {
+      return new CronField(
+          Stream.of(text.split(",", -1)).map(part -> part(position, part)).toList());
+    } catch (RuntimeException e) {
+      throw new IllegalArgumentException(
+          "the field '%s' is '%s', but it allows %s, with *, ranges, lists and steps"
+              .formatted(name, Printable.line(text), ALLOWED.get(position)),
+          e);
+    }
+  }
+
+  private static Predicate<ZonedDateTime> part(int position, String text) {
+    List<String> fields = new ArrayList<>(Collections.nCopies(FIELDS, "*"));
+    // The smaller units are at their first value, which keeps the library's lists short.
+    for (int smaller = 0; smaller < Math.min(position, 3); smaller++) {
+      fields.set(smaller, "0");
+    }
+    fields.set(position, text.equals("?") && position >= 3 ? "*" : text.toUpperCase(Locale.ROOT));
+    ExecutionTime times = ExecutionTime.forCron(PARSER.parse(String.join(" ", fields)).validate());
+    // The library lets a month end on a Sunday although W asks for a weekday.
+    boolean needsWeekday = text.toUpperCase(Locale.ROOT).endsWith("W");
+    return at -> matches(times, at) && !(needsWeekday && at.getDayOfWeek() == DayOfWeek.SUNDAY);
+  }
+
+  /** Tells whether this field matches a time whose smaller units are 0. */
+  boolean matches(LocalDateTime time) {
+    ZonedDateTime at = time.atZone(ZoneOffset.UTC);
+    return parts.stream().anyMatch(part -> part.test(at));
+  }
+
+  private static boolean matches(ExecutionTime part, ZonedDateTime at) {
+    try {
+      return part.nextExecution(at.minusSeconds(1)).filter(at::isEqual).isPresent();
+    } catch (DateTimeException e) {
+      // With 31W, the library fails when its search reaches a shorter month, which is no match.
+      return false;
+    }
+  }
+}
