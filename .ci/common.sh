@@ -36,6 +36,18 @@ provide_kube_apiserver() {
   PATH=$PATH:$home/bin
 }
 
+# Without promtool on the PATH, this unpacks Debian's package, and installs no service.
+test_alert_rules() {
+  local home=$cache/tools/prometheus promtool
+  promtool=$(command -v promtool) || promtool=$home/usr/bin/promtool
+  if [[ ! -x $promtool ]]; then
+    mkdir -p "$home"
+    (cd "$home" && apt-get download -qq prometheus && dpkg -x prometheus_*.deb .) ||
+      die "promtool could not be downloaded; put it on the PATH."
+  fi
+  "$promtool" test rules docs/guides/alerts-test.yml
+}
+
 find_newer_jdk() {
   local home release
   for home in "${TENURE_JDK25:-}" "${JAVA_HOME:-}" /usr/lib/jvm/*; do

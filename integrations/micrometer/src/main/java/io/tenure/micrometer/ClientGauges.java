@@ -4,15 +4,21 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.tenure.CoordinationClient;
+import io.tenure.CoordinationEvent;
 import io.tenure.Health;
 import io.tenure.LeaderLatch;
+import io.tenure.LossReason;
 import java.lang.ref.WeakReference;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,12 +33,14 @@ final class ClientGauges {
 
   private final MeterRegistry registry;
   private final Tags tags;
-  private final Set<String> elections = ConcurrentHashMap.newKeySet();
+  private final Map<String, Gauge> elections = new ConcurrentHashMap<>();
+  private final JobGauges jobs;
   private volatile @Nullable CoordinationClient client;
 
   private ClientGauges(MeterRegistry registry, Tags tags) {
     this.registry = registry;
     this.tags = tags;
+    this.jobs = new JobGauges(registry, tags);
     register("tenure.leases", tags, it -> it.health().held());
     register("tenure.waiting", tags, it -> it.health().waiting());
     register("tenure.down", tags, it -> it.health().status() == Health.Status.DOWN ? 1 : 0);
@@ -52,8 +60,8 @@ final class ClientGauges {
     }
   }
 
-  private void register(String name, Tags own, ToDoubleFunction<CoordinationClient> value) {
-    Gauge.builder(name, this, gauges -> gauges.read(value))
+  private Gauge register(String name, Tags own, ToDoubleFunction<CoordinationClient> value) {
+    return Gauge.builder(name, this, gauges -> gauges.read(value))
         .tags(own)
         .strongReference(true)
         .register(registry);
@@ -67,6 +75,7 @@ final class ClientGauges {
   /** Shows this client from now on. */
   void show(CoordinationClient next) {
     client = next;
+    removeEnded(next, false);
     addAll();
   }
 
@@ -80,10 +89,50 @@ final class ClientGauges {
 
   /** Adds an election, and does nothing the second time. */
   void add(String election) {
-    if (elections.add(election)) {
-      register(
-          "tenure.leading", tags.and("election", election), it -> isLeading(it, election) ? 1 : 0);
+    elections.computeIfAbsent(
+        election,
+        name ->
+            register(
+                "tenure.leading", tags.and("election", name), it -> isLeading(it, name) ? 1 : 0));
+  }
+
+  /** Follows the elections and jobs of the client that is shown. */
+  void update(CoordinationClient source, CoordinationEvent event) {
+    if (source != client) {
+      return;
     }
+    if (event instanceof CoordinationEvent.Standby standby) {
+      add(standby.name());
+    } else if (event instanceof CoordinationEvent.JobPlanned plan) {
+      jobs.show(plan);
+    } else if (event instanceof CoordinationEvent.EventsDropped) {
+      addAll();
+    } else if (mayEndAnElection(event)) {
+      removeEnded(
+          source,
+          event instanceof CoordinationEvent.SessionLost lost
+              && lost.reason() == LossReason.CLIENT_CLOSED);
+    }
+  }
+
+  /** Closing a standby causes no event, so the next renewal finds that out. */
+  private static boolean mayEndAnElection(CoordinationEvent event) {
+    return event instanceof CoordinationEvent.Renewed
+        || event instanceof CoordinationEvent.SessionLost
+        || (event instanceof CoordinationEvent.Released released
+            && released.kind() == CoordinationEvent.Kind.ELECTION);
+  }
+
+  private void removeEnded(CoordinationClient source, boolean isClosed) {
+    List<LeaderLatch> open = isClosed ? List.of() : source.latches();
+    Set<String> ended = new HashSet<>(elections.keySet());
+    open.forEach(latch -> ended.remove(latch.name()));
+    ended.forEach(name -> Optional.ofNullable(elections.remove(name)).ifPresent(registry::remove));
+    jobs.retainAll(
+        open.stream()
+            .filter(LeaderLatch::isLeader)
+            .map(LeaderLatch::name)
+            .collect(Collectors.toSet()));
   }
 
   private static boolean isLeading(CoordinationClient client, String election) {

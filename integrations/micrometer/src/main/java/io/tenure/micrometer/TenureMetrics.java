@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.Timer;
 import io.tenure.CoordinationClient;
 import io.tenure.CoordinationEvent;
 import io.tenure.CoordinationEvent.Kind;
+import io.tenure.JobRun;
 import io.tenure.LossReason;
 import io.tenure.Subscription;
 import java.time.Duration;
@@ -49,13 +50,11 @@ public final class TenureMetrics {
 
   private final MeterRegistry registry;
   private final Tags tags;
-  private final ClientGauges gauges;
   private final Timer remaining;
 
-  private TenureMetrics(MeterRegistry registry, Tags tags, ClientGauges gauges) {
+  private TenureMetrics(MeterRegistry registry, Tags tags) {
     this.registry = registry;
     this.tags = tags;
-    this.gauges = gauges;
     this.remaining =
         Timer.builder("tenure.renewal.remaining")
             .tags(tags)
@@ -85,16 +84,29 @@ public final class TenureMetrics {
     requireNonNull(registry, "registry");
     Tags common = Tags.of(tags);
     ClientGauges gauges = ClientGauges.of(registry, common);
-    Subscription counting = client.onEvent(new TenureMetrics(registry, common, gauges)::count);
+    TenureMetrics metrics = new TenureMetrics(registry, common);
     gauges.show(client);
+    Subscription counting =
+        client.onEvent(
+            event -> {
+              metrics.count(event);
+              gauges.update(client, event);
+            });
+    gauges.addAll();
     return counting;
   }
 
   private void count(CoordinationEvent event) {
     if (event instanceof CoordinationEvent.Renewed renewed) {
       remaining.record(renewed.remaining());
-    } else if (event instanceof CoordinationEvent.Standby standby) {
-      gauges.add(standby.name());
+    } else if (event instanceof CoordinationEvent.JobPlanned plan) {
+      Stream.of(JobRun.Outcome.values()).forEach(outcome -> runs(plan.name(), outcome));
+      duration(plan.name());
+    } else if (event instanceof CoordinationEvent.RunEnded ended) {
+      runs(ended.name(), ended.run().outcome()).increment();
+      if (ended.run().outcome() != JobRun.Outcome.GIVEN_UP) {
+        duration(ended.name()).record(ended.run().duration());
+      }
     } else if (event instanceof CoordinationEvent.Acquired acquired) {
       waited(acquired.kind()).record(acquired.waited());
     } else if (event instanceof CoordinationEvent.Released released) {
@@ -104,9 +116,6 @@ public final class TenureMetrics {
       held(lost.kind()).record(lost.held());
     } else if (PROBLEMS.contains(event.getClass())) {
       problems(event.getClass()).increment();
-      if (event instanceof CoordinationEvent.EventsDropped) {
-        gauges.addAll();
-      }
     }
   }
 
@@ -122,6 +131,17 @@ public final class TenureMetrics {
 
   private Timer timer(String name, Kind kind) {
     return Timer.builder(name).tags(tags.and("kind", lowerCase(kind))).register(registry);
+  }
+
+  /** The tag is not called "job", because Prometheus uses that label for the application. */
+  private Counter runs(String job, JobRun.Outcome outcome) {
+    return counter(
+        "tenure.job.runs",
+        tags.and("election", job).and("outcome", outcome.name().toLowerCase(Locale.ROOT)));
+  }
+
+  private Timer duration(String job) {
+    return Timer.builder("tenure.job.duration").tags(tags.and("election", job)).register(registry);
   }
 
   private Counter losses(LossReason reason) {

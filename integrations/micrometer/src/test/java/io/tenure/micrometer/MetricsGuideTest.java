@@ -14,10 +14,14 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.Schedule;
+import io.tenure.SingletonTask;
 import io.tenure.inmemory.InMemoryBackend;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -35,13 +39,13 @@ import org.junit.jupiter.api.Test;
 class MetricsGuideTest {
   private static final Path GUIDES = Path.of("..", "..", "docs", "guides");
   private static final Pattern ROW =
-      Pattern.compile("(?m)^\\| `(tenure[.a-z]+)` \\| (\\w+) \\| (?:`(\\w+)`)? *\\|");
-  private static final Pattern ALERT = Pattern.compile("(?s)```promql\n(.*?)```");
+      Pattern.compile("(?m)^\\| `(tenure[.a-z]+)` \\| (\\w+) \\|([^|]*)\\|");
+  private static final Pattern ALERT = Pattern.compile("(?s)expr: (.*?)\n +(?:for|annotations):");
   private static final Pattern SERIES = Pattern.compile("tenure_\\w+");
   private static final Pattern LABELS = Pattern.compile("by \\(([^)]*)\\)|\\{(\\w+)[=!]");
 
   /** Labels that Prometheus or a histogram adds. */
-  private static final Set<String> ADDED = Set.of("instance", "le");
+  private static final Set<String> ADDED = Set.of("instance", "le", "job");
 
   private final CoordinationClient client = CoordinationClient.create(InMemoryBackend.create());
 
@@ -50,11 +54,12 @@ class MetricsGuideTest {
     client.close();
   }
 
-  private PrometheusMeterRegistry measured() throws InterruptedException {
+  private PrometheusMeterRegistry measured() {
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     TenureMetrics.bind(client, registry);
-    client.leaderLatch("reports").start().await();
-    eventually(() -> assertThat(registry.find("tenure.leading").gauge()).isNotNull());
+    SingletonTask.schedule(
+        client.leaderLatch("reports"), Schedule.every(Duration.ofDays(1)), (lease, due) -> {});
+    eventually(() -> assertThat(registry.find("tenure.job.paused").gauge()).isNotNull());
     return registry;
   }
 
@@ -63,7 +68,10 @@ class MetricsGuideTest {
     Map<String, String> listed = new TreeMap<>();
     ROW.matcher(Files.readString(GUIDES.resolve("metrics.md")))
         .results()
-        .forEach(row -> listed.put(row.group(1), row.group(2) + " " + row.group(3)));
+        .forEach(
+            row ->
+                listed.put(
+                    row.group(1), row.group(2) + " " + row.group(3).replace("`", "").strip()));
 
     Map<String, String> present = new TreeMap<>();
     measured()
@@ -75,7 +83,7 @@ class MetricsGuideTest {
   private static String typeAndTag(Meter.Id id) {
     return id.getType().name().toLowerCase(Locale.ROOT)
         + " "
-        + id.getTags().stream().map(Tag::getKey).findAny().orElse(null);
+        + id.getTags().stream().map(Tag::getKey).collect(Collectors.joining(", "));
   }
 
   @Test
@@ -95,18 +103,29 @@ class MetricsGuideTest {
           .isSubsetOf(series)
           .allSatisfy(
               name ->
-                  assertThat(names(LABELS, query, MetricsGuideTest::label))
+                  assertThat(labels(query))
                       .as(query)
                       .allMatch(
                           label ->
                               ADDED.contains(label)
-                                  || scraped.contains(name + "{" + label + "=\"")));
+                                  || scraped
+                                      .lines()
+                                      .anyMatch(
+                                          line ->
+                                              line.startsWith(name)
+                                                  && line.contains(label + "=\""))));
     }
   }
 
   private static Set<String> names(
       Pattern pattern, String query, Function<MatchResult, String> name) {
     return pattern.matcher(query).results().map(name).collect(Collectors.toSet());
+  }
+
+  private static List<String> labels(String query) {
+    return names(LABELS, query, MetricsGuideTest::label).stream()
+        .flatMap(list -> Stream.of(list.split(", ")))
+        .toList();
   }
 
   private static String label(MatchResult found) {
@@ -120,7 +139,7 @@ class MetricsGuideTest {
         .getAsJsonArray("panels")
         .forEach(panel -> targets(panel).forEach(queries::add));
     ALERT
-        .matcher(Files.readString(GUIDES.resolve("metrics.md")))
+        .matcher(Files.readString(GUIDES.resolve("alerts.yml")))
         .results()
         .forEach(alert -> queries.add(alert.group(1).strip()));
     assertThat(queries).hasSizeGreaterThan(4);

@@ -32,6 +32,8 @@ class TenureMetricsTest {
           CoordinationEvent.Acquired.class,
           CoordinationEvent.Resigning.class,
           CoordinationEvent.Released.class,
+          CoordinationEvent.RunEnded.class,
+          CoordinationEvent.JobPlanned.class,
           CoordinationEvent.Lost.class);
 
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();

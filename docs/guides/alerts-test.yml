@@ -1,0 +1,130 @@
+rule_files: [alerts.yml]
+evaluation_interval: 1m
+tests:
+  - name: all replicas are gone
+    interval: 1m
+    input_series:
+      - series: 'tenure_leading{election="reports",job="billing",instance="a"}'
+        values: 1 1 1 stale
+      - series: 'tenure_leading{election="reports",job="billing",instance="b"}'
+        values: 0 0 0 stale
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: TenureNoLeader
+        exp_alerts:
+          - exp_labels: {election: reports, job: billing}
+            exp_annotations:
+              summary: Nobody leads reports.
+  - name: two applications use the same election name
+    interval: 1m
+    input_series:
+      - series: 'tenure_leading{election="reports",job="billing"}'
+        values: 1x30
+      - series: 'tenure_leading{election="reports",job="shop"}'
+        values: 1x30
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: TenureNoLeader
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: TenureTwoLeaders
+        exp_alerts: []
+  - name: a failover takes less than a minute
+    interval: 1m
+    input_series:
+      - series: 'tenure_leading{election="reports",job="billing",instance="a"}'
+        values: 1 1 stale
+      - series: 'tenure_leading{election="reports",job="billing",instance="b"}'
+        values: 0 0 0 1x10
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: TenureNoLeader
+        exp_alerts: []
+  - name: two replicas lead
+    interval: 1m
+    input_series:
+      - series: 'tenure_leading{election="reports",job="billing",instance="a"}'
+        values: 1x9
+      - series: 'tenure_leading{election="reports",job="billing",instance="b"}'
+        values: 1x9
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: TenureTwoLeaders
+        exp_alerts:
+          - exp_labels: {election: reports, job: billing}
+            exp_annotations:
+              summary: Several replicas lead reports, so compare their store and namespace.
+  - name: a job stays overdue through a failover
+    interval: 1m
+    input_series:
+      - series: 'tenure_job_next_due_seconds{election="reports",job="billing",instance="a"}'
+        values: 60x39 stale
+      - series: 'tenure_job_next_due_seconds{election="reports",job="billing",instance="b"}'
+        values: _x43 60x30
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: TenureJobOverdue
+        exp_alerts: []
+      - eval_time: 41m
+        alertname: TenureJobOverdue
+        exp_alerts:
+          - exp_labels: {election: reports, job: billing}
+            exp_annotations:
+              summary: The run of reports has not finished 30 minutes after its due time.
+      - eval_time: 60m
+        alertname: TenureJobOverdue
+        exp_alerts:
+          - exp_labels: {election: reports, job: billing}
+            exp_annotations:
+              summary: The run of reports has not finished 30 minutes after its due time.
+  - name: a paused job is not overdue
+    interval: 1m
+    input_series:
+      - series: 'tenure_job_next_due_seconds{election="reports",job="billing"}'
+        values: 60x60
+      - series: 'tenure_job_paused{election="reports",job="billing"}'
+        values: 1x60
+    alert_rule_test:
+      - eval_time: 50m
+        alertname: TenureJobOverdue
+        exp_alerts: []
+  - name: a run is given up
+    interval: 1m
+    input_series:
+      - series: 'tenure_job_runs_total{election="reports",job="billing",outcome="given_up"}'
+        values: 0 0 1x9
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: TenureJobGivenUp
+        exp_alerts:
+          - exp_labels: {election: reports, job: billing}
+            exp_annotations:
+              summary: A run of reports has failed three times.
+  - name: the store is unavailable and leases are lost
+    interval: 1m
+    input_series:
+      - series: 'tenure_down{job="billing"}'
+        values: 1x9
+      - series: 'tenure_losses_total{job="billing",reason="EXPIRED"}'
+        values: 0+1x9
+      - series: 'tenure_problems_total{event="TaskStuck",job="billing"}'
+        values: 0+1x9
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: TenureDown
+        exp_alerts:
+          - exp_labels: {job: billing}
+            exp_annotations:
+              summary: The client cannot use the store. Its health says why.
+      - eval_time: 5m
+        alertname: TenureLeasesLost
+        exp_alerts:
+          - exp_labels: {job: billing, reason: EXPIRED}
+            exp_annotations:
+              summary: The client keeps losing leases, with the reason EXPIRED.
+      - eval_time: 5m
+        alertname: TenureTaskProblem
+        exp_alerts:
+          - exp_labels: {job: billing, event: TaskStuck}
+            exp_annotations:
+              summary: A task has reported TaskStuck.

@@ -1,0 +1,65 @@
+package io.tenure.micrometer;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.tenure.CoordinationEvent.JobPlanned;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The gauges of the jobs that this process leads. A standby has none, because only the leader knows
+ * the stored record without asking the store. Thread-safe.
+ */
+final class JobGauges {
+  private final MeterRegistry registry;
+  private final Tags tags;
+  private final Map<String, JobPlanned> plans = new ConcurrentHashMap<>();
+  private final Map<String, List<Gauge>> gauges = new ConcurrentHashMap<>();
+
+  JobGauges(MeterRegistry registry, Tags tags) {
+    this.registry = registry;
+    this.tags = tags;
+  }
+
+  void show(JobPlanned plan) {
+    plans.put(plan.name(), plan);
+    gauges.computeIfAbsent(
+        plan.name(),
+        name ->
+            List.of(
+                register(
+                    "tenure.job.last.success", name, "seconds", it -> seconds(it.lastSuccess())),
+                register("tenure.job.next.due", name, "seconds", it -> seconds(it.nextDue())),
+                register("tenure.job.paused", name, null, it -> it.paused() ? 1 : 0)));
+  }
+
+  private Gauge register(
+      String metric, String job, @Nullable String unit, ToDoubleFunction<JobPlanned> value) {
+    return Gauge.builder(
+            metric,
+            () -> Optional.ofNullable(plans.get(job)).map(value::applyAsDouble).orElse(Double.NaN))
+        .tags(tags.and("election", job))
+        .baseUnit(unit)
+        .register(registry);
+  }
+
+  private static double seconds(Optional<Instant> time) {
+    return time.map(known -> (double) known.getEpochSecond()).orElse(Double.NaN);
+  }
+
+  void retainAll(Set<String> led) {
+    plans.keySet().retainAll(led);
+    for (String job : List.copyOf(gauges.keySet())) {
+      if (!led.contains(job)) {
+        Optional.ofNullable(gauges.remove(job)).ifPresent(own -> own.forEach(registry::remove));
+      }
+    }
+  }
+}

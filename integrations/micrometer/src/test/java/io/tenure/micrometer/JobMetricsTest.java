@@ -1,0 +1,66 @@
+package io.tenure.micrometer;
+
+import static io.tenure.testkit.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.tenure.CoordinationClient;
+import io.tenure.SingletonTask;
+import io.tenure.inmemory.InMemoryBackend;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+class JobMetricsTest {
+  private final InMemoryBackend store = InMemoryBackend.create();
+  private final MeterRegistry first = new SimpleMeterRegistry();
+  private final MeterRegistry second = new SimpleMeterRegistry();
+  @AutoClose private final CoordinationClient leader = bound(first);
+  @AutoClose private final CoordinationClient standby = bound(second);
+
+  private CoordinationClient bound(MeterRegistry registry) {
+    CoordinationClient client =
+        CoordinationClient.builder(store)
+            .leaseTtl(Duration.ofMinutes(5))
+            .renewEvery(Duration.ofMillis(20))
+            .build();
+    TenureMetrics.bind(client, registry);
+    return client;
+  }
+
+  private static SingletonTask schedule(CoordinationClient client) {
+    return SingletonTask.schedule(
+        client.leaderLatch("reports"), after -> Instant.MAX, (lease, due) -> {});
+  }
+
+  private static double gauge(MeterRegistry registry, String name) {
+    Gauge gauge = registry.find(name).gauge();
+    assertThat(gauge).as(name).isNotNull();
+    return gauge.value();
+  }
+
+  @Test
+  void theLastSuccessMovesToTheNextLeaderAndTheGaugesOfAClosedElectionDisappear()
+      throws InterruptedException {
+    SingletonTask task = schedule(leader);
+    eventually(() -> assertThat(gauge(first, "tenure.job.last.success")).isNaN());
+    SingletonTask next = schedule(standby);
+    leader.jobs().runNow("reports");
+    eventually(() -> assertThat(gauge(first, "tenure.job.last.success")).isFinite());
+    double success = gauge(first, "tenure.job.last.success");
+    assertThat(first.get("tenure.job.runs").tag("outcome", "succeeded").counter().count()).isOne();
+    assertThat(first.get("tenure.job.duration").timer().count()).isOne();
+
+    task.close();
+
+    eventually(() -> assertThat(gauge(second, "tenure.job.last.success")).isEqualTo(success));
+    eventually(() -> assertThat(first.find("tenure.job.last.success").gauges()).isEmpty());
+    eventually(() -> assertThat(first.find("tenure.leading").gauges()).isEmpty());
+    leader.jobs().pause("reports");
+    eventually(() -> assertThat(gauge(second, "tenure.job.paused")).isOne());
+    next.close();
+  }
+}
