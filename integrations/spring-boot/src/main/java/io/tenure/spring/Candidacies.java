@@ -41,7 +41,7 @@ final class Candidacies implements SmartLifecycle {
           context.getBeansOfType(CoordinationClient.class, true, false).values().stream()
               .flatMap(client -> client.latches().stream())
               .toList();
-      Jobs.closeAll(latches, LeaderLatch::close);
+      JobRegistry.closeAll(latches, LeaderLatch::close);
     }
   }
 

@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.tenure.Lease;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -26,12 +26,16 @@ final class FencedRun {
       throw new IllegalArgumentException(
           "a fenced job must return void: work that it defers would be outside its transaction");
     }
+    requireDatabase(beans);
+  }
+
+  static void requireDatabase(ConfigurableListableBeanFactory beans) {
     if (BeanFactoryUtils.beanNamesForTypeIncludingAncestors(
                 beans, PlatformTransactionManager.class, true, false)
             .length
         == 0) {
       throw new IllegalArgumentException(
-          "a fenced job needs a DataSource and its transaction manager");
+          "a fenced job or method needs a DataSource and its transaction manager");
     }
   }
 
@@ -42,12 +46,12 @@ final class FencedRun {
       Method method,
       Object[] arguments)
       throws Throwable {
-    Consumer<Lease> guard = guard(beans, lease);
+    Runnable guard = guard(beans, Map.of(lease.name(), lease));
     try {
       new TransactionTemplate(beans.getBean(PlatformTransactionManager.class))
           .executeWithoutResult(
               status -> {
-                guard.accept(lease);
+                guard.run();
                 try {
                   JobCall.run(bean, method, arguments);
                 } catch (Throwable e) {
@@ -59,21 +63,32 @@ final class FencedRun {
     }
   }
 
-  /** Chooses the guards before the transaction begins, because that may need a connection. */
-  private static Consumer<Lease> guard(ConfigurableListableBeanFactory beans, Lease lease) {
+  /**
+   * Chooses the guards before the transaction begins, because that may need a connection.
+   *
+   * @param leases the lease of each resource, in the order in which they are admitted
+   */
+  static Runnable guard(ConfigurableListableBeanFactory beans, Map<String, Lease> leases) {
     SpringLeaseGuard leaseGuard = leaseGuard(beans);
     // That bean is created only if the application's database is the store.
     boolean sameDatabase =
         beans.containsSingleton(DatabaseStore.BEAN)
-            || (leaseGuard != null && leaseGuard.canRequire(lease));
+            || (leaseGuard != null && leases.values().stream().allMatch(leaseGuard::canRequire));
     if (leaseGuard == null || !sameDatabase) {
-      return beans.getBean(SpringFencingGuard.class)::admit;
+      return admit(beans, leases);
     }
-    Consumer<Lease> require = leaseGuard::require;
     // Replicas of earlier versions only call admit, and rely on their successors to do the same.
-    return fenceTables(beans).anyMatch(leaseGuard::hasTable)
-        ? require.andThen(beans.getBean(SpringFencingGuard.class)::admit)
-        : require;
+    Runnable admit =
+        fenceTables(beans).anyMatch(leaseGuard::hasTable) ? admit(beans, leases) : () -> {};
+    return () -> {
+      leases.values().stream().distinct().forEach(leaseGuard::require);
+      admit.run();
+    };
+  }
+
+  private static Runnable admit(ConfigurableListableBeanFactory beans, Map<String, Lease> leases) {
+    SpringFencingGuard guard = beans.getBean(SpringFencingGuard.class);
+    return () -> leases.forEach(guard::admit);
   }
 
   /** With several data sources, Spring Boot cannot create this guard for the application. */

@@ -48,7 +48,7 @@ final class LeaderScheduledTasks
 
   private final ConfigurableApplicationContext context;
   private final Duration longestStart;
-  private final Jobs jobs;
+  private final JobRegistry jobs;
   private final CountDownLatch ready = new CountDownLatch(1);
   private final Set<String> withJobs = new ConcurrentSkipListSet<>();
   private final Set<String> present = new ConcurrentSkipListSet<>();
@@ -74,7 +74,7 @@ final class LeaderScheduledTasks
       Duration longestStart) {
     this.context = context;
     this.longestStart = longestStart;
-    this.jobs = new Jobs(() -> theOne(client));
+    this.jobs = new JobRegistry(() -> theOne(client));
   }
 
   private static CoordinationClient theOne(ObjectProvider<CoordinationClient> client) {
@@ -98,7 +98,7 @@ final class LeaderScheduledTasks
   public Object postProcessAfterInitialization(Object bean, String beanName) {
     // A scoped proxy stands for beans that come here too.
     if (!(bean instanceof AopInfrastructureBean)) {
-      JobMethods.of(AopProxyUtils.ultimateTargetClass(bean))
+      AnnotatedMethods.of(AopProxyUtils.ultimateTargetClass(bean), LeaderScheduled.class)
           .forEach((method, annotation) -> add(bean, beanName, method, annotation));
     }
     if (bean instanceof SingletonTask task) {
@@ -141,7 +141,8 @@ final class LeaderScheduledTasks
     keepAlive();
   }
 
-  private void warn(String mistake) {
+  /** Logs a mistake in the application once, and lists it in the health. */
+  void warn(String mistake) {
     if (mistakes.add(mistake)) {
       log.warn("{}", mistake);
     }

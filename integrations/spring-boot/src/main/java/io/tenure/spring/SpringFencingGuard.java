@@ -69,9 +69,13 @@ public final class SpringFencingGuard implements BeanFactoryAware {
    *     org.springframework.dao.ConcurrencyFailureException} run the transaction again
    */
   public void admit(Lease lease) {
+    admit(lease.name(), lease);
+  }
+
+  void admit(String resource, Lease lease) {
     transaction.execute(
         (Connection tx) -> {
-          guard.admit(tx, lease.name(), lease.token());
+          guard.admit(tx, resource, lease.token());
           return true;
         });
   }

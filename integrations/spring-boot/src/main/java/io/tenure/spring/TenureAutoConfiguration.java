@@ -33,6 +33,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Makes one {@link CoordinationClient} for the application, from {@code tenure.store}, from a bean
@@ -92,6 +93,17 @@ public class TenureAutoConfiguration {
   }
 
   @Bean
+  static WithLockProcessor withLockProcessor(
+      ConfigurableApplicationContext context,
+      ObjectProvider<CoordinationClient> client,
+      ObjectProvider<LeaderScheduledTasks> health) {
+    return new WithLockProcessor(
+        context.getBeanFactory(),
+        SingletonSupplier.of(() -> client.getObject())::obtain,
+        warning -> health.getObject().warn(warning));
+  }
+
+  @Bean
   Candidacies tenureCandidacies(ConfigurableApplicationContext context) {
     return new Candidacies(context);
   }
@@ -100,7 +112,8 @@ public class TenureAutoConfiguration {
   @Bean
   static LazyInitializationExcludeFilter leaderScheduledBeans() {
     return (name, definition, type) ->
-        SingletonTask.class.isAssignableFrom(type) || JobMethods.existIn(type);
+        SingletonTask.class.isAssignableFrom(type)
+            || AnnotatedMethods.existIn(type, LeaderScheduled.class);
   }
 
   /** A replica that waits is healthy. */
@@ -125,8 +138,11 @@ public class TenureAutoConfiguration {
     @Bean
     @ConditionalOnAvailableEndpoint
     TenureEndpoint tenureEndpoint(
-        Map<String, CoordinationClient> clients, LeaderScheduledTasks jobs) {
-      return new TenureEndpoint(clients.values(), jobs::problems);
+        Map<String, CoordinationClient> clients,
+        LeaderScheduledTasks jobs,
+        TenureProperties properties) {
+      return new TenureEndpoint(
+          clients.values(), jobs::problems, properties.endpoint().controlJobs());
     }
   }
 

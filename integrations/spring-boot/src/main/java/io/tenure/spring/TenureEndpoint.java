@@ -2,13 +2,19 @@ package io.tenure.spring;
 
 import io.tenure.Candidate;
 import io.tenure.CoordinationClient;
+import io.tenure.CoordinationException;
 import io.tenure.Health;
+import io.tenure.JobStatus;
+import io.tenure.Jobs;
 import io.tenure.LeaderLatch;
 import io.tenure.Lease;
 import io.tenure.Standing;
+import io.tenure.internal.support.Causes;
+import io.tenure.spi.DaemonThread;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -18,10 +24,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
+import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
-/** The elections and locks of this process, and a way to give up a leadership. */
+/** Shows the elections and locks of this process and the jobs, and takes operators' commands. */
 @Endpoint(id = "tenure")
 final class TenureEndpoint {
   /** What the endpoint shows. */
@@ -30,7 +37,8 @@ final class TenureEndpoint {
       Health.Status status,
       List<String> problems,
       List<Election> elections,
-      List<Lock> locks) {}
+      List<Lock> locks,
+      List<EndpointJob> jobs) {}
 
   /**
    * A candidacy; without a token while it waits, and without a leader if none is known. Tokens are
@@ -48,19 +56,31 @@ final class TenureEndpoint {
   record Lock(String name, String token, long remainingMillis) {}
 
   private static final long READ_MILLIS = 1_000;
+  private static final int STATUS_FORBIDDEN = 403;
   private static final int STATUS_CONFLICT = 409;
 
   private final Collection<CoordinationClient> clients;
   private final Supplier<List<String>> problems;
+  private final boolean controlsJobs;
 
   /** Creates it, with what is to be said about the application besides the clients' problems. */
   TenureEndpoint(Collection<CoordinationClient> clients, Supplier<List<String>> problems) {
+    this(clients, problems, false);
+  }
+
+  TenureEndpoint(
+      Collection<CoordinationClient> clients,
+      Supplier<List<String>> problems,
+      boolean controlsJobs) {
+    this.controlsJobs = controlsJobs;
     this.clients = clients;
     this.problems = problems;
   }
 
   @ReadOperation
   State state() {
+    List<CompletableFuture<List<JobStatus>>> jobs =
+        clients.stream().map(TenureEndpoint::jobs).toList();
     List<Health> health = clients.stream().map(CoordinationClient::health).toList();
     List<CompletableFuture<Election>> elections =
         clients.stream()
@@ -78,7 +98,68 @@ final class TenureEndpoint {
             .flatMap(TenureEndpoint::locks)
             .map(TenureEndpoint::lock)
             .sorted(Comparator.comparing(Lock::name))
-            .toList());
+            .toList(),
+        jobs.stream().flatMap(list -> list.join().stream()).map(EndpointJob::of).toList());
+  }
+
+  /** Completes within {@link #READ_MILLIS}, and without jobs if the store does not answer. */
+  private static CompletableFuture<List<JobStatus>> jobs(CoordinationClient client) {
+    CompletableFuture<List<JobStatus>> jobs = new CompletableFuture<>();
+    Runnable read =
+        () -> {
+          try {
+            jobs.complete(client.jobs().list());
+          } catch (InterruptedException | RuntimeException e) {
+            // The problems of the client say why.
+            jobs.complete(List.of());
+          }
+        };
+    DaemonThread.of("tenure-endpoint", read).start();
+    return jobs.completeOnTimeout(List.of(), READ_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  /** Runs, pauses or resumes a job, whichever replica leads it. */
+  @WriteOperation
+  WebEndpointResponse<Map<String, String>> control(@Selector String command, String job)
+      throws InterruptedException {
+    if (!controlsJobs) {
+      return answer(
+          STATUS_FORBIDDEN, "error", "set tenure.endpoint.control-jobs=true to allow this");
+    }
+    try {
+      for (CoordinationClient client : clients) {
+        if (client.jobs().status(job).isPresent()) {
+          return control(client.jobs(), command, job);
+        }
+      }
+      return answer(WebEndpointResponse.STATUS_NOT_FOUND, "error", "there is no job '" + job + "'");
+    } catch (IllegalArgumentException e) {
+      return answer(WebEndpointResponse.STATUS_BAD_REQUEST, "error", Causes.message(e));
+    } catch (IllegalStateException e) {
+      return answer(STATUS_CONFLICT, "error", Causes.message(e));
+    } catch (CoordinationException e) {
+      return answer(WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE, "error", Causes.message(e));
+    }
+  }
+
+  private static WebEndpointResponse<Map<String, String>> control(
+      Jobs jobs, String command, String job) throws InterruptedException {
+    switch (command) {
+      case "run" -> {
+        return answer(WebEndpointResponse.STATUS_OK, "due", jobs.runNow(job).toString());
+      }
+      case "pause" -> jobs.pause(job);
+      case "resume" -> jobs.resume(job);
+      default ->
+          throw new IllegalArgumentException(
+              "the command must be run, pause or resume, but is '" + command + "'");
+    }
+    return answer(WebEndpointResponse.STATUS_OK, "result", command + "d");
+  }
+
+  private static WebEndpointResponse<Map<String, String>> answer(
+      int status, String key, String text) {
+    return new WebEndpointResponse<>(Map.of(key, text), status);
   }
 
   /** The leases that do not belong to an election. */

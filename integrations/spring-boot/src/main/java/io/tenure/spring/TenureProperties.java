@@ -32,6 +32,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param safetyMargin how much earlier this client ends a lease
  * @param renewEvery the pause between two renewals
  * @param requestTimeout after which an unanswered request has an unknown outcome
+ * @param endpoint the properties of the actuator endpoint
  */
 @ConfigurationProperties("tenure")
 record TenureProperties(
@@ -46,7 +47,15 @@ record TenureProperties(
     @Nullable String leaseTtl,
     @Nullable String safetyMargin,
     @Nullable String renewEvery,
-    @Nullable String requestTimeout) {
+    @Nullable String requestTimeout,
+    @DefaultValue Endpoint endpoint) {
+  /**
+   * The properties of the actuator endpoint.
+   *
+   * @param controlJobs whether the endpoint may run, pause and resume jobs
+   */
+  record Endpoint(@DefaultValue("false") boolean controlJobs) {}
+
   TenureProperties {
     username = SettingText.credential(username).orElse(null);
     password = SettingText.credential(password).orElse(null);

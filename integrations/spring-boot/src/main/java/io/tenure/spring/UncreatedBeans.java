@@ -31,7 +31,7 @@ final class UncreatedBeans {
             name ->
                 type(name)
                     .filter(type -> !AopInfrastructureBean.class.isAssignableFrom(type))
-                    .filter(JobMethods::existIn)
+                    .filter(type -> AnnotatedMethods.existIn(type, LeaderScheduled.class))
                     .isPresent())
         .toList();
   }

@@ -195,6 +195,7 @@ class TenureAutoConfigurationTest {
         .containsKeys(
             Stream.of(TenureProperties.class.getRecordComponents())
                 .map(RecordComponent::getName)
+                .map(name -> name.equals("endpoint") ? "endpoint.controlJobs" : name)
                 .map(name -> "tenure." + name.replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT))
                 .toArray(String[]::new));
   }

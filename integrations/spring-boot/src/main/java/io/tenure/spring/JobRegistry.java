@@ -11,13 +11,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The scheduled methods of an application's present beans. They run while this is on. */
-final class Jobs {
+final class JobRegistry {
   private final Supplier<CoordinationClient> client;
   private final List<ScheduledMethod> waiting = new ArrayList<>();
   private final IdentityHashMap<ScheduledMethod, SingletonTask> running = new IdentityHashMap<>();
   private boolean on;
 
-  Jobs(Supplier<CoordinationClient> client) {
+  JobRegistry(Supplier<CoordinationClient> client) {
     this.client = client;
   }
 

@@ -1,0 +1,62 @@
+package io.tenure.spring;
+
+import io.tenure.Candidate;
+import io.tenure.JobRun;
+import io.tenure.JobStatus;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** A {@link JobStatus} as the endpoint shows it. Times are text, and absent values are null. */
+record EndpointJob(
+    String name,
+    @Nullable String leader,
+    @Nullable Run lastRun,
+    @Nullable String lastSuccess,
+    @Nullable String nextDue,
+    @Nullable String running,
+    @Nullable String requested,
+    @Nullable String pausedSince,
+    List<String> outdatedReplicas) {
+  /** A {@link JobRun}. */
+  record Run(
+      String due,
+      String started,
+      long durationMillis,
+      String replica,
+      int attempt,
+      boolean manual,
+      String outcome,
+      @Nullable String error) {}
+
+  static EndpointJob of(JobStatus job) {
+    return new EndpointJob(
+        job.name(),
+        job.leader().map(Candidate::id).orElse(null),
+        job.lastRun().map(EndpointJob::run).orElse(null),
+        text(job.lastSuccess()),
+        text(job.nextDue()),
+        text(job.running()),
+        text(job.requested()),
+        text(job.pausedSince()),
+        job.outdatedReplicas());
+  }
+
+  private static Run run(JobRun run) {
+    return new Run(
+        run.due().toString(),
+        run.started().toString(),
+        run.duration().toMillis(),
+        run.replica(),
+        run.attempt(),
+        run.manual(),
+        run.outcome().name().toLowerCase(Locale.ROOT),
+        run.error().orElse(null));
+  }
+
+  private static @Nullable String text(Optional<Instant> time) {
+    return time.map(Instant::toString).orElse(null);
+  }
+}

@@ -1,0 +1,140 @@
+package io.tenure.spring;
+
+import io.tenure.CoordinationClient;
+import io.tenure.CoordinationException;
+import io.tenure.Lease;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.util.ClassUtils;
+
+/**
+ * The two halves of {@link WithLock}. The outer half runs before the method's transaction begins,
+ * and the inner half runs inside that transaction.
+ */
+final class LockInterceptors {
+  static final boolean HAS_TRANSACTIONS =
+      ClassUtils.isPresent(
+          "org.springframework.transaction.interceptor.TransactionInterceptor",
+          LockInterceptors.class.getClassLoader());
+
+  private final ConfigurableListableBeanFactory beans;
+  private final Supplier<CoordinationClient> client;
+
+  LockInterceptors(ConfigurableListableBeanFactory beans, Supplier<CoordinationClient> client) {
+    this.beans = beans;
+    this.client = client;
+  }
+
+  @Nullable Object outer(LockedMethod method, MethodInvocation invocation) throws Throwable {
+    List<String> names = method.names().evaluate(invocation.getThis(), invocation.getArguments());
+    if (method.result() == LockedMethod.Result.MONO) {
+      return LockedMono.of(
+          (ProxyMethodInvocation) invocation,
+          body -> acquireAndRun(new LockedCall(method, names, List.of()), body));
+    }
+    LockedCall call =
+        new LockedCall(method, names, HAS_TRANSACTIONS ? LockTransactions.kept() : List.of());
+    try {
+      prepare(call);
+    } catch (Throwable e) {
+      call.release();
+      throw e;
+    }
+    if (method.result() == LockedMethod.Result.STAGE) {
+      return call.runAsync(invocation::proceed);
+    }
+    try {
+      return call.run(invocation::proceed);
+    } finally {
+      call.release();
+    }
+  }
+
+  private void prepare(LockedCall call) throws SQLException {
+    if (!call.missing.isEmpty()) {
+      if (HAS_TRANSACTIONS) {
+        LockTransactions.requireFreshSnapshots(call.missing);
+      }
+      call.acquired(acquire(call));
+    }
+    if (HAS_TRANSACTIONS) {
+      LockTransactions.keep(call);
+    }
+    if (call.method.fenced()) {
+      call.fence = FencedRun.guard(beans, call.leases());
+    }
+  }
+
+  private Lease acquire(LockedCall call) {
+    try {
+      return call.method
+          .lock(client.get(), call.missing)
+          .tryAcquire(call.method.waitFor())
+          .orElseThrow(() -> notAcquired(call));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CoordinationException("the thread was interrupted while it waited for a lock", e);
+    }
+  }
+
+  private static LockNotAcquiredException notAcquired(LockedCall call) {
+    return new LockNotAcquiredException(call.missing, call.method.waitFor());
+  }
+
+  /** Never blocks. Cancelling the result before the grant withdraws the request. */
+  private CompletableFuture<@Nullable Object> acquireAndRun(LockedCall call, LockedCall.Body body) {
+    if (call.missing.isEmpty()) {
+      return call.runAsync(body);
+    }
+    CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
+    CompletableFuture<Optional<Lease>> request;
+    try {
+      request = call.method.lock(client.get(), call.missing).tryAcquireAsync(call.method.waitFor());
+    } catch (RuntimeException e) {
+      request = CompletableFuture.failedFuture(e);
+    }
+    CompletableFuture<Optional<Lease>> pending = request;
+    result.whenComplete((value, error) -> pending.cancel(false));
+    pending.whenComplete(
+        (lease, error) -> {
+          if (error == null) {
+            lease.ifPresent(call::acquired);
+          }
+          if (error == null && lease.isPresent() && !result.isDone()) {
+            call.runAsync(body)
+                .whenComplete((value, failure) -> LockedCall.complete(result, value, failure));
+          } else {
+            call.releaseAsync();
+            result.completeExceptionally(error == null ? notAcquired(call) : error);
+          }
+        });
+    return result;
+  }
+
+  @Nullable Object inner(MethodInvocation invocation) throws Throwable {
+    LockedCall call = LockedCall.innermost().orElseThrow();
+    return call.method.fenced()
+        ? LockTransactions.inTransaction(beans, () -> guarded(call, invocation))
+        : guarded(call, invocation);
+  }
+
+  private static @Nullable Object guarded(LockedCall call, MethodInvocation invocation)
+      throws Throwable {
+    if (HAS_TRANSACTIONS) {
+      LockTransactions.keep(call);
+    }
+    call.fence.run();
+    Object result = invocation.proceed();
+    if (call.method.result() == LockedMethod.Result.VALUE) {
+      call.ensureHeld();
+    }
+    return result;
+  }
+}

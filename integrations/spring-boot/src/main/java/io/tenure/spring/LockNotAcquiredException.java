@@ -1,0 +1,17 @@
+package io.tenure.spring;
+
+import io.tenure.CoordinationException;
+import io.tenure.spi.Printable;
+import java.time.Duration;
+import java.util.List;
+
+/** A method with {@link WithLock} did not get its lock in time, and has not run. */
+public final class LockNotAcquiredException extends CoordinationException {
+  private static final long serialVersionUID = 1L;
+
+  LockNotAcquiredException(List<String> names, Duration waited) {
+    super(
+        Printable.line(
+            "the lock " + names + " was not acquired within " + waited.toMillis() + " ms"));
+  }
+}

@@ -1,0 +1,154 @@
+package io.tenure.spring;
+
+import static java.util.Objects.requireNonNull;
+
+import io.tenure.Lease;
+import io.tenure.LeaseLostException;
+import io.tenure.spi.Printable;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** The leases of one call of a method with {@link WithLock}. */
+final class LockedCall {
+  private static final ThreadLocal<@Nullable LockedCall> INNERMOST = new ThreadLocal<>();
+
+  final LockedMethod method;
+
+  /** The names that no outer call or transaction holds. */
+  final List<String> missing = new ArrayList<>();
+
+  private final SortedMap<String, Hold> holds = new TreeMap<>();
+  private @Nullable LockedCall outer;
+
+  /** Guards the call's transaction. Set before the method runs. */
+  Runnable fence = () -> {};
+
+  /** The invocation of the method. */
+  interface Body {
+    @Nullable Object run() throws Throwable;
+  }
+
+  /**
+   * Shares the leases that the calling thread has already.
+   *
+   * @param inTransaction the leases that the present transaction keeps
+   */
+  LockedCall(LockedMethod method, List<String> names, List<Hold> inTransaction) {
+    this.method = method;
+    List<Hold> available = new ArrayList<>(inTransaction);
+    for (LockedCall call = INNERMOST.get(); call != null; call = call.outer) {
+      available.addAll(call.holds());
+    }
+    for (String name : names) {
+      available.stream()
+          .filter(hold -> hold.names.contains(name))
+          .findFirst()
+          .ifPresentOrElse(hold -> share(name, hold), () -> missing.add(name));
+    }
+    holds().forEach(Hold::retain);
+  }
+
+  private void share(String name, Hold hold) {
+    if (hold.holders > method.holders()) {
+      throw new IllegalStateException(
+          "the lock '%s' is held as a shared lock, and cannot be upgraded: let the outer method take the exclusive lock"
+              .formatted(Printable.line(name)));
+    }
+    holds.put(name, hold);
+  }
+
+  static Optional<LockedCall> innermost() {
+    return Optional.ofNullable(INNERMOST.get());
+  }
+
+  /** Takes the lease of the missing names. */
+  void acquired(Lease lease) {
+    Hold hold = new Hold(lease, List.copyOf(missing), method.holders());
+    missing.forEach(name -> holds.put(name, hold));
+  }
+
+  List<Hold> holds() {
+    return holds.values().stream().distinct().toList();
+  }
+
+  /** Returns the lease of each name, sorted by name, so that guards cannot deadlock. */
+  SortedMap<String, Lease> leases() {
+    SortedMap<String, Lease> leases = new TreeMap<>();
+    holds.forEach((name, hold) -> leases.put(name, hold.lease));
+    return leases;
+  }
+
+  Lease lease() {
+    return requireNonNull(holds.get(missing.isEmpty() ? holds.firstKey() : missing.get(0))).lease;
+  }
+
+  /** Throws a {@link LeaseLostException} if a lease has ended. */
+  void ensureHeld() {
+    holds().forEach(hold -> hold.lease.ensureHeld(Duration.ZERO));
+  }
+
+  /** Runs the method, during which nested calls in this thread can share the leases. */
+  @Nullable Object run(Body body) throws Throwable {
+    ensureHeld();
+    outer = INNERMOST.get();
+    INNERMOST.set(this);
+    try {
+      return body.run();
+    } finally {
+      if (outer == null) {
+        INNERMOST.remove();
+      } else {
+        INNERMOST.set(outer);
+      }
+    }
+  }
+
+  /**
+   * Runs an asynchronous method, and releases the leases when its stage has completed. Completing
+   * the returned future from outside has no effect on the work or the leases.
+   */
+  CompletableFuture<@Nullable Object> runAsync(Body body) {
+    CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
+    CompletionStage<?> work;
+    try {
+      work = (CompletionStage<?>) requireNonNull(run(body), "the method returned null");
+    } catch (Throwable e) {
+      work = CompletableFuture.failedFuture(e);
+    }
+    work.thenApply(
+            value -> {
+              ensureHeld();
+              return value;
+            })
+        .whenComplete(
+            (value, error) -> releaseAsync().thenRun(() -> complete(result, value, error)));
+    return result;
+  }
+
+  static void complete(
+      CompletableFuture<@Nullable Object> result,
+      @Nullable Object value,
+      @Nullable Throwable error) {
+    if (error == null) {
+      result.complete(value);
+    } else {
+      result.completeExceptionally(error);
+    }
+  }
+
+  void release() {
+    holds().forEach(Hold::release);
+  }
+
+  CompletableFuture<Void> releaseAsync() {
+    return CompletableFuture.allOf(
+        holds().stream().map(Hold::releaseAsync).toArray(CompletableFuture<?>[]::new));
+  }
+}

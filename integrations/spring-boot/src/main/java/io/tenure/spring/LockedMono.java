@@ -1,0 +1,34 @@
+package io.tenure.spring;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
+import reactor.core.publisher.Mono;
+import reactor.util.context.ContextView;
+
+/**
+ * Runs a method that returns a {@code Mono} under its lock. Loaded only if there is such a method.
+ */
+final class LockedMono {
+  private LockedMono() {}
+
+  /** Starts a call, whose method's work is the given body. */
+  interface Starter {
+    CompletableFuture<@Nullable Object> start(LockedCall.Body body);
+  }
+
+  static Object of(ProxyMethodInvocation invocation, Starter starter) {
+    return Mono.deferContextual(
+        context ->
+            Mono.fromFuture(
+                starter.start(() -> subscribe(invocation.invocableClone().proceed(), context))));
+  }
+
+  private static CompletableFuture<?> subscribe(@Nullable Object work, ContextView context) {
+    return ((Mono<?>) requireNonNull(work, "the method returned null"))
+        .contextWrite(context)
+        .toFuture();
+  }
+}

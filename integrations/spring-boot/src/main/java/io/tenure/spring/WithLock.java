@@ -1,0 +1,80 @@
+package io.tenure.spring;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.springframework.aot.hint.annotation.Reflective;
+
+/**
+ * Runs a method of a bean under a distributed lock.
+ *
+ * <pre>
+ * &#64;WithLock(name = "accounts/#{#id}", waitFor = "2s", fenced = true)
+ * &#64;Transactional
+ * public void debit(long id, int amount) { … }
+ * </pre>
+ *
+ * <p>The lock is acquired before the method's transaction begins, and released after it has ended.
+ * If the caller's transaction is already open, the release waits for its end. Above READ COMMITTED
+ * such a call is refused, because the transaction's snapshot is older than the lock.
+ *
+ * <p>If the method returns a {@code CompletionStage} or a {@code CompletableFuture}, the caller
+ * waits for the lock, and the lock is held until the stage completes. A {@code Mono} acquires the
+ * lock at each subscription, without blocking. Cancelling either does not stop work that has begun.
+ *
+ * <p>{@link CurrentLease#get()} returns the lease. A nested call for the same name uses the same
+ * lease, while the outer method is on the stack or within the same transaction. As with every
+ * annotation that needs a proxy, <b>a call from the same object takes no lock</b>.
+ *
+ * <p>A call throws a {@link LockNotAcquiredException} if it does not get the lock in time. It
+ * throws a {@link io.tenure.LeaseLostException} if the lease is lost before the method returns or
+ * before its transaction commits. Without {@link #fenced}, the lease can still be lost just after
+ * that check.
+ */
+@Documented
+@Reflective
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.METHOD)
+public @interface WithLock {
+  /**
+   * The names of the locks, which are acquired together. A name may contain placeholders, and
+   * expressions such as {@code #{#id}} or {@code #{#order.customer}} that refer to the method's
+   * parameters. The values of arguments are never evaluated. If a name is a single expression that
+   * yields a collection, each element is a name.
+   *
+   * @return 1 to 16 names
+   */
+  String[] name();
+
+  /**
+   * How long a call waits for the lock.
+   *
+   * @return such as {@code 2s}; {@code 0s} tries once
+   */
+  String waitFor() default "10s";
+
+  /**
+   * Whether the method takes the {@linkplain io.tenure.DistributedLock#shared read side}.
+   *
+   * @return false by default
+   */
+  boolean shared() default false;
+
+  /**
+   * How many calls may {@linkplain io.tenure.DistributedLock#sharedBy hold the lock at once}.
+   *
+   * @return 1 by default; must be 1 with {@link #shared}
+   */
+  int permits() default 1;
+
+  /**
+   * Whether the method's transaction is guarded as for a {@linkplain LeaderScheduled#fenced fenced
+   * job}, so that a former holder cannot commit after its successor has begun. If there is no
+   * transaction, the call gets one. The method must not return a future or a {@code Mono}.
+   *
+   * @return false by default
+   */
+  boolean fenced() default false;
+}
