@@ -48,7 +48,7 @@ final class DrillArgumentsTest {
           4s                                | there is no option '4s'
           --ttl                             | Missing required parameter for option '--ttl'
           --ttl soon                        | a duration must be a number and a unit
-          --ttl 4h                          | a duration must be a number and a unit
+          --ttl 4x                          | a duration must be a number and a unit
           --store                           | Missing required parameter for option '--store'
           --store host:2181                 | 'host:2181' must begin with consul:// or etcd://
           --store oracle://h:1              | 'oracle://h:1' must begin with consul:// or etcd://

@@ -92,6 +92,7 @@ final class BusyCallbacksTest {
     eventually(() -> assertThat(events).anyMatch(CoordinationEvent.Lost.class::isInstance));
     assertThat(answer(client.lock("busy").tryAcquireAsync(Duration.ofMillis(1)))).isEmpty();
     busy.close();
+    leading.close();
   }
 
   @Test
