@@ -93,10 +93,10 @@ final class SessionDefects {
           CoreDefect.of(
                   "LOSS_NOT_REPORTED_WHEN_CLOSED",
                   "internal/queue/HeldLease.java",
-                  "context.dispatcher.execute(\"Lease.lost\", () ->"
+                  "context.dispatcher.report(\"Lease.lost\", () ->"
                       + " loss().completed.complete(why));",
                   "if (why != LossReason.CLIENT_CLOSED) {"
-                      + " context.dispatcher.execute(\"Lease.lost\", () ->"
+                      + " context.dispatcher.report(\"Lease.lost\", () ->"
                       + " loss().completed.complete(why)); }")
               .inSchedules("LOCK", "MEMORY", Set.of(), "a loss is reported once")
               .inContract("Losses.closingAClientEndsItsLeasesAndReleasesThemImmediately"),
