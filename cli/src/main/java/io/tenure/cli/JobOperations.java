@@ -1,7 +1,5 @@
 package io.tenure.cli;
 
-import static io.tenure.testkit.Eventually.answer;
-
 import io.tenure.JobRun;
 import io.tenure.Jobs;
 import java.time.Instant;

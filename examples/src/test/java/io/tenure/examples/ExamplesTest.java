@@ -7,7 +7,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.time.ZoneId;
 import org.junit.jupiter.api.Test;
 
 final class ExamplesTest {
@@ -32,12 +31,12 @@ final class ExamplesTest {
 
   @Test
   void aCronExpressionIsASchedule() {
-    Schedule nightly = ScheduledJobExample.cron("30 2 * * *", ZoneId.of("Europe/Berlin"));
+    Schedule nightly = ScheduledJobExample.nightly();
 
     assertThat(nightly.next(Instant.parse("2026-12-19T01:30:00Z")))
-        .isEqualTo("2026-12-20T01:30:00Z");
+        .isEqualTo("2026-12-20T01:00:00Z");
     assertThat(nightly.next(Instant.parse("2026-07-01T00:30:00Z")))
-        .isEqualTo("2026-07-02T00:30:00Z");
+        .isEqualTo("2026-07-02T00:00:00Z");
   }
 
   @Test

@@ -12,6 +12,7 @@ final class FailureStreak {
   private final String name;
   private final String problem;
   private int failures;
+  private boolean closed;
 
   /** How long the latest failed attempt has run. */
   private long lastedNanos;
@@ -25,6 +26,9 @@ final class FailureStreak {
   }
 
   void failed(Throwable cause, long afterNanos) {
+    if (closed) {
+      return;
+    }
     recovery.cancel();
     failures++;
     lastedNanos = afterNanos;
@@ -51,5 +55,11 @@ final class FailureStreak {
     recovery.cancel();
     failures = 0;
     context.problems.clear(problem);
+  }
+
+  /** The task has ended, although its work may still be running. */
+  void close() {
+    closed = true;
+    end();
   }
 }

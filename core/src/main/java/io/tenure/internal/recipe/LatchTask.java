@@ -250,6 +250,7 @@ public final class LatchTask implements SingletonTask, TermListener {
   @Override
   public void removed() {
     closed = true;
+    failures.close();
     stopTimer.cancel();
     stop(false).whenComplete((done, error) -> complete());
   }
@@ -287,7 +288,6 @@ public final class LatchTask implements SingletonTask, TermListener {
   }
 
   private void complete() {
-    failures.end();
     stopped.complete(null);
     Throwable cause = failure;
     context.dispatcher.execute(

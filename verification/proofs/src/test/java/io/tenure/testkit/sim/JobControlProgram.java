@@ -11,7 +11,6 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -45,7 +44,6 @@ final class JobControlProgram implements Consumer<Simulation> {
     private final Simulation sim;
     private final Map<Instant, Integer> failedAttempts = new HashMap<>();
     private final Set<Instant> finished = new HashSet<>();
-    private Optional<Replica> operator = Optional.empty();
 
     /** From the answer to a pause until the operator sends a resume. */
     private boolean isPaused;
@@ -59,12 +57,9 @@ final class JobControlProgram implements Consumer<Simulation> {
       this.sim = sim;
     }
 
-    /** One process at a time is the operator. A restarted process takes over. */
+    /** The first replica is the operator, also after its restarts. */
     boolean isOperator(Replica replica) {
-      if (operator.isEmpty() || operator.get().name().equals(replica.name())) {
-        operator = Optional.of(replica);
-      }
-      return operator.get() == replica;
+      return replica.name().startsWith("r0.");
     }
 
     void run(Replica replica, Lease lease, Instant due) throws InterruptedException {
