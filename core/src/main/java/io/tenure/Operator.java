@@ -20,6 +20,7 @@ import io.tenure.spi.Scheduler;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
+import io.tenure.spi.Ticker;
 import io.tenure.spi.Traits;
 import io.tenure.spi.WriteOutcome;
 import java.nio.charset.StandardCharsets;
@@ -179,7 +180,7 @@ public final class Operator implements AutoCloseable {
    * @return a view that works until this operator is closed
    */
   public Jobs jobs() {
-    return new StoreJobs(requests, names, InstantSource.system());
+    return new StoreJobs(requests, names, InstantSource.system(), Ticker.system());
   }
 
   private List<Contender> contenders(List<Entry> entries, int generation) {

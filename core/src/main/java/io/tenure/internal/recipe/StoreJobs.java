@@ -13,6 +13,7 @@ import io.tenure.spi.Detail;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.StoreException;
+import io.tenure.spi.Ticker;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -34,9 +35,11 @@ public final class StoreJobs implements Jobs {
   private final BlockingStore store;
   private final Names names;
   private final InstantSource clock;
+  private final Ticker ticker;
   private final JobCells cells;
 
-  public StoreJobs(BlockingStore store, Names names, InstantSource clock) {
+  public StoreJobs(BlockingStore store, Names names, InstantSource clock, Ticker ticker) {
+    this.ticker = ticker;
     this.store = store;
     this.names = names;
     this.clock = clock;
@@ -48,7 +51,8 @@ public final class StoreJobs implements Jobs {
     return new StoreJobs(
         new BlockingStore(context.store, context.scheduler, timeout),
         context.names,
-        context.config.clock());
+        context.config.clock(),
+        context.ticker);
   }
 
   @Override
@@ -100,7 +104,7 @@ public final class StoreJobs implements Jobs {
   @Override
   public Optional<JobRun.Outcome> awaitRun(String name, Instant due, Duration timeout)
       throws InterruptedException {
-    Instant start = clock.instant();
+    long startNanos = ticker.read();
     while (true) {
       JobCommands commands =
           BlockingStore.request(
@@ -121,8 +125,7 @@ public final class StoreJobs implements Jobs {
                                 + "' no longer knows the outcome of the run for "
                                 + due)));
       }
-      long leftNanos =
-          Durations.nanos(timeout) - Durations.nanos(Duration.between(start, clock.instant()));
+      long leftNanos = Durations.nanos(timeout) - (ticker.read() - startNanos);
       if (leftNanos <= 0) {
         return Optional.empty();
       }

@@ -182,7 +182,10 @@ class OutageLogTest {
             1);
     return (CoordinationEvent)
         constructor.newInstance(
-            Stream.of(constructor.getParameterTypes()).map(values::get).toArray());
+            Stream.of(constructor.getParameterTypes())
+                .map(
+                    parameter -> parameter == boolean.class ? Boolean.FALSE : values.get(parameter))
+                .toArray());
   }
 
   /** The level of an event's line; empty at DEBUG. */
