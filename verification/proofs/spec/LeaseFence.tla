@@ -168,7 +168,7 @@ Departure(c) == \E gone \in Blockers(client[c].limit, client[c].ahead) :
 
 (* Released, timed out, cancelled, past the deadline, or told of the loss. *)
 (* The removal may arrive much later, or never.                            *)
-\* Code: HeldLease.release, HeldLease.lose, Contender.leave, QueuedLock.timeOut, QueuedLatch
+\* Code: HeldLease.release, HeldLease.lose, Contender.leave, LockCall.timeOut, QueuedLatch
 Leave(c) ==
   /\ client[c].step # "out"
   /\ client' = [client EXCEPT ![c] = Outside(@.attempt)]

@@ -91,7 +91,9 @@ class OwnConnectionsTest extends WithDatabase {
                 if (method.getName().equals("getNotifications")) {
                   checks.incrementAndGet();
                 }
-                return method.getName().equals("unwrap") ? proxy : method.invoke(real, arguments);
+                boolean wantsProxy =
+                    method.getName().equals("unwrap") && arguments[0] == PGConnection.class;
+                return wantsProxy ? proxy : method.invoke(real, arguments);
               });
     }
 

@@ -169,8 +169,8 @@ abstract class CostContract extends ContractGroup {
     assertThat(a.client().health().held()).isEqualTo(LOCKS + 1);
     assertThat(sessions()).isOne();
     assertThat(a.faults().calls(StoreCall.OPEN_SESSION)).isOne();
-    // The four callback threads exist only while there are callbacks.
-    assertThat(threadsOf("a")).isLessThanOrEqualTo(threads + 4);
+    // The two pools of four callback threads exist only while there are callbacks.
+    assertThat(threadsOf("a")).isLessThanOrEqualTo(threads + 8);
   }
 
   private static long threadsOf(String candidate) {

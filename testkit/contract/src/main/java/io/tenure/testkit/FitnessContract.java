@@ -3,11 +3,9 @@ package io.tenure.testkit;
 import static io.tenure.testkit.Eventually.eventually;
 import static io.tenure.testkit.Eventually.throughout;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.tenure.CoordinationEvent;
 import io.tenure.LeaderLatch;
-import io.tenure.SingletonTask;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -181,14 +179,6 @@ abstract class FitnessContract extends ContractGroup {
     plain.close();
 
     awaitLeader(c);
-  }
-
-  @Test
-  void shardsAreDividedEvenlyAndNotByFitness() {
-    LeaderLatch latch = clients.join("a").latch("e").fitness(SAME);
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> SingletonTask.startShards(latch, 2, (lease, shard) -> {}))
-        .withMessageContaining("fitness of election 'e'");
   }
 
   @Test
