@@ -136,6 +136,19 @@ public interface CoordinationClient extends AutoCloseable {
   Subscription onEvent(Consumer<CoordinationEvent> listener);
 
   /**
+   * Adds a listener for the runs and plans of the jobs that this client leads, from now on. Up to
+   * 1,000 events wait for the listener. Further events are dropped with a warning in the log.
+   *
+   * @param listener called on the client's executor with one event at a time, in order. There is no
+   *     order between these calls and the calls of other listeners
+   * @return removes the listener. If this is not a client of {@link ClientBuilder}, the listener is
+   *     never called
+   */
+  default Subscription onJobEvent(Consumer<JobEvent> listener) {
+    return () -> {};
+  }
+
+  /**
    * Returns this client's id, as others see it.
    *
    * @return the candidate id

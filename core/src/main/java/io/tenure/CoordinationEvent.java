@@ -223,26 +223,6 @@ public sealed interface CoordinationEvent {
   record RunInterrupted(String name, Instant due, int times) implements CoordinationEvent {}
 
   /**
-   * An attempt of a scheduled job has ended in this replica, or this replica has given up a run.
-   *
-   * @param name the job's name
-   * @param run the attempt and its outcome
-   */
-  record RunEnded(String name, JobRun run) implements CoordinationEvent {}
-
-  /**
-   * This replica leads a scheduled job, and the job's term has begun or its plan has changed.
-   *
-   * @param name the job's name
-   * @param lastSuccess when a run last succeeded, in any replica
-   * @param nextDue the due time of the next unfinished run; empty if the schedule has ended
-   * @param paused whether an operator has paused the job
-   */
-  record JobPlanned(
-      String name, Optional<Instant> lastSuccess, Optional<Instant> nextDue, boolean paused)
-      implements CoordinationEvent {}
-
-  /**
    * A callback of the user threw.
    *
    * @param where which callback

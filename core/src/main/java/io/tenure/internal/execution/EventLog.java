@@ -95,8 +95,6 @@ public final class EventLog {
     return !(event instanceof CoordinationEvent.SessionOpened
         || event instanceof CoordinationEvent.Renewed
         || event instanceof CoordinationEvent.Standby
-        || event instanceof CoordinationEvent.RunEnded
-        || event instanceof CoordinationEvent.JobPlanned
         || event instanceof CoordinationEvent.Resigning
         || event instanceof CoordinationEvent.Acquired
         || event instanceof CoordinationEvent.Released

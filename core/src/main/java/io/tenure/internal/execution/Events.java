@@ -1,11 +1,13 @@
 package io.tenure.internal.execution;
 
 import io.tenure.CoordinationEvent;
+import io.tenure.JobEvent;
 import io.tenure.Subscription;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -17,7 +19,8 @@ public final class Events {
   private static final String WHERE = "onEvent";
 
   private final Dispatcher dispatcher;
-  private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+  private final List<Listener<CoordinationEvent>> listeners = new CopyOnWriteArrayList<>();
+  private final List<Listener<JobEvent>> jobListeners = new CopyOnWriteArrayList<>();
   private final EventLog eventLog;
 
   /**
@@ -44,9 +47,20 @@ public final class Events {
 
   /** Adds a listener for later events; the result removes it. */
   public Subscription add(Consumer<CoordinationEvent> user) {
-    Listener listener = new Listener(user);
+    Listener<CoordinationEvent> listener = new Listener<>(user, listeners, Listener::tell);
     listeners.add(listener);
     return listener;
+  }
+
+  /** Adds a listener for later events of jobs. If it misses events, only the log says so. */
+  public Subscription addForJobs(Consumer<JobEvent> user) {
+    Listener<JobEvent> listener = new Listener<>(user, jobListeners, (slow, dropped) -> {});
+    jobListeners.add(listener);
+    return listener;
+  }
+
+  public void emit(JobEvent event) {
+    jobListeners.forEach(listener -> listener.tell(event));
   }
 
   public void emit(CoordinationEvent event) {
@@ -68,24 +82,31 @@ public final class Events {
   }
 
   /** One listener, and the events that wait for it. */
-  private final class Listener implements Subscription {
-    private final Consumer<CoordinationEvent> user;
+  private final class Listener<E> implements Subscription {
+    private final Consumer<E> user;
+    private final List<Listener<E>> group;
+    private final BiConsumer<Listener<E>, CoordinationEvent> onDropped;
     private final Dispatcher.Serial serial = dispatcher.serial(Events.this, WHERE);
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicInteger dropped = new AtomicInteger();
     private volatile boolean closed;
 
-    Listener(Consumer<CoordinationEvent> user) {
+    Listener(
+        Consumer<E> user,
+        List<Listener<E>> group,
+        BiConsumer<Listener<E>, CoordinationEvent> onDropped) {
       this.user = user;
+      this.group = group;
+      this.onDropped = onDropped;
     }
 
     @Override
     public void close() {
       closed = true;
-      listeners.remove(this);
+      group.remove(this);
     }
 
-    void tell(CoordinationEvent event) {
+    void tell(E event) {
       if (waiting.incrementAndGet() > CAPACITY) {
         waiting.decrementAndGet();
         dropped.incrementAndGet();
@@ -94,7 +115,7 @@ public final class Events {
       }
     }
 
-    private void call(CoordinationEvent next) {
+    private void call(E next) {
       try {
         if (!closed) {
           user.accept(next);
@@ -105,7 +126,7 @@ public final class Events {
           if (missing > 0) {
             CoordinationEvent event = new CoordinationEvent.EventsDropped(missing);
             log(event);
-            tell(event);
+            onDropped.accept(this, event);
           }
         }
       }

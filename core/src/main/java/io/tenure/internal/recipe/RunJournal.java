@@ -2,9 +2,9 @@ package io.tenure.internal.recipe;
 
 import io.tenure.CasResult;
 import io.tenure.Cells;
-import io.tenure.CoordinationEvent;
 import io.tenure.CoordinationException;
 import io.tenure.Expected;
+import io.tenure.JobEvent;
 import io.tenure.JobRun;
 import io.tenure.SingletonTask;
 import io.tenure.Versioned;
@@ -37,7 +37,7 @@ final class RunJournal {
   /** The cell as it was last seen; empty if it has to be read again. */
   private Optional<Stored> stored = Optional.empty();
 
-  private Optional<CoordinationEvent> announced = Optional.empty();
+  private Optional<JobEvent> announced = Optional.empty();
   private boolean isIndexed;
   private boolean hasWarned;
   private long loggedAtNanos;
@@ -58,8 +58,7 @@ final class RunJournal {
   void plan(Instant nextDue, boolean paused) {
     record = record.dueAt(nextDue);
     save();
-    CoordinationEvent event =
-        new CoordinationEvent.JobPlanned(name, record.lastSuccess(), record.nextDue(), paused);
+    JobEvent event = new JobEvent.Planned(name, record.lastSuccess(), record.nextDue(), paused);
     if (!announced.equals(Optional.of(event))) {
       announced = Optional.of(event);
       context.events.emit(event);
@@ -69,7 +68,7 @@ final class RunJournal {
   /** Publishes an attempt, after its end has been recorded in the job's other cells. */
   void ended(JobRun run, Instant nextDue) {
     record = record.after(run).dueAt(nextDue);
-    context.events.emit(new CoordinationEvent.RunEnded(name, run));
+    context.events.emit(new JobEvent.RunEnded(name, run));
     log(run);
     save();
   }

@@ -7,6 +7,7 @@ import io.tenure.CoordinationClient;
 import io.tenure.CoordinationEvent;
 import io.tenure.DistributedLock;
 import io.tenure.Health;
+import io.tenure.JobEvent;
 import io.tenure.Jobs;
 import io.tenure.LeaderElection;
 import io.tenure.LeaderLatch;
@@ -108,6 +109,11 @@ public final class StandardClient implements CoordinationClient, SetupWarnings {
   @Override
   public Subscription onEvent(Consumer<CoordinationEvent> listener) {
     return context.events.add(requireNonNull(listener, "listener"));
+  }
+
+  @Override
+  public Subscription onJobEvent(Consumer<JobEvent> listener) {
+    return context.events.addForJobs(requireNonNull(listener, "listener"));
   }
 
   @Override

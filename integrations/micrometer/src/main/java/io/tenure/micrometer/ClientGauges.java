@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.Tags;
 import io.tenure.CoordinationClient;
 import io.tenure.CoordinationEvent;
 import io.tenure.Health;
+import io.tenure.JobEvent;
 import io.tenure.LeaderLatch;
 import io.tenure.LossReason;
 import java.lang.ref.WeakReference;
@@ -96,15 +97,22 @@ final class ClientGauges {
                 "tenure.leading", tags.and("election", name), it -> isLeading(it, name) ? 1 : 0));
   }
 
-  /** Follows the elections and jobs of the client that is shown. */
+  /** Shows a job's plan, unless the job's term has already ended. */
+  synchronized void update(CoordinationClient source, JobEvent event) {
+    if (source == client
+        && event instanceof JobEvent.Planned plan
+        && isLeading(source, plan.name())) {
+      jobs.show(plan);
+    }
+  }
+
+  /** Follows the elections of the client that is shown. */
   void update(CoordinationClient source, CoordinationEvent event) {
     if (source != client) {
       return;
     }
     if (event instanceof CoordinationEvent.Standby standby) {
       add(standby.name());
-    } else if (event instanceof CoordinationEvent.JobPlanned plan) {
-      jobs.show(plan);
     } else if (event instanceof CoordinationEvent.EventsDropped) {
       addAll();
     } else if (mayEndAnElection(event)) {
@@ -123,7 +131,7 @@ final class ClientGauges {
             && released.kind() == CoordinationEvent.Kind.ELECTION);
   }
 
-  private void removeEnded(CoordinationClient source, boolean isClosed) {
+  private synchronized void removeEnded(CoordinationClient source, boolean isClosed) {
     List<LeaderLatch> open = isClosed ? List.of() : source.latches();
     Set<String> ended = new HashSet<>(elections.keySet());
     open.forEach(latch -> ended.remove(latch.name()));

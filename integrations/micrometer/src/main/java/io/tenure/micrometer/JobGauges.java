@@ -3,7 +3,7 @@ package io.tenure.micrometer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
-import io.tenure.CoordinationEvent.JobPlanned;
+import io.tenure.JobEvent.Planned;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class JobGauges {
   private final MeterRegistry registry;
   private final Tags tags;
-  private final Map<String, JobPlanned> plans = new ConcurrentHashMap<>();
+  private final Map<String, Planned> plans = new ConcurrentHashMap<>();
   private final Map<String, List<Gauge>> gauges = new ConcurrentHashMap<>();
 
   JobGauges(MeterRegistry registry, Tags tags) {
@@ -28,7 +28,7 @@ final class JobGauges {
     this.tags = tags;
   }
 
-  void show(JobPlanned plan) {
+  void show(Planned plan) {
     plans.put(plan.name(), plan);
     gauges.computeIfAbsent(
         plan.name(),
@@ -41,7 +41,7 @@ final class JobGauges {
   }
 
   private Gauge register(
-      String metric, String job, @Nullable String unit, ToDoubleFunction<JobPlanned> value) {
+      String metric, String job, @Nullable String unit, ToDoubleFunction<Planned> value) {
     return Gauge.builder(
             metric,
             () -> Optional.ofNullable(plans.get(job)).map(value::applyAsDouble).orElse(Double.NaN))

@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.Timer;
 import io.tenure.CoordinationClient;
 import io.tenure.CoordinationEvent;
 import io.tenure.CoordinationEvent.Kind;
+import io.tenure.JobEvent;
 import io.tenure.JobRun;
 import io.tenure.LossReason;
 import io.tenure.Subscription;
@@ -92,21 +93,34 @@ public final class TenureMetrics {
               metrics.count(event);
               gauges.update(client, event);
             });
+    Subscription countingJobs =
+        client.onJobEvent(
+            event -> {
+              metrics.count(event);
+              gauges.update(client, event);
+            });
     gauges.addAll();
-    return counting;
+    return () -> {
+      counting.close();
+      countingJobs.close();
+    };
+  }
+
+  private void count(JobEvent event) {
+    if (event instanceof JobEvent.Planned plan) {
+      Stream.of(JobRun.Outcome.values()).forEach(outcome -> runs(plan.name(), outcome));
+      duration(plan.name());
+    } else if (event instanceof JobEvent.RunEnded ended) {
+      runs(ended.name(), ended.run().outcome()).increment();
+      if (ended.run().outcome() != JobRun.Outcome.GIVEN_UP) {
+        duration(ended.name()).record(ended.run().duration());
+      }
+    }
   }
 
   private void count(CoordinationEvent event) {
     if (event instanceof CoordinationEvent.Renewed renewed) {
       remaining.record(renewed.remaining());
-    } else if (event instanceof CoordinationEvent.JobPlanned plan) {
-      Stream.of(JobRun.Outcome.values()).forEach(outcome -> runs(plan.name(), outcome));
-      duration(plan.name());
-    } else if (event instanceof CoordinationEvent.RunEnded ended) {
-      runs(ended.name(), ended.run().outcome()).increment();
-      if (ended.run().outcome() != JobRun.Outcome.GIVEN_UP) {
-        duration(ended.name()).record(ended.run().duration());
-      }
     } else if (event instanceof CoordinationEvent.Acquired acquired) {
       waited(acquired.kind()).record(acquired.waited());
     } else if (event instanceof CoordinationEvent.Released released) {

@@ -32,8 +32,6 @@ class TenureMetricsTest {
           CoordinationEvent.Acquired.class,
           CoordinationEvent.Resigning.class,
           CoordinationEvent.Released.class,
-          CoordinationEvent.RunEnded.class,
-          CoordinationEvent.JobPlanned.class,
           CoordinationEvent.Lost.class);
 
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();

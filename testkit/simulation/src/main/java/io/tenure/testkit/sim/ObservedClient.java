@@ -5,6 +5,7 @@ import io.tenure.CoordinationClient;
 import io.tenure.CoordinationEvent;
 import io.tenure.DistributedLock;
 import io.tenure.Health;
+import io.tenure.JobEvent;
 import io.tenure.Jobs;
 import io.tenure.LeaderElection;
 import io.tenure.LeaderLatch;
@@ -74,6 +75,11 @@ final class ObservedClient implements CoordinationClient {
   @Override
   public Subscription onEvent(Consumer<CoordinationEvent> listener) {
     return real.onEvent(listener);
+  }
+
+  @Override
+  public Subscription onJobEvent(Consumer<JobEvent> listener) {
+    return real.onJobEvent(listener);
   }
 
   @Override

@@ -1,0 +1,41 @@
+package io.tenure;
+
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * An event of a scheduled job that this replica leads, for logs and metrics. Listen with {@link
+ * CoordinationClient#onJobEvent}.
+ *
+ * <p>These events are not {@link CoordinationEvent}s, so that a listener that handles every kind of
+ * {@code CoordinationEvent} keeps working. This interface is not sealed, because later versions may
+ * add kinds.
+ */
+public interface JobEvent {
+  /**
+   * Returns the job's name.
+   *
+   * @return the name of the job's election
+   */
+  String name();
+
+  /**
+   * An attempt has ended in this replica, or this replica has given up a run.
+   *
+   * @param name the job's name
+   * @param run the attempt and its outcome
+   */
+  record RunEnded(String name, JobRun run) implements JobEvent {}
+
+  /**
+   * This replica's term has begun, or the job's plan has changed.
+   *
+   * @param name the job's name
+   * @param lastSuccess when a run last succeeded, in any replica
+   * @param nextDue the due time of the next unfinished run; empty if the schedule has ended
+   * @param paused whether an operator has paused the job
+   */
+  record Planned(
+      String name, Optional<Instant> lastSuccess, Optional<Instant> nextDue, boolean paused)
+      implements JobEvent {}
+}
