@@ -14,12 +14,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.api.CuratorEvent;
 import org.apache.curator.framework.api.CuratorEventType;
 import org.apache.curator.framework.imps.CuratorFrameworkState;
 import org.apache.zookeeper.Watcher.Event.EventType;
+import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +49,7 @@ final class Connection {
   private final Object opening = new Object();
   private final CompletableFuture<@Nullable Void> closed = new CompletableFuture<>();
   private final AtomicBoolean checking = new AtomicBoolean();
+  private final AtomicInteger interruptions = new AtomicInteger();
   private volatile boolean chrootSeen;
   private Optional<CompletableFuture<CuratorFramework>> framework = Optional.empty();
   private boolean closing;
@@ -110,6 +113,11 @@ final class Connection {
   /** What the servers have in front of each path; may be empty. */
   String chroot() {
     return source.chroot();
+  }
+
+  /** How often the connection to a server has been lost. */
+  int interruptions() {
+    return interruptions.get();
   }
 
   /** The handle's server does not answer: connects to another one, if possible. */
@@ -236,6 +244,9 @@ final class Connection {
         && event.getWatchedEvent().getType() == EventType.None) {
       String state = event.getWatchedEvent().getState().toString();
       log.debug("connection to ZooKeeper: {}", state);
+      if (event.getWatchedEvent().getState() == KeeperState.Disconnected) {
+        interruptions.incrementAndGet();
+      }
       endSessions(state, handle -> !handle.isAlive());
       completeWaiting(curator);
     }

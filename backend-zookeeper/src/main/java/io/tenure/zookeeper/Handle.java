@@ -132,6 +132,16 @@ final class Handle {
                 null));
   }
 
+  /** Lists the ephemeral nodes of this session. Needs ZooKeeper 3.6 or newer. */
+  CompletableFuture<List<String>> ephemerals() {
+    try {
+      return call(
+          reply -> zk.getEphemerals((rc, ctx, paths) -> settle(reply, rc, null, paths), null));
+    } catch (LinkageError olderClient) {
+      return CompletableFuture.failedFuture(new KeeperException.UnimplementedException());
+    }
+  }
+
   /**
    * Sends a transaction.
    *

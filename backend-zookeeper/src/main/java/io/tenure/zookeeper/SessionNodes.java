@@ -37,6 +37,7 @@ final class SessionNodes {
   private final Map<String, String> cellsByMarker = new LinkedHashMap<>();
   private long pathBytes;
   private boolean closed;
+  private boolean hasReleased;
 
   /** What identifies an entry of the session. */
   record EntryId(QueueName queue, String id) {
@@ -165,7 +166,13 @@ final class SessionNodes {
     Sent sent = entries.remove(id);
     if (sent != null) {
       pathBytes -= sent.size();
+      hasReleased = true;
     }
+  }
+
+  /** Whether any entry has ever left the list. */
+  synchronized boolean hasReleased() {
+    return hasReleased;
   }
 
   /** Records that a request did not create its entry; a newer one still may. */

@@ -46,6 +46,7 @@ final class ZooKeeperSession implements StoreSession {
   private final Cells cells;
   private final SessionNodes sessionNodes;
   private final EntryWatches entryWatches;
+  private final RestoredEntries restoredEntries;
   private final Duration validityFromOpen;
   private final CompletableFuture<StoreException> ended;
   private final AtomicReference<Optional<CompletableFuture<@Nullable Void>>> closing =
@@ -72,6 +73,7 @@ final class ZooKeeperSession implements StoreSession {
     this.cells = cells;
     this.sessionNodes = sessionNodes;
     this.entryWatches = entryWatches;
+    this.restoredEntries = new RestoredEntries(connection, handle, sessionNodes);
     this.ended = connection.ended(handle);
   }
 
@@ -92,7 +94,12 @@ final class ZooKeeperSession implements StoreSession {
 
   @Override
   public CompletionStage<Duration> heartbeat() {
-    return request(Request.READ, "send a heartbeat", proof::heartbeat);
+    return request(Request.READ, "send a heartbeat", proof::heartbeat)
+        .thenApply(
+            validity -> {
+              restoredEntries.afterHeartbeat(validity);
+              return validity;
+            });
   }
 
   @Override

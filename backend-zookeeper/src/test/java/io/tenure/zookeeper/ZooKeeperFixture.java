@@ -20,6 +20,8 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -274,20 +276,36 @@ final class ZooKeeperFixture implements BackendFixture {
     return name.startsWith("Curator-") || name.startsWith("tenure-zookeeper");
   }
 
-  /**
-   * With another session for the operator, since ZooKeeper's own client may wait for the answer of
-   * a server that has just started until its session is over.
-   */
+  /** The operator's session must not be in the backup, where it would count as a client's. */
   @Override
   public Runnable backUp() {
+    disconnect();
     DiskSnapshot snapshot = DiskSnapshot.of(server);
+    operator = connect();
     return () -> {
       disconnect();
+      if (server.description().contains(" 3.5.")) {
+        // This version cannot list a session's nodes, so the manual's step is required: the store
+        // stays down until the clients have given up their sessions.
+        server.kill();
+        stayDown();
+      }
       snapshot.restore();
       operator = connect();
     };
   }
 
+  /** ZooKeeper's client gives up after 4/3 of the TTL, which is four times ours in these tests. */
+  private void stayDown() {
+    new CompletableFuture<Boolean>()
+        .completeOnTimeout(true, ttl().multipliedBy(6).toMillis(), TimeUnit.MILLISECONDS)
+        .join();
+  }
+
+  /**
+   * With another session for the operator, since ZooKeeper's own client may wait for the answer of
+   * a server that has just started until its session is over.
+   */
   @Override
   public boolean restart() {
     disconnect();

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -73,6 +73,11 @@ abstract class ContractGroup {
     return withNewProbe(fixture::restart);
   }
 
+  /** Takes a backup without the probe's session, which would outlive the test once restored. */
+  final Runnable backUpStore() {
+    return withNewProbe(fixture::backUp);
+  }
+
   /** Restores a {@linkplain BackendFixture#backUp backup}, and replaces the probe likewise. */
   final void restoreStore(Runnable backup) {
     withNewProbe(
@@ -82,10 +87,10 @@ abstract class ContractGroup {
         });
   }
 
-  private boolean withNewProbe(BooleanSupplier disruption) {
+  private <T> T withNewProbe(Supplier<T> disruption) {
     probe.close();
     try {
-      return disruption.getAsBoolean();
+      return disruption.get();
     } finally {
       Set<Thread> others = ourThreads();
       contract.openProbe();

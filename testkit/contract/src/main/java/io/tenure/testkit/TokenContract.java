@@ -226,7 +226,7 @@ abstract class TokenContract extends ContractGroup {
   /** Returns a lease that was released, after which a backup has brought its entry back. */
   private Lease releasedAndRestored(TestClient owner) throws InterruptedException {
     Lease lease = owner.lock("x").acquire();
-    Runnable backup = fixture.backUp();
+    Runnable backup = backUpStore();
     answer(lease.releaseAsync());
     // A backup is older than the last renewal. The first of the two may have been in flight.
     int renewals = owner.events().all(CoordinationEvent.Renewed.class).size();

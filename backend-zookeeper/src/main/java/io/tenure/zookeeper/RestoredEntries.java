@@ -1,0 +1,111 @@
+package io.tenure.zookeeper;
+
+import io.tenure.spi.ClientLog;
+import io.tenure.zookeeper.NodeCleanup.Leftover;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.zookeeper.KeeperException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deletes a session's released entries that a restored backup has brought back. They would block
+ * their names for as long as the session lives.
+ *
+ * <p>A restore always interrupts the connection, so the session compares its nodes with the
+ * server's list after each interruption. ZooKeeper 3.5 cannot list them, and closes the connection
+ * when it is asked. Therefore the session asks only when it has time for another reconnection, and
+ * it stops asking such a server. Thread-safe.
+ */
+final class RestoredEntries {
+  private static final ClientLog log = ClientLog.of(RestoredEntries.class);
+  private static final Duration TIME_TO_RECONNECT = Duration.ofSeconds(5);
+  private static final int MAX_FAILURES = 3;
+  private static final int EVERY_VERSION = -1;
+
+  private final Connection connection;
+  private final Handle handle;
+  private final SessionNodes sessionNodes;
+  private int checkedInterruptions;
+  private int failures;
+
+  RestoredEntries(Connection connection, Handle handle, SessionNodes sessionNodes) {
+    this.connection = connection;
+    this.handle = handle;
+    this.sessionNodes = sessionNodes;
+    this.checkedInterruptions = connection.interruptions();
+  }
+
+  /** Starts a check if one is due, after a heartbeat that has proved this validity. */
+  void afterHeartbeat(Duration validity) {
+    if (validity.compareTo(TIME_TO_RECONNECT) >= 0 && beginCheck()) {
+      handle
+          .ephemerals()
+          .whenComplete(
+              (paths, error) -> {
+                recordResult(error);
+                if (error == null) {
+                  deleteUnknown(paths);
+                }
+              });
+    }
+  }
+
+  private synchronized boolean beginCheck() {
+    int before = checkedInterruptions;
+    checkedInterruptions = connection.interruptions();
+    return (checkedInterruptions != before || failures > 0)
+        && failures < MAX_FAILURES
+        && sessionNodes.hasReleased();
+  }
+
+  private synchronized void recordResult(@Nullable Throwable error) {
+    if (error == null) {
+      failures = 0;
+    } else {
+      log.debug("session {} could not list its nodes", handle, error);
+      boolean isTooOld =
+          ErrorMapper.unwrap(error) instanceof KeeperException.UnimplementedException;
+      failures = isTooOld ? MAX_FAILURES : failures + 1;
+    }
+  }
+
+  /**
+   * An entry is known from before its creation until it is gone, so nobody relies on the others.
+   */
+  private void deleteUnknown(List<String> paths) {
+    Set<String> known =
+        sessionNodes.entries().stream().map(SessionNodes.EntryId::id).collect(Collectors.toSet());
+    Set<String> cells = Set.copyOf(sessionNodes.cellsByMarker().values());
+    List<Leftover> restored =
+        paths.stream()
+            .map(this::withoutChroot)
+            .filter(path -> !cells.contains(path) && isUnknownEntry(path, known))
+            .map(
+                path ->
+                    new Leftover(
+                        path, on -> ErrorMapper.unlessMissing(on.delete(path, EVERY_VERSION))))
+            .toList();
+    if (!restored.isEmpty()) {
+      log.warn(
+          "session {} deletes {} released entries that have come back, such as {}. If ZooKeeper was"
+              + " restored from a backup, tokens have gone back: raise the generation",
+          handle,
+          restored.size(),
+          restored.get(0).what());
+      NodeCleanup.delete(connection, handle, restored)
+          .whenComplete((deleted, refusal) -> recordResult(refusal));
+    }
+  }
+
+  private static boolean isUnknownEntry(String path, Set<String> known) {
+    return Paths.entryName(Paths.nodeOf(path)).filter(it -> !known.contains(it.id())).isPresent();
+  }
+
+  /** ZooKeeper's client does not remove the chroot from this answer, as it does from others. */
+  private String withoutChroot(String path) {
+    String chroot = connection.chroot();
+    return path.startsWith(chroot + "/") ? path.substring(chroot.length()) : path;
+  }
+}
