@@ -74,7 +74,7 @@ final class ClientGauges {
   }
 
   /** Shows this client from now on. */
-  void show(CoordinationClient next) {
+  synchronized void show(CoordinationClient next) {
     client = next;
     removeEnded(next, false);
     addAll();
@@ -107,7 +107,7 @@ final class ClientGauges {
   }
 
   /** Follows the elections of the client that is shown. */
-  void update(CoordinationClient source, CoordinationEvent event) {
+  synchronized void update(CoordinationClient source, CoordinationEvent event) {
     if (source != client) {
       return;
     }
@@ -131,7 +131,7 @@ final class ClientGauges {
             && released.kind() == CoordinationEvent.Kind.ELECTION);
   }
 
-  private synchronized void removeEnded(CoordinationClient source, boolean isClosed) {
+  private void removeEnded(CoordinationClient source, boolean isClosed) {
     List<LeaderLatch> open = isClosed ? List.of() : source.latches();
     Set<String> ended = new HashSet<>(elections.keySet());
     open.forEach(latch -> ended.remove(latch.name()));

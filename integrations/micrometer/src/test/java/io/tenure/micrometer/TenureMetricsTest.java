@@ -75,7 +75,7 @@ class TenureMetricsTest {
     eventuallyIs(1, "tenure.waited", "kind", "election");
 
     latch.close();
-    eventuallyIs(0, "tenure.leading", "election", "reports");
+    eventually(() -> assertThat(registry.find("tenure.leading").gauges()).isEmpty());
     eventuallyIs(1, "tenure.held", "kind", "election");
   }
 
@@ -100,13 +100,13 @@ class TenureMetricsTest {
     client.leaderLatch("reports").start().await();
     eventuallyIs(1, "tenure.leading", "election", "reports");
     client.close();
-    assertThat(value("tenure.leading", "election", "reports")).isZero();
+    eventually(() -> assertThat(registry.find("tenure.leading").gauges()).isEmpty());
     assertThat(value("tenure.leases")).isZero();
 
     TenureMetrics.bind(other, registry, "store", "memory");
     other.leaderLatch("reports").start().await();
 
-    assertThat(value("tenure.leading", "election", "reports")).isEqualTo(1);
+    eventuallyIs(1, "tenure.leading", "election", "reports");
     assertThat(value("tenure.leases")).isEqualTo(1);
   }
 

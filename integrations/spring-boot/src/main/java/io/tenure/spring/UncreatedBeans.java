@@ -18,6 +18,9 @@ import org.springframework.core.type.MethodMetadata;
 final class UncreatedBeans {
   private static final List<String> FRAMEWORKS = List.of("org.springframework.", "io.micrometer.");
 
+  /** A name, because the class can be loaded only with Spring Boot 3. */
+  private static final String BOOT_3_HEALTH = "io.tenure.spring.Boot3HealthConfiguration";
+
   private final ConfigurableApplicationContext context;
 
   UncreatedBeans(ConfigurableApplicationContext context) {
@@ -73,6 +76,7 @@ final class UncreatedBeans {
 
   private static boolean isFramework(String configuration) {
     return configuration.startsWith(TenureAutoConfiguration.class.getName())
+        || configuration.equals(BOOT_3_HEALTH)
         || FRAMEWORKS.stream().anyMatch(configuration::startsWith);
   }
 
