@@ -96,6 +96,8 @@ abstract class RegressionContract extends ContractGroup {
 
     Lease next = answer(behind);
     throughout(aWhile(), () -> assertThat(waiting).isNotDone());
+    // The future would hide a wrong grant, because it acquires again if its lease has ended.
+    assertThat(b.events().all(CoordinationEvent.Acquired.class)).isEmpty();
     assertThat(next.isHeld()).isTrue();
     next.close();
     assertThat(answer(waiting).token().isNewerThan(next.token())).isTrue();
