@@ -23,6 +23,7 @@
     <module>core</module>
     <module>fencing</module>
     <module>backend-inmemory</module>
+    <module>backend-cas/engine</module>
     <module>testkit/simulation</module>
     <module>testkit/contract</module>
     <!-- A parallel build starts modules in this order: first those that others wait for, the slowest one first. -->

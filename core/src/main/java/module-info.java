@@ -11,10 +11,13 @@ module io.tenure.core {
   exports io.tenure;
   exports io.tenure.spi;
   exports io.tenure.internal.support to
+      io.tenure.cas,
       io.tenure.cli,
+      io.tenure.jdbc,
       io.tenure.kubernetes,
       io.tenure.kubernetes.backend,
       io.tenure.postgres,
+      io.tenure.redis,
       io.tenure.spring;
 
   uses io.tenure.spi.StoreProvider;

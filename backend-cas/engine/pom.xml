@@ -1,0 +1,34 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.tenure</groupId>
+    <artifactId>tenure-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>tenure-backend-cas</artifactId>
+
+  <name>Tenure :: compare-and-swap backend</name>
+  <description>Locks and elections in any store that offers compare-and-swap.</description>
+
+  <properties>
+    <module.name>io.tenure.cas</module.name>
+  </properties>
+
+  <!-- The test kit depends on this module, so its tests are in verification/proofs. -->
+  <dependencies>
+    <dependency>
+      <groupId>io.tenure</groupId>
+      <artifactId>tenure-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+    </dependency>
+  </dependencies>
+</project>

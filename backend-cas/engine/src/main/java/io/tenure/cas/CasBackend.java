@@ -1,0 +1,182 @@
+package io.tenure.cas;
+
+import static java.util.Objects.requireNonNull;
+
+import io.tenure.internal.cas.CasConnection;
+import io.tenure.internal.cas.Settings;
+import io.tenure.spi.Backend;
+import io.tenure.spi.ClientSpec;
+import io.tenure.spi.StoreConnection;
+import io.tenure.spi.Traits;
+import java.time.Duration;
+import java.util.function.UnaryOperator;
+
+/**
+ * A backend for any store that offers compare-and-swap through a {@link CasDriver}.
+ *
+ * <pre>{@code
+ * Backend backend = CasBackend.create("MongoDB", client -> new MongoDriver(collection));
+ * CoordinationClient client = CoordinationClient.create(backend);
+ * }</pre>
+ *
+ * <p>The store needs no expiry of its own, because a client that waits ends the sessions that it
+ * finds dead. Unless a {@linkplain Builder#quarantine quarantine} is set, locks are exclusive only
+ * if the store never loses a write that it has acknowledged.
+ *
+ * <p>A backend has no open resources, and is thread-safe.
+ */
+public final class CasBackend implements Backend {
+  private final Settings settings;
+  private final CasDriver.Factory drivers;
+
+  private CasBackend(Settings settings, CasDriver.Factory drivers) {
+    this.settings = settings;
+    this.drivers = drivers;
+  }
+
+  /**
+   * Creates a backend for a store that swaps several records atomically and loses no writes.
+   *
+   * @param store the store's name for messages, such as "MongoDB"
+   * @param drivers opens a driver for each client
+   * @return the backend
+   */
+  public static CasBackend create(String store, CasDriver.Factory drivers) {
+    return builder(store, drivers).build();
+  }
+
+  /**
+   * Begins a backend with further settings.
+   *
+   * @param store the store's name for messages, such as "MongoDB"
+   * @param drivers opens a driver for each client
+   * @return a builder
+   */
+  public static Builder builder(String store, CasDriver.Factory drivers) {
+    return new Builder(requireNonNull(store, "store"), requireNonNull(drivers, "drivers"));
+  }
+
+  /**
+   * Returns a backend with the same settings whose drivers are wrapped, for example to count their
+   * requests or to inject faults.
+   *
+   * @param wrapper receives the present factory, and returns the factory to use instead
+   * @return a new backend
+   */
+  public CasBackend withDrivers(UnaryOperator<CasDriver.Factory> wrapper) {
+    return new CasBackend(settings, requireNonNull(wrapper.apply(drivers), "the wrapped factory"));
+  }
+
+  @Override
+  public Traits traits() {
+    return settings.traits();
+  }
+
+  @Override
+  public StoreConnection open(ClientSpec spec) {
+    return CasConnection.open(settings, spec, drivers);
+  }
+
+  @Override
+  public String toString() {
+    return "CasBackend[" + settings.store() + "]";
+  }
+
+  /** The settings of a {@link CasBackend}. A builder is not thread-safe. */
+  public static final class Builder {
+    private static final int MIN_RECORD_BYTES = 128 * 1024;
+    private static final int MAX_RECORD_BYTES = 64 * 1024 * 1024;
+
+    private final String store;
+    private final CasDriver.Factory drivers;
+    private boolean singleRecord;
+    private int maxRecordBytes = 1024 * 1024;
+    private Duration maxTtl = Settings.MAX_TTL;
+    private Duration quarantine = Duration.ZERO;
+    private boolean quarantinesEmptyStore;
+
+    private Builder(String store, CasDriver.Factory drivers) {
+      this.store = store;
+      this.drivers = drivers;
+    }
+
+    /**
+     * Keeps all locks and cells in one record, for a store that cannot swap several records
+     * atomically. Every acquire and release then rewrites that record, which suits up to about a
+     * hundred held locks. All clients of a store must agree on this setting.
+     *
+     * @return this builder
+     */
+    public Builder singleRecord() {
+      singleRecord = true;
+      return this;
+    }
+
+    /**
+     * Limits the size of a record's value. A request that would make a record larger is refused.
+     *
+     * @param bytes from 128 KiB to 64 MiB; 1 MiB by default
+     * @return this builder
+     */
+    public Builder maxRecordBytes(int bytes) {
+      if (bytes < MIN_RECORD_BYTES || bytes > MAX_RECORD_BYTES) {
+        throw new IllegalArgumentException(
+            "maxRecordBytes must be from 128 KiB to 64 MiB, but is " + bytes + " bytes");
+      }
+      maxRecordBytes = bytes;
+      return this;
+    }
+
+    /**
+     * Keeps locks exclusive on a store that can lose acknowledged writes. After the {@linkplain
+     * CasDriver#server() server has changed} or records have vanished, clients grant nothing for
+     * the sum of both durations. By then, every lease that the store has forgotten has ended.
+     *
+     * <p>Clients with different durations can share a store, and they wait for the longest
+     * quarantine that the store has recorded.
+     *
+     * @param maxTtl the longest TTL that a client may use, from a second to a day
+     * @param oldPrimaryTimeout for how long a replaced server may still accept writes, up to a day.
+     *     Locks are not exclusive if an old server accepts writes for longer
+     * @return this builder
+     */
+    public Builder quarantine(Duration maxTtl, Duration oldPrimaryTimeout) {
+      requireRange("maxTtl", maxTtl, Settings.MIN_TTL);
+      requireRange("oldPrimaryTimeout", oldPrimaryTimeout, Duration.ZERO);
+      this.maxTtl = maxTtl;
+      this.quarantine = maxTtl.plus(oldPrimaryTimeout);
+      return this;
+    }
+
+    /**
+     * Applies the {@link #quarantine} also to a store in which a new client finds no records. A
+     * store that can restart without its data needs this setting, because its first use cannot be
+     * told apart from such a restart.
+     *
+     * @return this builder
+     */
+    public Builder quarantineEmptyStore() {
+      quarantinesEmptyStore = true;
+      return this;
+    }
+
+    /**
+     * Creates the backend. This method does no I/O.
+     *
+     * @return the backend
+     */
+    public CasBackend build() {
+      return new CasBackend(
+          new Settings(
+              store, singleRecord, maxRecordBytes, maxTtl, quarantine, quarantinesEmptyStore),
+          drivers);
+    }
+
+    private static void requireRange(String name, Duration value, Duration min) {
+      if (requireNonNull(value, name).compareTo(min) < 0 || value.compareTo(Settings.MAX_TTL) > 0) {
+        throw new IllegalArgumentException(
+            "%s must be from %d s to one day, but is %s".formatted(name, min.toSeconds(), value));
+      }
+    }
+  }
+}

@@ -1,0 +1,167 @@
+package io.tenure.cas;
+
+import io.tenure.spi.ClientSpec;
+import io.tenure.spi.StoreException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * One client's access to a store of records. A record has a key, a tag and a value. Four methods
+ * are required, and {@link CasBackend} builds sessions, queues and cells from them.
+ *
+ * <p>A key has at most 64 characters: lower-case ASCII letters, digits and slashes. A tag is a
+ * positive random number that the backend draws for every write of a record.
+ *
+ * <p>The methods block. Two threads of the backend call them, possibly at the same time. A driver
+ * must follow these rules:
+ *
+ * <ul>
+ *   <li>Give up after {@link ClientSpec#requestTimeout()}.
+ *   <li>Never repeat a write whose outcome is unknown, and switch off such retries in the store's
+ *       client library. A repeated swap would report a conflict although it was applied.
+ *   <li>Hold no lock in the store between two requests, because the process may freeze there.
+ * </ul>
+ *
+ * <p>After any exception from a write, the backend assumes that the write may have been applied or
+ * may still arrive. Throw a {@link StoreException} to say more: {@code REFUSED} for a missing
+ * permission, {@code NOT_DONE} if the request was never sent, and {@code STORE_REGRESSED} as
+ * described at {@link #server()}.
+ */
+public interface CasDriver extends AutoCloseable {
+  /**
+   * Reads records. Each result must include every write that was acknowledged before this call, so
+   * a driver must not read from a cache or a replica. The records need not be from the same moment.
+   *
+   * @param knownTags up to about 1,500 keys, each with the tag that the caller already has, or 0.
+   *     If a record still has that tag, the driver may save traffic by returning an empty value. A
+   *     simple driver ignores the tags
+   * @return the records that exist, by their keys
+   * @throws Exception if the request failed
+   */
+  Map<String, Stored> read(Map<String, Long> knownTags) throws Exception;
+
+  /**
+   * Replaces records if all of them exist and have the expected tags. Either all records are
+   * replaced or none is.
+   *
+   * @param swaps up to 65 swaps with different keys, sorted by key. The list has exactly one swap
+   *     if the backend was built with {@link CasBackend.Builder#singleRecord()}
+   * @return false if nothing was replaced, and this request will not replace anything later
+   * @throws Exception if the request failed
+   */
+  boolean swap(List<Swap> swaps) throws Exception;
+
+  /**
+   * Creates the records that do not exist yet, and leaves existing records unchanged. The records
+   * need not be created atomically.
+   *
+   * @param records up to about 1,500 small records, by their keys
+   * @throws Exception if the request failed
+   */
+  void create(Map<String, Stored> records) throws Exception;
+
+  /**
+   * Deletes a record if it has the expected tag.
+   *
+   * @param key the record's key
+   * @param expectedTag the tag that the record must have
+   * @return false if the record has another tag or does not exist
+   * @throws Exception if the request failed
+   */
+  boolean delete(String key, long expectedTag) throws Exception;
+
+  /**
+   * Returns the server's identity and time. The backend calls this method before any other, and
+   * again about once a minute.
+   *
+   * <p>A store that can lose acknowledged writes in a failover or a restart must report another
+   * identity afterwards. A driver for such a store talks only to the server that it met first. Once
+   * another server answers, every method must throw a {@link StoreException} with the outcome
+   * {@code STORE_REGRESSED}, without reading or writing. The backend then ends its sessions, opens
+   * a new driver, and waits for the {@linkplain CasBackend.Builder#quarantine quarantine}.
+   *
+   * @return by default a constant identity and this machine's time
+   * @throws Exception if the request failed
+   */
+  default Server server() throws Exception {
+    return new Server("-", Instant.now());
+  }
+
+  /**
+   * Subscribes to a channel until the driver is closed, if the store has publish and subscribe. The
+   * backend calls this method once. Messages may be lost, because the backend also polls.
+   *
+   * @param channel the channel, as other clients name it in {@link Swap#channels()}
+   * @param changedKeys receives the key of each swap that names the channel. It does not block, and
+   *     any thread may call it
+   * @return true once the subscription is active; by default false, and waiters then poll more
+   *     often
+   * @throws Exception if the request failed
+   */
+  default boolean subscribe(String channel, Consumer<String> changedKeys) throws Exception {
+    return false;
+  }
+
+  /**
+   * Returns the problems that the client lists in its health, such as a risky setting of the
+   * server. Any thread may call this method, and it must not block.
+   *
+   * @return a sentence for each problem; none by default
+   */
+  default List<String> problems() {
+    return List.of();
+  }
+
+  /**
+   * Closes the driver's own connections, and never throws. A request may still be running on
+   * another thread.
+   */
+  @Override
+  default void close() {}
+
+  /** Opens a driver for each client. */
+  @FunctionalInterface
+  interface Factory {
+    /**
+     * Opens a driver. This method may block. If it fails, the next request calls it again.
+     *
+     * @param client the client's settings, of which drivers need the request timeout
+     * @return a driver that the backend will close
+     * @throws Exception if the store is unavailable or refuses the client
+     */
+    CasDriver open(ClientSpec client) throws Exception;
+  }
+
+  /**
+   * The content of a record. The array is not copied, and must not be changed.
+   *
+   * @param tag a positive number that identifies this write of the record
+   * @param value any bytes
+   */
+  @SuppressWarnings("ArrayRecordComponent") // Copies of large values would cost time.
+  record Stored(long tag, byte[] value) {}
+
+  /**
+   * The replacement of one record.
+   *
+   * @param key the record's key
+   * @param expectedTag the tag that the record must have
+   * @param next the new tag and value
+   * @param channels where a driver that can {@linkplain #subscribe subscribe} publishes the key
+   *     after a successful swap. Other drivers ignore the channels
+   */
+  record Swap(String key, long expectedTag, Stored next, Set<String> channels) {}
+
+  /**
+   * What a server says about itself.
+   *
+   * @param id changes whenever the store may have lost acknowledged writes
+   * @param time the server's clock. Fencing tokens are never smaller than this time in
+   *     microseconds, so that they keep growing after the store has lost data. No lease depends on
+   *     this clock
+   */
+  record Server(String id, Instant time) {}
+}

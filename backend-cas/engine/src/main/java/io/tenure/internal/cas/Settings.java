@@ -1,0 +1,37 @@
+package io.tenure.internal.cas;
+
+import io.tenure.spi.Traits;
+import java.time.Duration;
+
+/** The settings of a backend. {@code CasBackend.Builder} explains and checks them. */
+public record Settings(
+    String store,
+    boolean singleRecord,
+    int maxRecordBytes,
+    Duration maxTtl,
+    Duration quarantine,
+    boolean quarantinesEmptyStore) {
+  public static final Duration MIN_TTL = Duration.ofSeconds(1);
+  public static final Duration MAX_TTL = Duration.ofDays(1);
+
+  private static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
+  private static final int MAX_WRITES_AT_ONCE = 64;
+
+  /**
+   * A waiter looks at its predecessor's session at least eight times per TTL. It looks at the
+   * sessions further ahead only once the predecessor has been silent for a third of the TTL.
+   */
+  private static final double EXPIRY_FACTOR = 1.75;
+
+  public Traits traits() {
+    return new Traits(
+        store,
+        MIN_TTL,
+        maxTtl,
+        maxTtl.compareTo(DEFAULT_TTL) < 0 ? maxTtl : DEFAULT_TTL,
+        EXPIRY_FACTOR,
+        Duration.ofSeconds(1),
+        MAX_WRITES_AT_ONCE,
+        "the bucket's number");
+  }
+}
