@@ -1,4 +1,4 @@
-/** The receivers' side of fencing: guards that check tokens at the resource, without a backend. */
+/** Guards that check fencing tokens at the protected resource. This module needs no backend. */
 @org.jspecify.annotations.NullMarked
 module io.tenure.fencing {
   requires org.slf4j;

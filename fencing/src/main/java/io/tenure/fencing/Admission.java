@@ -4,9 +4,10 @@ package io.tenure.fencing;
  * A guard's answer to a write with a sequence number. If the token is too old, a {@link
  * StaleTokenException} is thrown instead.
  *
- * <p>Under one token a guard stores the greatest admitted sequence. So a sender that waits for the
- * outcome of each write before sending the next one always gets {@link #APPLY} or {@link
- * #APPLIED_BEFORE}. With concurrent or abandoned writes it may get {@link #OVERTAKEN}.
+ * <p>A guard stores only the greatest sequence number that it has admitted under the current token.
+ * A sender that waits for the outcome of each write before sending the next write always gets
+ * {@link #APPLY} or {@link #APPLIED_BEFORE}. A sender with concurrent or abandoned writes may get
+ * {@link #OVERTAKEN}.
  */
 public enum Admission {
   /** This token and sequence were not admitted before: apply the write now. */
@@ -19,8 +20,8 @@ public enum Admission {
   APPLIED_BEFORE,
 
   /**
-   * A greater sequence was admitted under this token: do not apply this one. The guard does not
-   * record whether it was applied earlier.
+   * A greater sequence number was admitted under this token, so do not apply this write. The guard
+   * does not record whether the write was applied earlier.
    */
   OVERTAKEN
 }

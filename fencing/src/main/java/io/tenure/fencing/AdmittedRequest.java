@@ -11,13 +11,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A request that a {@link FencingVerifier} has admitted. Newer tokens wait until it has ended. If
- * they wait too long, it is aborted: its threads are interrupted.
+ * A request that a {@link FencingVerifier} has admitted. Requests with newer tokens wait until this
+ * request has ended. If they wait too long, this request is aborted by interrupting its threads.
  *
- * <p>A request that is handled by one thread is closed there. A receiver whose handlers use
- * callbacks or other threads sets {@link #onOvertaken}, brackets each callback with {@link #enter}
- * and {@link #exit}, and ends the request with {@link #closeWhenIdle} or {@link #closeLater}.
- * Thread-safe.
+ * <p>If one thread handles the whole request, that thread simply closes it. A receiver whose
+ * handlers use callbacks or other threads sets {@link #onOvertaken}, wraps each callback in {@link
+ * #enter} and {@link #exit}, and ends the request with {@link #closeWhenIdle} or {@link
+ * #closeLater}. This class is thread-safe.
  */
 public final class AdmittedRequest implements AutoCloseable {
   private final FencingClaim claim;
@@ -26,7 +26,7 @@ public final class AdmittedRequest implements AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
   private final Thread admittedOn = Thread.currentThread();
 
-  /* Contains a thread once for each callback that it is in. */
+  /* The threads that work for this request. A thread appears once for each nested callback. */
   @GuardedBy("lock")
   private final List<Thread> threads = new ArrayList<>(List.of(admittedOn));
 
@@ -61,11 +61,12 @@ public final class AdmittedRequest implements AutoCloseable {
   }
 
   /**
-   * Sets an action that aborts this request when a newer token waits for it. The thread that
-   * admitted it is no longer interrupted, unless it {@linkplain #enter enters}.
+   * Sets an action that aborts this request when a request with a newer token is waiting for it.
+   * After this call, an abort no longer interrupts the thread that admitted the request, unless
+   * that thread calls {@link #enter}.
    *
-   * @param action runs at most once, on the thread of the newer request, or immediately on this one
-   *     if a newer request is already waiting; must not block
+   * @param action the action, which must not block. It runs at most once: on the thread of the
+   *     newer request, or immediately on the calling thread if a newer request is already waiting.
    */
   public void onOvertaken(Runnable action) {
     Objects.requireNonNull(action, "action");
@@ -84,11 +85,12 @@ public final class AdmittedRequest implements AutoCloseable {
   }
 
   /**
-   * Registers the calling thread for this request, until it calls {@link #exit}: it is interrupted
-   * if the request is aborted, or immediately if it was aborted already.
+   * Registers the calling thread as working for this request until it calls {@link #exit}. The
+   * thread is interrupted when the request is aborted, or immediately if the request was already
+   * aborted.
    *
-   * @return false if the request has ended, so that nothing more of it may be applied; {@link
-   *     #exit} must be called in any case
+   * @return false if the request has ended, in which case the caller must not apply any more of its
+   *     work; {@link #exit} must be called in either case
    */
   public boolean enter() {
     Thread current = Thread.currentThread();
@@ -115,7 +117,10 @@ public final class AdmittedRequest implements AutoCloseable {
     leaveIfIdle();
   }
 
-  /** Ends the request as soon as no thread works for it. Idempotent, never blocks. */
+  /**
+   * Ends the request as soon as no thread is working for it. This method is idempotent and never
+   * blocks.
+   */
   public void closeWhenIdle() {
     lock.lock();
     try {
@@ -127,15 +132,16 @@ public final class AdmittedRequest implements AutoCloseable {
   }
 
   /**
-   * Ends a cancelled request whose handler may still be working on other threads: like {@link
-   * #closeWhenIdle}, but after half of the time that newer tokens wait.
+   * Ends a cancelled request whose handler may still be working on other threads. This method calls
+   * {@link #closeWhenIdle} after half of the {@linkplain
+   * FencingVerifier.Builder#waitForOlderRequests time that newer requests wait}.
    */
   public void closeLater() {
     CompletableFuture.delayedExecutor(closeLaterNanos, TimeUnit.NANOSECONDS, Runnable::run)
         .execute(this::closeWhenIdle);
   }
 
-  /** Ends the request. Idempotent, on any thread, never blocks. */
+  /** Ends the request. This method is idempotent, may be called on any thread, and never blocks. */
   @Override
   public void close() {
     lock.lock();
@@ -162,7 +168,10 @@ public final class AdmittedRequest implements AutoCloseable {
     }
   }
 
-  /** Aborts the request, once. Called without the gate's lock, since the action is foreign code. */
+  /**
+   * Aborts the request, at most once. The caller must not hold the gate's lock, because the abort
+   * action is user code.
+   */
   void overtake() {
     Runnable action;
     lock.lock();
@@ -183,7 +192,10 @@ public final class AdmittedRequest implements AutoCloseable {
     action.run();
   }
 
-  /* The thread goes back to its pool, where the interrupt would hit another request. */
+  /*
+   * Unregisters a thread and clears any interrupt that this request caused. The thread returns to
+   * its pool, where the interrupt would otherwise hit another request.
+   */
   @GuardedBy("lock")
   private void remove(Thread thread) {
     threads.remove(thread);

@@ -11,17 +11,17 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The running requests of one name. Requests with older tokens are refused, and those with newer
- * ones wait until the running ones have ended; only requests of shared leases run concurrently with
- * others of their kind.
+ * Tracks the running requests for one name. The gate refuses a request with an older token, and
+ * makes a request with a newer token wait until the running requests have ended. Requests with
+ * different tokens run concurrently only if both belong to shared leases.
  *
- * <p>The mark is raised when a newer token arrives, not when it is admitted, so that no older
- * request begins meanwhile. Older requests get a short time to end. Then they are aborted, since a
- * stuck request would block the new holder.
+ * <p>The gate raises the mark as soon as a newer token arrives, so that no older request can begin
+ * while the newer request waits. Older requests get a short time to end. After that they are
+ * aborted, because a stuck request would block the new holder.
  */
 final class ClaimGate {
-  /** The part of the wait in which older requests may end by themselves. */
-  private static final int GRACE_PART = 20;
+  /** Older requests get 1/20 of the waiting time to end before they are aborted. */
+  private static final int GRACE_DIVISOR = 20;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition ended = lock.newCondition();
@@ -35,7 +35,7 @@ final class ClaimGate {
   /**
    * Creates a gate without requests.
    *
-   * @param waiting a permit for each request that may wait, here and at other gates
+   * @param waiting limits the number of waiting requests; all gates of a verifier share it
    */
   ClaimGate(String name, Semaphore waiting) {
     this.highest = new HighWaterMark(name);
@@ -43,10 +43,12 @@ final class ClaimGate {
   }
 
   /**
-   * Admits a request, which {@link #leave} ends, if the answer is {@link Admission#APPLY}.
+   * Tries to admit a request. If the result is {@link Admission#APPLY}, the request counts as
+   * running until {@link #leave} is called.
    *
-   * @throws StaleTokenException if a newer token has arrived, before or while this one waited
-   * @throws ClaimRefusedException if older requests have not ended in time, or too many wait
+   * @throws StaleTokenException if a newer token arrived before or while this request waited
+   * @throws ClaimRefusedException if older requests have not ended in time, or too many requests
+   *     are waiting
    */
   Admission enter(AdmittedRequest request, long sequence, long waitNanos)
       throws InterruptedException {
@@ -58,7 +60,7 @@ final class ClaimGate {
       throw refused("older requests are still running, and too many requests are waiting for them");
     }
     try {
-      long graceNanos = waitNanos / GRACE_PART;
+      long graceNanos = waitNanos / GRACE_DIVISOR;
       Optional<Admission> admission = tryEnter(request, sequence, graceNanos);
       if (admission.isEmpty()) {
         olderThan(request.claim().token()).forEach(AdmittedRequest::overtake);
@@ -68,7 +70,7 @@ final class ClaimGate {
           () ->
               refused(
                   olderThan(request.claim().token()).size()
-                      + " requests of older tokens have not ended within "
+                      + " requests with older tokens have not ended within "
                       + TimeUnit.NANOSECONDS.toMillis(waitNanos)
                       + " ms"));
     } finally {
@@ -76,11 +78,11 @@ final class ClaimGate {
     }
   }
 
-  private static ClaimRefusedException refused(String sentence) {
-    return new ClaimRefusedException(ClaimRefusedException.Reason.UNCHECKED, sentence);
+  private static ClaimRefusedException refused(String message) {
+    return new ClaimRefusedException(ClaimRefusedException.Reason.UNCHECKED, message);
   }
 
-  /** Empty if older requests have not ended in time. */
+  /** Returns empty if older requests have not ended in time. */
   private Optional<Admission> tryEnter(AdmittedRequest request, long sequence, long waitNanos)
       throws InterruptedException {
     FencingToken token = request.claim().token();
@@ -119,7 +121,7 @@ final class ClaimGate {
     }
   }
 
-  /** Idempotent. */
+  /** Marks the request as ended and wakes the waiting requests. Repeated calls are harmless. */
   void leave(AdmittedRequest request) {
     lock.lock();
     try {

@@ -8,8 +8,8 @@ import java.util.Optional;
 /**
  * Thrown if a receiver refuses a request because of its claim. The request was not executed.
  *
- * <p>{@link #problemJson()} is a response for the sender, with the reason and, if known, the
- * expected token.
+ * <p>{@link #problemJson()} returns a response body for the sender, with the reason and, if known,
+ * the expected token.
  */
 public final class ClaimRefusedException extends CoordinationException {
   private static final long serialVersionUID = 1L;
@@ -18,13 +18,21 @@ public final class ClaimRefusedException extends CoordinationException {
   public enum Reason {
     /** The request has no claim. */
     MISSING(428, "The request carries no claim"),
-    /** The claim cannot be read, or there are several. */
+    /** The claim cannot be parsed, or the request has several claims. */
     MALFORMED(400, "The claim cannot be read"),
-    /** The claim is for another name than the one that guards the requested resource. */
+    /**
+     * The claim names a different lock or election than the one that guards the requested resource.
+     */
     WRONG_NAME(409, "The claim is for another name"),
-    /** A newer token was seen: the sender is a former holder. Final for this token. */
+    /**
+     * The receiver has seen a newer token, so the sender is a former holder. This token will never
+     * be admitted again.
+     */
     STALE(409, "The token is stale"),
-    /** The claim's sender does not hold the name according to the store. */
+    /**
+     * According to the store, the sender does not hold the lock or leadership. This reason is also
+     * used for a token whose generation is above the receiver's limit.
+     */
     NOT_CURRENT(409, "The claim is not current"),
     /** A request with this token and this sequence was already admitted. */
     REPEATED(409, "The request was already admitted"),
@@ -44,7 +52,7 @@ public final class ClaimRefusedException extends CoordinationException {
     /**
      * Returns the status of the HTTP response.
      *
-     * @return 409 for every claim that was understood and refused
+     * @return the status code, which is 409 for every claim that was understood and refused
      */
     public int httpStatus() {
       return httpStatus;
@@ -54,18 +62,18 @@ public final class ClaimRefusedException extends CoordinationException {
   private final Reason reason;
   private final long expected;
 
-  ClaimRefusedException(Reason reason, String sentence) {
-    this(reason, sentence, Optional.empty());
+  ClaimRefusedException(Reason reason, String message) {
+    this(reason, message, Optional.empty());
   }
 
-  ClaimRefusedException(Reason reason, String sentence, Optional<FencingToken> expected) {
-    super(sentence);
+  ClaimRefusedException(Reason reason, String message, Optional<FencingToken> expected) {
+    super(message);
     this.reason = reason;
     this.expected = expected.map(FencingToken::value).orElse(0L);
   }
 
-  ClaimRefusedException(Reason reason, String sentence, Throwable cause) {
-    super(sentence, cause);
+  ClaimRefusedException(Reason reason, String message, Throwable cause) {
+    super(message, cause);
     this.reason = reason;
     this.expected = 0;
   }
@@ -89,10 +97,11 @@ public final class ClaimRefusedException extends CoordinationException {
   }
 
   /**
-   * Returns the body of an HTTP response, of the type {@code application/problem+json} (RFC 9457).
+   * Returns the body of an HTTP response with the content type {@code application/problem+json}
+   * (RFC 9457).
    *
-   * <p>It also has {@code expectedToken}, if that is known, as a string, since a token may exceed
-   * the range of JavaScript's numbers.
+   * <p>The body includes {@code expectedToken} if the expected token is known. The token is a
+   * string, because it may exceed the range of JavaScript's numbers.
    *
    * @return a JSON object in printable ASCII
    */

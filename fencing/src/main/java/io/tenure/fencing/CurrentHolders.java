@@ -12,26 +12,29 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A cache of the holders of names. An answer's age counts from the request to the store. */
+/**
+ * Caches the current holder of each name. The age of a cached answer counts from the moment when
+ * the request was sent to the store.
+ */
 final class CurrentHolders {
   private static final long RECENT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final int BURST = 10;
 
   private final Function<String, CompletableFuture<Optional<Candidate>>> store;
   private final long maxAgeNanos;
-  private final long answerNanos;
+  private final long readTimeoutNanos;
   private final Ticker ticker;
   private final Map<String, Reading> readings = new ConcurrentHashMap<>();
-  private final Map<String, Long> paidUntil = new ConcurrentHashMap<>();
+  private final Map<String, Long> rateLimitClocks = new ConcurrentHashMap<>();
 
   CurrentHolders(
       Function<String, CompletableFuture<Optional<Candidate>>> store,
       long maxAgeNanos,
-      long answerNanos,
+      long readTimeoutNanos,
       Ticker ticker) {
     this.store = store;
     this.maxAgeNanos = maxAgeNanos;
-    this.answerNanos = answerNanos;
+    this.readTimeoutNanos = readTimeoutNanos;
     this.ticker = ticker;
   }
 
@@ -42,9 +45,10 @@ final class CurrentHolders {
   }
 
   /**
-   * Refuses a claim unless its owner holds its name with its token.
+   * Refuses a claim unless the store confirms that the claim's owner holds the name with the
+   * claim's token.
    *
-   * @throws ClaimRefusedException if it does not, or if the store is not available
+   * @throws ClaimRefusedException if the store does not confirm the claim, or is unavailable
    */
   void confirm(FencingClaim claim) throws InterruptedException {
     long arrivedNanos = ticker.read();
@@ -53,22 +57,24 @@ final class CurrentHolders {
       return;
     }
     /*
-     * A cached answer may be older than the sender's lease, so a claim that does not match it
-     * causes another read. Invalid claims do so too, so these reads are limited.
+     * A cached answer can be older than the sender's lease, so a claim that does not match the
+     * cache causes another read. Invalid claims would cause such reads too, so the reads are
+     * rate-limited.
      */
-    boolean asksAgain = mayAskAgain(claim.name(), arrivedNanos);
-    Reading next = readingSince(asksAgain ? arrivedNanos : recentNanos, claim.name());
+    boolean readsAgain = tryAcquireRead(claim.name(), arrivedNanos);
+    Reading next = readingSince(readsAgain ? arrivedNanos : recentNanos, claim.name());
     if (!isConfirmed(claim, next, arrivedNanos)) {
       throw new ClaimRefusedException(
           ClaimRefusedException.Reason.UNCHECKED,
-          "there were too many invalid claims for this name to check this one");
+          "this claim was not checked, because there were too many invalid claims for its name");
     }
   }
 
   /**
-   * Returns false if the answer is too old to refuse the claim.
+   * Returns true if the store confirms the claim, and false if the cached answer does not match but
+   * is too old to justify a refusal.
    *
-   * @throws ClaimRefusedException if another client holds the name, or none
+   * @throws ClaimRefusedException if another client holds the name, or nobody holds it
    */
   private boolean isConfirmed(FencingClaim claim, Reading reading, long arrivedNanos)
       throws InterruptedException {
@@ -92,24 +98,27 @@ final class CurrentHolders {
     return false;
   }
 
-  /** At most {@value #BURST} at once, and then one for each {@link #RECENT_NANOS}. */
-  private boolean mayAskAgain(String name, long nowNanos) {
-    AtomicBoolean may = new AtomicBoolean();
-    paidUntil.compute(
+  /**
+   * Takes a permit for an extra read of the store. The rate limit allows a burst of {@value #BURST}
+   * reads, and then one read per {@link #RECENT_NANOS}.
+   */
+  private boolean tryAcquireRead(String name, long nowNanos) {
+    AtomicBoolean allowed = new AtomicBoolean();
+    rateLimitClocks.compute(
         name,
         (same, until) -> {
           long aheadNanos = until == null ? 0 : Math.max(until - nowNanos, 0);
-          may.set(aheadNanos < BURST * RECENT_NANOS);
-          return nowNanos + aheadNanos + (may.get() ? RECENT_NANOS : 0);
+          allowed.set(aheadNanos < BURST * RECENT_NANOS);
+          return nowNanos + aheadNanos + (allowed.get() ? RECENT_NANOS : 0);
         });
-    return may.get();
+    return allowed.get();
   }
 
   private Reading readingSince(long sinceNanos, String name) {
     Reading mine = new Reading(ticker.read(), new CompletableFuture<>());
     Reading chosen = readings.merge(name, mine, (old, its) -> old.isUsable(sinceNanos) ? old : its);
     if (chosen == mine) {
-      ask(name, mine.answer().orTimeout(answerNanos, TimeUnit.NANOSECONDS));
+      ask(name, mine.answer().orTimeout(readTimeoutNanos, TimeUnit.NANOSECONDS));
     }
     return chosen;
   }

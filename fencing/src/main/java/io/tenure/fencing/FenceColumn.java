@@ -13,8 +13,9 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A guard that uses a column of the application's table: each row has the greatest token that wrote
- * it, and one UPDATE checks, writes and raises it.
+ * A fencing guard that uses a column of the application's own table. Each row stores the greatest
+ * token that wrote it, and a single UPDATE checks the token, writes the data and raises the stored
+ * token.
  *
  * <pre>{@code
  * FenceColumn fence = FenceColumn.of("account", "fence");
@@ -23,23 +24,26 @@ import org.jspecify.annotations.Nullable;
  * // UPDATE account SET balance = ?, fence = ? WHERE (id = ?) AND fence <= ?
  * }</pre>
  *
- * <p>After a row was written or sealed with a token, no update by this class with a smaller one
- * changes it. It needs one statement and no other table, so it also works in autocommit mode. Each
- * existing row is guarded separately: seal them before reading, and set the column to the current
- * token when you insert a row. Writes without the condition are not guarded. It does not
- * distinguish a retry from a second write; for that, see {@link JdbcFencingGuard#admitOnce}.
+ * <p>After a row was written or sealed with a token, this class refuses to update the row with a
+ * smaller token. The guard needs one statement and no other table, so it also works in autocommit
+ * mode. Each existing row is guarded separately: seal a row before reading it, and set the column
+ * to the current token when you insert a row. Writes that omit the token condition are not guarded.
+ * The guard does not distinguish a retry from a second write. If you need that distinction, see
+ * {@link JdbcFencingGuard#admitOnce}.
  *
- * <p>One column is one mark. So of several holders of a {@linkplain FencingToken#isShared shared}
- * lease, a row refuses those whose tokens are smaller than the last one that wrote it, although
- * they still hold the lease. Guard the writes of shared holders with {@link JdbcFencingGuard}.
+ * <p>The column stores only one token per row. If a {@linkplain FencingToken#isShared shared} lease
+ * has several holders, a row therefore refuses every holder whose token is smaller than the last
+ * writer's token, even though that holder still has the lease. Guard the writes of shared holders
+ * with {@link JdbcFencingGuard}.
  *
- * <p>On Oracle, add the column with {@code ALTER TABLE account ADD fence NUMBER(19) DEFAULT 0 NOT
- * NULL}, since it has no BIGINT. The other statements are the same there.
+ * <p>Oracle has no BIGINT, so add the column there with {@code ALTER TABLE account ADD fence
+ * NUMBER(19) DEFAULT 0 NOT NULL}. The other statements work unchanged on Oracle.
  *
- * <p>Needs READ COMMITTED or stronger. Serialization failures and deadlocks are passed on: the
- * caller rolls back and retries the transaction.
+ * <p>The isolation level must be READ COMMITTED or stronger. The guard passes on serialization
+ * failures and deadlocks, after which the caller should roll back and retry the transaction.
  *
- * <p>Thread-safe, since its only state is the names. Does I/O on the given connection only.
+ * <p>The guard is thread-safe, because its only state is the table and column names. It does I/O
+ * only on the given connection.
  */
 public final class FenceColumn {
   private final String table;
@@ -53,9 +57,9 @@ public final class FenceColumn {
   /**
    * A piece of SQL with the values of its parameters.
    *
-   * @param sql text with a question mark for each value; it becomes part of the statement
-   *     unchanged, so it must not be untrusted
-   * @param values in order; null for SQL's NULL
+   * @param sql text with a question mark for each value. The text becomes part of the statement
+   *     unchanged, so it must not contain untrusted input.
+   * @param values the parameter values in order, with null for SQL's NULL
    */
   public record Part(String sql, List<@Nullable Object> values) {
     /** Copies the values. */
@@ -68,10 +72,10 @@ public final class FenceColumn {
   /**
    * Returns the guard of a table with a fence column. Does no I/O.
    *
-   * @param table the table's name, optionally with its schema's name and a dot in front
+   * @param table the table's name, optionally qualified as {@code schema.table}
    * @param column the column's name
    * @return the guard
-   * @throws IllegalArgumentException if a name has other characters than letters, digits and
+   * @throws IllegalArgumentException if a name contains characters other than letters, digits and
    *     underscores
    */
   public static FenceColumn of(String table, String column) {
@@ -81,8 +85,8 @@ public final class FenceColumn {
   /**
    * Creates a piece of SQL, for the assignments or for the condition.
    *
-   * @param sql text with a question mark for each value, never untrusted
-   * @param values in order; null for SQL's NULL
+   * @param sql text with a question mark for each value; it must not contain untrusted input
+   * @param values the parameter values in order, with null for SQL's NULL
    * @return the piece
    */
   public static Part part(String sql, @Nullable Object @Nullable ... values) {
@@ -94,19 +98,19 @@ public final class FenceColumn {
    * Returns the statement that adds the column to the table, for a schema migration. Existing rows
    * get 0, which any token may overwrite.
    *
-   * @return one statement, without a semicolon; not for Oracle
+   * @return one statement, without a semicolon; it does not work on Oracle
    */
   public String addColumnSql() {
     return "ALTER TABLE " + table + " ADD " + column + " BIGINT DEFAULT 0 NOT NULL";
   }
 
   /**
-   * Returns the guarded UPDATE, for use with any other library. Its parameters are those of the
-   * assignments, the token, those of the condition, and the token again. If it changes no row, the
-   * row is missing or has a newer token.
+   * Returns the guarded UPDATE, for use with any other database library. Bind its parameters in
+   * this order: the values of the assignments, the token, the values of the condition, and the
+   * token again. If the statement changes no row, the row is missing or has a newer token.
    *
-   * @param assignments as in {@code balance = ?}
-   * @param condition as in {@code id = ?}
+   * @param assignments the SET clause, such as {@code balance = ?}
+   * @param condition the WHERE clause, such as {@code id = ?}
    * @return one statement of portable SQL, without a semicolon
    */
   public String updateSql(String assignments, String condition) {
@@ -124,18 +128,18 @@ public final class FenceColumn {
   }
 
   /**
-   * Changes a row and raises its fence, or refuses the token, in one statement.
+   * Changes a row and raises its stored token in one statement, or refuses the token.
    *
-   * <p>The condition should match one row by its key. If it matches several, those with a newer
-   * token are not changed; the token is refused only if no row was changed.
+   * <p>The condition should match one row by its key. If it matches several rows, the rows with a
+   * newer token are left unchanged, and the token is refused only if no row was changed.
    *
-   * @param connection a connection, in either mode
+   * @param connection a connection with autocommit on or off
    * @param token the token of the holder who writes
-   * @param assignments what to set
-   * @param condition which row
+   * @param assignments the SET clause
+   * @param condition the WHERE clause that selects the row
    * @return how many rows were changed, 0 if none matches the condition
    * @throws StaleTokenException if the row has a newer token; nothing was changed
-   * @throws SQLException if the database refuses
+   * @throws SQLException if the database reports an error
    */
   public int update(Connection connection, FencingToken token, Part assignments, Part condition)
       throws SQLException {
@@ -148,15 +152,16 @@ public final class FenceColumn {
   }
 
   /**
-   * Raises the fence of a row and changes nothing else, so that all older tokens are refused from
-   * now on. A new holder calls it, and commits, before it reads the data that it will change.
+   * Raises the stored token of a row and changes nothing else, so that all older tokens are refused
+   * from now on. A new holder calls this method, and commits, before it reads the data that it will
+   * change.
    *
-   * @param connection a connection, in either mode
+   * @param connection a connection with autocommit on or off
    * @param token the new holder's token
-   * @param condition which row
+   * @param condition the WHERE clause that selects the row
    * @return how many rows were sealed, 0 if none matches the condition
    * @throws StaleTokenException if the row has a newer token
-   * @throws SQLException if the database refuses
+   * @throws SQLException if the database reports an error
    */
   public int seal(Connection connection, FencingToken token, Part condition) throws SQLException {
     String sql =
@@ -197,7 +202,8 @@ public final class FenceColumn {
     throw new SQLTransactionRollbackException(
         "this transaction does not see the current row of "
             + table
-            + ", which another one has changed since it began: roll back and run it again",
+            + ", which another transaction has changed since this transaction began: roll back and"
+            + " retry",
         Sql.SERIALIZATION_FAILURE);
   }
 
@@ -214,9 +220,10 @@ public final class FenceColumn {
   }
 
   /**
-   * Repeats an UPDATE that changed no row although one has this token. Either that row came later,
-   * or it has these values already and the driver counts only changes, as MySQL's and MariaDB's do
-   * with {@code useAffectedRows}. A row that is locked meanwhile can only be the second.
+   * Repeats an UPDATE that reported no changed row although a matching row has this token. There
+   * are two possible causes. Either the row appeared after the UPDATE, or the row already has these
+   * values and the driver counts only changed rows, as the MySQL and MariaDB drivers do with {@code
+   * useAffectedRows}. Locking the row before repeating the UPDATE rules out the first cause.
    */
   private int updateLocked(
       Connection connection,
@@ -246,7 +253,7 @@ public final class FenceColumn {
       return changed == 0 ? locked : changed;
     } finally {
       if (!inTransaction) {
-        connection.setAutoCommit(true); // Commits.
+        connection.setAutoCommit(true); // Switching autocommit back on commits the transaction.
       }
     }
   }

@@ -13,21 +13,30 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** The table of a {@link JdbcFencingGuard}, one row for each resource. Only does the I/O. */
+/**
+ * Runs the SQL statements on the table of a {@link JdbcFencingGuard}, which has one row for each
+ * resource.
+ */
 final class FenceTable {
   private static final String PORTABLE_NAME = "VARCHAR(" + ResourceNames.MAX_BYTES + ")";
 
   /*
    * MySQL and MariaDB compare text without regard to case, accents and trailing spaces, so two
-   * names could share one mark and one sequence. Bytes are compared exactly.
+   * names could share one mark and one sequence number. A binary column is compared exactly.
    */
   private static final String EXACT_NAME = "VARBINARY(" + ResourceNames.MAX_BYTES + ")";
 
-  /** NULL in rows from before there was this column. */
+  /**
+   * Falls back to {@code token}, because {@code exclusive_token} is NULL in rows that predate the
+   * column.
+   */
   private static final String EXCLUSIVE_TOKEN = "COALESCE(exclusive_token, token)";
 
-  /** H2 copies a table to alter it, and may lose it if another connection changes it meanwhile. */
-  private static final ReentrantLock H2_ALTERS = new ReentrantLock();
+  /**
+   * Serializes schema changes on H2, which copies a table to alter it and may lose the table if
+   * another connection changes it at the same time.
+   */
+  private static final ReentrantLock H2_ALTER_LOCK = new ReentrantLock();
 
   private static final String INTEGRITY_VIOLATION_CLASS = "23";
 
@@ -38,13 +47,16 @@ final class FenceTable {
   }
 
   record Row(long token, long exclusiveToken, long sequence) {
-    /** The greatest token that refuses smaller ones of this kind. */
+    /**
+     * Returns the mark that the presented token must reach. A shared token is compared only with
+     * the greatest exclusive token, so that shared holders do not refuse each other.
+     */
     long markFor(FencingToken presented) {
       return presented.isShared() ? exclusiveToken : token;
     }
 
-    /** Whether admitting the token changes nothing. */
-    boolean has(FencingToken presented) {
+    /** Returns whether the row would admit the token without any change. */
+    boolean alreadyRecords(FencingToken presented) {
       return markFor(presented) <= presented.value() && token >= presented.value();
     }
   }
@@ -65,25 +77,25 @@ final class FenceTable {
     String product = connection.getMetaData().getDatabaseProductName().toLowerCase(Locale.ROOT);
     if (product.contains("oracle")) {
       throw new SQLFeatureNotSupportedException(
-          "a guard's table has the column RESOURCE, which is a reserved word in Oracle: use"
-              + " FenceColumn there");
+          "the guard's table needs the column RESOURCE, which is a reserved word in Oracle: use"
+              + " FenceColumn instead");
     }
     boolean foldsText = product.contains("mysql") || product.contains("mariadb");
     String nameType = foldsText ? EXACT_NAME : PORTABLE_NAME;
     if (!product.equals("h2")) {
-      createOrComplete(connection, nameType);
+      createOrUpgrade(connection, nameType);
       return;
     }
-    H2_ALTERS.lock();
+    H2_ALTER_LOCK.lock();
     try {
-      createOrComplete(connection, nameType);
+      createOrUpgrade(connection, nameType);
     } finally {
-      H2_ALTERS.unlock();
+      H2_ALTER_LOCK.unlock();
     }
   }
 
-  private void createOrComplete(Connection connection, String nameType) throws SQLException {
-    change(
+  private void createOrUpgrade(Connection connection, String nameType) throws SQLException {
+    changeSchema(
         connection,
         createSql("IF NOT EXISTS ", nameType),
         "resource, token, last_sequence",
@@ -93,19 +105,20 @@ final class FenceTable {
     }
   }
 
-  /** Completes a table from before there were shared leases. Meanwhile it can be used. */
+  /** Upgrades a table that predates shared leases. The table stays usable during the upgrade. */
   private void addExclusiveToken(Connection connection) throws SQLException {
     String add = "ALTER TABLE " + name + " ADD exclusive_token BIGINT";
     String fill = "UPDATE " + name + " SET exclusive_token = token WHERE exclusive_token IS NULL";
-    change(connection, add, "exclusive_token", add + "; " + fill);
+    changeSchema(connection, add, "exclusive_token", add + "; " + fill);
     Sql.update(connection, fill, List.of());
   }
 
   /**
-   * Runs a statement, which may fail if the columns exist: of several replicas that start at once
-   * only one succeeds, even with IF NOT EXISTS on PostgreSQL.
+   * Runs a DDL statement, and ignores a failure if the given columns exist afterwards. When several
+   * replicas start at once, the statement succeeds for only one replica, even with IF NOT EXISTS on
+   * PostgreSQL.
    */
-  private void change(Connection connection, String sql, String columns, String advice)
+  private void changeSchema(Connection connection, String sql, String columns, String advice)
       throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute(sql);
@@ -123,8 +136,9 @@ final class FenceTable {
   }
 
   /**
-   * Locks and changes the row if the token and the sequence allow it. It writes an equal token too,
-   * to take the lock and to make snapshot isolation detect a conflict.
+   * Locks and changes the row if the token and the sequence number allow it. The UPDATE runs even
+   * if the token equals the mark, to take the row lock and to make snapshot isolation detect a
+   * conflict.
    */
   boolean raise(Connection tx, String resource, FencingToken token, long sequence)
       throws SQLException {
@@ -136,7 +150,10 @@ final class FenceTable {
         : raiseOnce(tx, resource, token.value(), sequence);
   }
 
-  /* The sequence comes first, since MySQL's later assignments see what earlier ones assigned. */
+  /*
+   * The statement assigns last_sequence before token, because in MySQL an assignment sees the
+   * results of the assignments before it.
+   */
   private boolean raise(Connection tx, String resource, long token) throws SQLException {
     String sql =
         "UPDATE "
@@ -147,8 +164,9 @@ final class FenceTable {
   }
 
   /*
-   * The sequence stays: it counts under an exclusive token only, and the next one resets it. The
-   * exclusive token comes first, since MySQL's later assignments see what earlier ones assigned.
+   * A shared token leaves last_sequence unchanged, because only exclusive tokens use sequence
+   * numbers, and the next exclusive token resets the column. The statement assigns exclusive_token
+   * before token, because in MySQL an assignment sees the results of the assignments before it.
    */
   private boolean raiseShared(Connection tx, String resource, long token) throws SQLException {
     String sql =
@@ -174,11 +192,11 @@ final class FenceTable {
   }
 
   /*
-   * Returns empty if the row was inserted, otherwise the violation because another transaction
-   * inserted it. After an error, PostgreSQL accepts further statements only after a rollback to a
-   * savepoint. The savepoint is not released, since Oracle and SQL Server cannot; it ends with the
-   * transaction. Transaction managers (JTA) forbid savepoints: there the transaction has to be
-   * retried.
+   * Returns empty if the row was inserted, or the constraint violation if another transaction
+   * inserted the row first. The insert needs a savepoint because, after an error, PostgreSQL
+   * accepts no further statements until a rollback. The savepoint is never released, because Oracle
+   * and SQL Server cannot release savepoints. It ends with the transaction. JTA transaction
+   * managers forbid savepoints, so under JTA the caller has to retry the transaction.
    */
   Optional<SQLException> insert(Connection tx, String resource, FencingToken token, long sequence)
       throws SQLException {
@@ -199,7 +217,7 @@ final class FenceTable {
         throw new SQLTransactionRollbackException(
             "another transaction was the first to admit a token for resource '"
                 + resource
-                + "': roll back and run this one again",
+                + "': roll back and retry this transaction",
             Sql.SERIALIZATION_FAILURE,
             e);
       }
@@ -212,7 +230,10 @@ final class FenceTable {
     try {
       return Optional.of(tx.setSavepoint());
     } catch (SQLException e) {
-      /* After any other problem the next statement fails too, and that is reported. */
+      /*
+       * JTA forbids savepoints. If the cause is anything else, the next statement fails too and
+       * reports it.
+       */
       return Optional.empty();
     }
   }

@@ -11,25 +11,34 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Sent by the holder of a lock or a leadership with its requests to other services: the name, the
- * holder's id, its token, and a number if the request is to be applied at most once.
+ * The data that the holder of a lock or leadership sends with its requests to other services. A
+ * claim contains the name of the lock or election, the holder's id and its token. It also contains
+ * a sequence number if the request must be applied at most once.
  *
- * <p>It is sent as one line of printable ASCII, as the HTTP header {@value #HEADER} or the gRPC
- * metadata key {@value #METADATA_KEY}:
+ * <pre>{@code
+ * FencingClaim claim = FencingClaim.of(lease, "worker-3");
+ * HttpRequest request = HttpRequest.newBuilder(uri)
+ *     .header(FencingClaim.HEADER, claim.toText())
+ *     .POST(body)
+ *     .build();
+ * }</pre>
+ *
+ * <p>A claim is sent as one line of printable ASCII, in the HTTP header {@value #HEADER} or under
+ * the gRPC metadata key {@value #METADATA_KEY}:
  *
  * <pre>
  * v1;name=accounts%2F42;owner=worker-3;token=1234;sequence=7
  * </pre>
  *
- * <p>Names and owners are in UTF-8, and every byte but {@code A-Z a-z 0-9 - . _ ~} is written as
- * {@code %XX} in capitals. The order is fixed, numbers have no leading zeros, {@code sequence} is
- * optional, and any other form is refused.
+ * <p>Names and owners are encoded in UTF-8, and every byte except {@code A-Z a-z 0-9 - . _ ~} is
+ * written as {@code %XX} in uppercase. The order of the fields is fixed, numbers have no leading
+ * zeros, and {@code sequence} is optional. Any other form is refused.
  *
  * <p>A claim does not authenticate its sender. Anyone who may send requests may send any claim, so
  * authenticate senders separately.
  *
  * @param name the lock's or election's name, 1 to 255 bytes in UTF-8, no control characters
- * @param owner the holder's candidate id, likewise
+ * @param owner the holder's candidate id, with the same limits as the name
  * @param token the holder's token
  * @param sequence the request's number, greater than 0, or empty if the request may be applied more
  *     than once
@@ -41,7 +50,10 @@ public record FencingClaim(String name, String owner, FencingToken token, Option
   /** The gRPC metadata key of a claim. */
   public static final String METADATA_KEY = "tenure-claim";
 
-  /* Two names of 255 bytes, each byte as %XX, and the rest. */
+  /*
+   * Leaves room for two names of 255 bytes, with each byte escaped as %XX, plus the field names and
+   * numbers.
+   */
   private static final int MAX_LENGTH = 2 * 3 * ResourceNames.MAX_BYTES + 80;
 
   private static final Pattern FORM =
@@ -52,9 +64,9 @@ public record FencingClaim(String name, String owner, FencingToken token, Option
   private static final String HEX = "0123456789ABCDEF";
 
   /**
-   * Checks the parts.
+   * Validates the components.
    *
-   * @throws IllegalArgumentException if one is not allowed
+   * @throws IllegalArgumentException if a component is not allowed
    */
   public FencingClaim {
     ResourceNames.check(name);
@@ -66,7 +78,7 @@ public record FencingClaim(String name, String owner, FencingToken token, Option
   /**
    * Returns the claim of a lease, without a sequence.
    *
-   * @param lease what is held
+   * @param lease the lease that the sender holds
    * @param owner the id that the client was built with
    * @return the claim
    * @throws IllegalArgumentException if the owner is not allowed
@@ -76,8 +88,8 @@ public record FencingClaim(String name, String owner, FencingToken token, Option
   }
 
   /**
-   * Returns this claim with a number. The sender counts from 1 under each token, and retries a
-   * request with the same number.
+   * Returns a copy of this claim with a sequence number. The sender counts from 1 under each token,
+   * and retries a request with the same number.
    *
    * @param number greater than 0
    * @return the claim
@@ -112,8 +124,8 @@ public record FencingClaim(String name, String owner, FencingToken token, Option
     Matcher parts = FORM.matcher(text);
     if (!parts.matches()) {
       throw new IllegalArgumentException(
-          "a claim reads 'v1;name=NAME;owner=OWNER;token=NUMBER', with ';sequence=NUMBER' if there"
-              + " is one, but this does not");
+          "a claim must have the form 'v1;name=NAME;owner=OWNER;token=NUMBER', optionally followed"
+              + " by ';sequence=NUMBER', but this claim does not");
     }
     FencingClaim claim =
         new FencingClaim(
@@ -125,7 +137,8 @@ public record FencingClaim(String name, String owner, FencingToken token, Option
                 : OptionalLong.of(number("sequence", parts.group(4))));
     if (!claim.toText().equals(text)) {
       throw new IllegalArgumentException(
-          "a claim escapes in UTF-8 what has to be and nothing else, but this does not");
+          "a claim must use UTF-8 and escape only the bytes that require it, but this claim does"
+              + " not");
     }
     return claim;
   }
@@ -133,9 +146,9 @@ public record FencingClaim(String name, String owner, FencingToken token, Option
   /**
    * Reads the only claim among a header's values.
    *
-   * @throws ClaimRefusedException if there is none, more than one, or an invalid one
+   * @throws ClaimRefusedException if the claim is missing or invalid, or there are several claims
    */
-  static FencingClaim only(List<String> values) {
+  static FencingClaim parseSingle(List<String> values) {
     if (values.isEmpty()) {
       throw new ClaimRefusedException(
           ClaimRefusedException.Reason.MISSING,
@@ -159,14 +172,17 @@ public record FencingClaim(String name, String owner, FencingToken token, Option
       return Long.parseLong(digits);
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException(
-          "a claim's " + what + " is at most " + Long.MAX_VALUE + ", but this is greater", e);
+          "a claim's " + what + " must be at most " + Long.MAX_VALUE + ", but this one is greater",
+          e);
     }
   }
 
   private static String unescape(String what, String escaped) {
     if (!ESCAPED.matcher(escaped).matches()) {
       throw new IllegalArgumentException(
-          "a claim's " + what + " is of A-Z a-z 0-9 - . _ ~ and %XX, but this is not");
+          "a claim's "
+              + what
+              + " must consist of A-Z a-z 0-9 - . _ ~ and %XX, but this one does not");
     }
     return URLDecoder.decode(escaped, StandardCharsets.UTF_8);
   }

@@ -17,35 +17,44 @@ import java.util.function.Function;
  * Admits or refuses requests by their {@link FencingClaim}, before they are executed.
  *
  * <pre>{@code
- * try (AdmittedRequest request = verifier.admit("accounts/42", header)) {
+ * FencingVerifier verifier = FencingVerifier.create();   // one for the whole service
+ *
+ * List<String> values = headers.getOrDefault(FencingClaim.HEADER, List.of());
+ * try (AdmittedRequest request = verifier.admit("accounts/42", values)) {
  *   debit(request.claim());
+ * } catch (ClaimRefusedException e) {
+ *   respond(e.reason().httpStatus(), e.problemJson());
  * }
  * }</pre>
  *
- * <p><b>Guaranteed.</b> After a token was admitted, no request with a smaller one on that name is
- * admitted here. A newer token waits until the admitted requests of older ones have ended, so it
- * never runs concurrently with them and reads all their writes. Older requests that take too long
- * are aborted. Requests of one token run concurrently, and so do those of shared leases. With a
- * sequence, each (token, sequence) is admitted at most once, in rising order.
+ * <p><b>Guaranteed.</b> After this verifier has admitted a token for a name, it admits no request
+ * with a smaller token for that name. A request with a newer token waits until the admitted
+ * requests with older tokens have ended, so it never runs concurrently with them and it sees all
+ * their writes. Older requests that take too long are aborted. Requests with the same token run
+ * concurrently, and so do requests under shared leases. If claims carry sequence numbers, each pair
+ * of token and number is admitted at most once, in ascending order.
  *
  * <p><b>Not guaranteed.</b>
  *
  * <ul>
  *   <li>The marks are lost when the process ends, unless {@link ClaimMarks} store them.
- *   <li>It does not wait for requests of other processes, nor for work that continues after a
- *       request {@linkplain AdmittedRequest#closeLater has ended}. If either can happen, admit the
- *       claim's token again in the transaction that writes.
+ *   <li>The verifier does not wait for requests in other processes, nor for work that continues
+ *       after a request {@linkplain AdmittedRequest#closeLater has ended}. If either can happen,
+ *       admit the claim's token again in the transaction that writes.
  *   <li>A request that was admitted with a sequence and then failed is not admitted again.
  *   <li>A claim is not a credential: a forged large token locks out the real holder, unless the
  *       store {@linkplain Builder#confirmedBy confirms} claims first.
  * </ul>
  *
- * <p>Thread-safe. Marks are never dropped, so memory grows with the number of names: pass only
- * names of existing resources.
+ * <p>This class is thread-safe. It never drops a mark, so its memory use grows with the number of
+ * names. Pass only the names of existing resources.
  */
 public final class FencingVerifier {
-  /* A Tenure client answers earlier; this is for other functions, which may never answer. */
-  private static final long ANSWER_NANOS = Duration.ofSeconds(10).toNanos();
+  /*
+   * A Tenure client times out sooner. This timeout covers a user-supplied lookup function that
+   * never answers.
+   */
+  private static final long READ_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final Optional<CurrentHolders> holders;
   private final Optional<ClaimMarks> marks;
@@ -57,7 +66,7 @@ public final class FencingVerifier {
   private FencingVerifier(Builder builder) {
     holders =
         builder.store.map(
-            by -> new CurrentHolders(by, builder.maxAgeNanos, ANSWER_NANOS, Ticker.system()));
+            by -> new CurrentHolders(by, builder.maxAgeNanos, READ_TIMEOUT_NANOS, Ticker.system()));
     marks = builder.marks;
     maxGeneration = builder.maxGeneration;
     waitNanos = builder.waitNanos;
@@ -93,12 +102,12 @@ public final class FencingVerifier {
    */
   public AdmittedRequest admit(String name, List<String> values) {
     ResourceNames.check(name);
-    return admit(name, FencingClaim.only(values));
+    return admit(name, FencingClaim.parseSingle(values));
   }
 
   /**
-   * Admits or refuses a request. May block: for the store's answer, for older requests to end, and
-   * for the marks, in this order.
+   * Admits or refuses a request. This method may block three times: it waits for the store to
+   * confirm the claim, then for older requests to end, and then for the mark to be stored.
    *
    * <p>An interrupt ends the waiting with a refusal, and the thread's interrupt flag stays set.
    *
@@ -144,11 +153,11 @@ public final class FencingVerifier {
     ClaimGate gate = gates.computeIfAbsent(claim.name(), name -> new ClaimGate(name, waiting));
     AdmittedRequest request = new AdmittedRequest(claim, gate, waitNanos / 2);
     long ownSequence = marks.isPresent() ? HighWaterMark.NO_SEQUENCE : sequence(claim);
-    pass(claim, gate.enter(request, ownSequence, waitNanos));
+    requireApply(claim, gate.enter(request, ownSequence, waitNanos));
     boolean admitted = false;
     try {
       if (marks.isPresent()) {
-        pass(claim, admit(marks.get(), claim));
+        requireApply(claim, admit(marks.get(), claim));
       }
       admitted = true;
       return request;
@@ -170,7 +179,7 @@ public final class FencingVerifier {
     }
   }
 
-  private static void pass(FencingClaim claim, Admission admission) {
+  private static void requireApply(FencingClaim claim, Admission admission) {
     if (admission == Admission.APPLY) {
       return;
     }
@@ -190,7 +199,7 @@ public final class FencingVerifier {
     return claim.sequence().orElse(HighWaterMark.NO_SEQUENCE);
   }
 
-  /** Settings of a verifier. Not thread-safe. */
+  /** Builds a {@link FencingVerifier}. A builder is not thread-safe. */
   public static final class Builder {
     private Optional<ClaimMarks> marks = Optional.empty();
     private Optional<Function<String, CompletableFuture<Optional<Candidate>>>> store =
@@ -206,7 +215,7 @@ public final class FencingVerifier {
      * Stores the marks outside of memory, for example {@linkplain ClaimMarks#inDatabase in a
      * database}.
      *
-     * @param keeper where
+     * @param keeper the storage for the marks
      * @return this builder
      */
     public Builder marksIn(ClaimMarks keeper) {
@@ -215,13 +224,14 @@ public final class FencingVerifier {
     }
 
     /**
-     * Asks the store whether the claim's owner and token are current, before the mark is raised.
-     * Costs one read of the store for each name and {@code maxAge}, and at most about ten per
-     * second and name for claims that do not match the last answer. Further claims are refused as
-     * {@link ClaimRefusedException.Reason#UNCHECKED}. A refusal does not reveal the holder.
+     * Makes the verifier ask the store whether the claim's owner and token are current, before it
+     * raises the mark. The check costs one read of the store per name in each {@code maxAge}
+     * period. Claims that do not match the cached answer cause extra reads, at most about ten per
+     * second for each name. Beyond that rate, such claims are refused as {@link
+     * ClaimRefusedException.Reason#UNCHECKED}. A refusal does not reveal the holder.
      *
-     * <p>Locks and elections have separate names, and the claim does not contain the kind, so the
-     * receiver chooses:
+     * <p>Locks and elections have separate namespaces, and a claim does not say which of the two it
+     * refers to. The receiver therefore chooses the lookup:
      *
      * <pre>{@code
      * confirmedBy(name -> client.lock(name).holderAsync(), Duration.ofSeconds(1))
@@ -237,19 +247,19 @@ public final class FencingVerifier {
      */
     public Builder confirmedBy(
         Function<String, CompletableFuture<Optional<Candidate>>> holder, Duration maxAge) {
-      maxAgeNanos = notNegative("an answer's greatest age", maxAge);
+      maxAgeNanos = notNegative("maxAge", maxAge);
       store = Optional.of(holder);
       return this;
     }
 
     /**
-     * Refuses tokens of a greater generation. The default is 15, more than a few restores of a
-     * store need. So if a forged claim with a large token locks out the real holder, an operator
-     * can still raise the generation above it.
+     * Sets the highest token generation that the verifier accepts. The default is 15, which is more
+     * than a few restores of a store need. If a forged claim with a large token locks out the real
+     * holder, this limit leaves an operator room to raise the generation above the forged token.
      *
      * @param greatest 0 to {@link FencingToken#MAX_GENERATION}
      * @return this builder
-     * @throws IllegalArgumentException if it is outside of that
+     * @throws IllegalArgumentException if the value is outside that range
      */
     public Builder maxGeneration(int greatest) {
       if (greatest < 0 || greatest > FencingToken.MAX_GENERATION) {
@@ -261,8 +271,8 @@ public final class FencingVerifier {
     }
 
     /**
-     * Bounds how long a newer token waits for requests of older ones to end. The default is 10 s.
-     * After a twentieth of it the older requests are aborted.
+     * Limits how long a request with a newer token waits for requests with older tokens to end. The
+     * default is 10 s. The older requests are aborted after one twentieth of this time.
      *
      * @param timeout zero or more
      * @return this builder
@@ -274,11 +284,11 @@ public final class FencingVerifier {
     }
 
     /**
-     * Bounds how many requests of this verifier wait for older ones at the same time, each with a
-     * thread of the server. Further ones are refused at once as {@link
+     * Limits how many requests may wait for older requests at the same time, because each waiting
+     * request occupies a server thread. Further requests are refused at once as {@link
      * ClaimRefusedException.Reason#UNCHECKED}, and can be retried. The default is 4.
      *
-     * @param atMost zero or more, below the number of the server's threads
+     * @param atMost zero or more; choose a value below the number of server threads
      * @return this builder
      * @throws IllegalArgumentException if {@code atMost} is negative
      */

@@ -4,17 +4,17 @@ import io.tenure.FencingToken;
 import java.util.Optional;
 
 /**
- * The state of one resource in an in-memory guard: the greatest token, the greatest exclusive one,
- * and the greatest sequence under that. Raised only under its owner's lock; the token may be read
- * without it.
+ * The state of one resource in an in-memory guard: the greatest token, the greatest exclusive
+ * token, and the greatest sequence number under that exclusive token. The owner of this object must
+ * hold its lock to raise the mark. The token may be read without the lock.
  */
 final class HighWaterMark {
-  /** Instead of a sequence: the write may be repeated. */
+  /** Stands for a write that has no sequence number and may therefore be repeated. */
   static final long NO_SEQUENCE = 0;
 
   private final String resource;
 
-  /* 0 before the first token. */
+  /* The value is 0 until the first token arrives. */
   private volatile long token;
   private long exclusiveToken;
   private long sequence;
@@ -24,18 +24,19 @@ final class HighWaterMark {
   }
 
   /**
-   * Checks a sequence that comes with a token.
+   * Validates the sequence number that comes with a token.
    *
-   * @throws IllegalArgumentException if it is not positive, or the token is that of a shared lease
+   * @throws IllegalArgumentException if the number is not positive, or the token belongs to a
+   *     shared lease
    */
   static long checkSequence(FencingToken token, long sequence) {
     if (sequence <= NO_SEQUENCE) {
       throw new IllegalArgumentException(
-          "a sequence is greater than 0, but this one is " + sequence);
+          "a sequence number must be greater than 0, but this one is " + sequence);
     }
     if (token.isShared()) {
       throw new IllegalArgumentException(
-          "only the token of an exclusive lease carries a sequence, but this one is shared");
+          "a sequence number requires the token of an exclusive lease, but this token is shared");
     }
     return sequence;
   }
@@ -59,14 +60,14 @@ final class HighWaterMark {
       return Admission.APPLY;
     }
     if (presentedSequence <= sequence) {
-      return notAgain(presentedSequence, sequence);
+      return rejectSequence(presentedSequence, sequence);
     }
     sequence = presentedSequence;
     return Admission.APPLY;
   }
 
-  /** The answer to a sequence that is not greater than the last one. */
-  static Admission notAgain(long presented, long last) {
+  /** Returns the result for a sequence number that is not greater than the last admitted number. */
+  static Admission rejectSequence(long presented, long last) {
     return presented == last ? Admission.APPLIED_BEFORE : Admission.OVERTAKEN;
   }
 

@@ -12,21 +12,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A filter of the JDK's HTTP server that passes a request to the handler only if its claim is
- * admitted, and otherwise responds with {@code application/problem+json}.
+ * A filter for the JDK's HTTP server that passes a request to the handler only if the request's
+ * claim is admitted. Otherwise it responds with {@code application/problem+json}.
  *
  * <pre>{@code
  * server.createContext("/accounts/42", this::debit)
  *     .getFilters().add(new HttpClaimFilter(verifier, exchange -> "accounts/42"));
  * }</pre>
  *
- * <p>The request has ended when the handler has returned. When a newer token waits for it, the
- * handler's thread is interrupted, which closes the connection if it reads or writes there. A
- * handler that continues on another thread uses {@link FencingVerifier#admit} itself, without this
- * filter.
+ * <p>A request ends when its handler returns. If a request with a newer token waits too long, the
+ * filter interrupts the handler's thread. The interrupt closes the connection if the handler is
+ * reading from it or writing to it. A handler that continues on another thread must call {@link
+ * FencingVerifier#admit} itself instead of using this filter.
  *
- * <p>The filter runs on the server's thread and may block there; give the server an executor with
- * more than one. Needs the module {@code jdk.httpserver}.
+ * <p>The filter runs on a server thread and may block it, so give the server an executor with more
+ * than one thread. The filter requires the module {@code jdk.httpserver}.
  */
 public final class HttpClaimFilter extends Filter {
   private static final Logger LOG = LoggerFactory.getLogger(HttpClaimFilter.class);
@@ -50,11 +50,11 @@ public final class HttpClaimFilter extends Filter {
    *
    * @param exchange the request
    * @return its claim
-   * @throws ClaimRefusedException if the request has no valid claim, so it has not passed the
-   *     filter
+   * @throws ClaimRefusedException if the request has no valid claim, which means that it has not
+   *     passed through the filter
    */
   public static FencingClaim claimOf(HttpExchange exchange) {
-    return FencingClaim.only(values(exchange));
+    return FencingClaim.parseSingle(values(exchange));
   }
 
   @Override

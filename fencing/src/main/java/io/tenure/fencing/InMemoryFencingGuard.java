@@ -10,16 +10,25 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A guard for resources in this process's memory: one high-water mark and one lock for each
- * resource name. Check and write run under the lock.
+ * A fencing guard for resources in this process's memory. It keeps one high-water mark (the
+ * greatest token seen) and one lock for each resource name, and runs the check and the write under
+ * that lock.
  *
- * <p>The marks are lost when the process ends. Use it only for resources that end with the process
- * (a cache, an open connection, a request handler's state): otherwise the first stale write after a
- * restart would be admitted. Guard a database with {@link JdbcFencingGuard}.
+ * <pre>{@code
+ * InMemoryFencingGuard guard = new InMemoryFencingGuard();
  *
- * <p>Marks are never removed, since a former holder could be admitted without them, so the used
- * memory grows with the number of different names. Thread-safe. No I/O. A caller waits as long as
- * the write that runs for its resource; interrupting it does not shorten that.
+ * // Throws StaleTokenException if "prices" has already seen a newer token.
+ * guard.admit("prices", lease.token(), () -> prices.put("apple", 42));
+ * }</pre>
+ *
+ * <p>The marks are lost when the process ends, so the first stale write after a restart would be
+ * admitted. Use this guard only for resources that end with the process, such as a cache, an open
+ * connection or a request handler's state. Guard a database with {@link JdbcFencingGuard}.
+ *
+ * <p>The guard never removes a mark, because a former holder could then be admitted. Its memory use
+ * therefore grows with the number of different names. The guard is thread-safe and does no I/O. A
+ * caller waits until any running write to the same resource has ended, even if the caller is
+ * interrupted.
  */
 public final class InMemoryFencingGuard {
   private final Map<String, Mark> marks = new ConcurrentHashMap<>();
@@ -31,11 +40,11 @@ public final class InMemoryFencingGuard {
    * Raises the mark of a resource, so that all older tokens are refused from now on. A new holder
    * calls it before it reads the data that it will change.
    *
-   * <p>It waits until a write that is running for this resource has ended, so what is read after it
-   * has every write that was admitted before.
+   * <p>This method waits until a running write to this resource has ended, so later reads see every
+   * write that was admitted earlier.
    *
    * @param resource the resource's name, 1 to 255 bytes in UTF-8, no control characters
-   * @param token the new holder's token; one equal to the mark changes nothing
+   * @param token the new holder's token; a token equal to the mark changes nothing
    * @throws StaleTokenException if the resource has seen a newer token
    * @throws IllegalArgumentException if the name is not allowed
    * @throws IllegalStateException if the calling thread is inside a write of this resource
@@ -45,10 +54,11 @@ public final class InMemoryFencingGuard {
   }
 
   /**
-   * Raises the mark or refuses the token, and <em>does not</em> cover the write that follows.
+   * Raises the mark or refuses the token, but <em>does not</em> protect the write that follows.
    *
-   * <p>Use it only if your code calls it and applies the write under one lock. Otherwise a newer
-   * token may be admitted between the two; use {@link #admit(String, FencingToken, Supplier)}.
+   * <p>Use this method only if your code holds its own lock across both this call and the write.
+   * Otherwise a newer token may be admitted between the two steps, and you should use {@link
+   * #admit(String, FencingToken, Supplier)}.
    *
    * @param resource the resource's name, 1 to 255 bytes in UTF-8, no control characters
    * @param token the token that came with the request
@@ -64,9 +74,10 @@ public final class InMemoryFencingGuard {
    * Raises the mark and runs the write, or refuses the token, in one step.
    *
    * <p>The write is the caller's code and runs on the calling thread <em>under this guard's lock
-   * for that resource</em>, so that no newer token is admitted between check and write. Keep it
-   * short, and do not admit to another resource inside it, which could deadlock; use one name for
-   * resources that change together. Other resources are not blocked.
+   * for that resource</em>, so that no newer token is admitted between the check and the write.
+   * Keep the write short. Do not call the guard for another resource inside the write, because that
+   * could deadlock. Use one name for resources that change together. Other resources are not
+   * blocked.
    *
    * <p>If the write throws, the exception is passed to the caller and the mark stays raised.
    *
@@ -92,13 +103,13 @@ public final class InMemoryFencingGuard {
   }
 
   /**
-   * Raises the mark and runs the write unless it was already admitted, or refuses the token, in one
-   * step: a retried or duplicated request is applied at most once.
+   * Raises the mark and runs the write in one step, unless the write was already admitted or the
+   * token is stale. A retried or duplicated request is applied at most once.
    *
-   * <p>The sender numbers the writes of one resource under one token, from 1 on; a new token
-   * restarts at 1. If the write throws, its number is still used up, since it may have been applied
-   * in part, and a retry gets {@link Admission#APPLIED_BEFORE}. Otherwise it behaves like {@link
-   * #admit(String, FencingToken, Supplier)}, which does not change the stored number.
+   * <p>The sender numbers its writes to each resource, starting at 1 for each new token. If the
+   * write throws, its number is still used up, because the write may have been applied in part. A
+   * retry then gets {@link Admission#APPLIED_BEFORE}. In all other respects this method behaves
+   * like {@link #admit(String, FencingToken, Supplier)}, which does not change the stored number.
    *
    * @param resource the resource's name, 1 to 255 bytes in UTF-8, no control characters
    * @param token the token that came with the request
@@ -129,8 +140,8 @@ public final class InMemoryFencingGuard {
   /**
    * Returns the newest token that a resource has seen.
    *
-   * <p>For diagnosis and tests. It does not wait for a running write, and the result may be
-   * outdated: it does not replace {@link #admit(String, FencingToken, Supplier)}.
+   * <p>This method is meant for diagnosis and tests. It does not wait for a running write, and the
+   * result may be outdated, so it cannot replace {@link #admit(String, FencingToken, Supplier)}.
    *
    * @param resource the resource's name, 1 to 255 bytes in UTF-8, no control characters
    * @return the mark, or empty if no token was admitted or sealed yet
@@ -146,7 +157,8 @@ public final class InMemoryFencingGuard {
   }
 
   /*
-   * Not ConcurrentHashMap.compute, which would run the write under a lock that other names share.
+   * Each mark has its own lock, because ConcurrentHashMap.compute would run the write under a lock
+   * that other names share.
    */
   private static final class Mark {
     private final String resource;
@@ -160,13 +172,14 @@ public final class InMemoryFencingGuard {
 
     <T> T locked(Function<HighWaterMark, T> step) {
       /*
-       * If a newer token were admitted inside, the rest of the outer, older write would follow it.
+       * A nested call could admit a newer token, and the rest of the outer write would then run
+       * with a stale token.
        */
       if (lock.isHeldByCurrentThread()) {
         throw new IllegalStateException(
             "this thread is inside a write of resource '"
                 + resource
-                + "', and a write cannot seal or admit to its own resource");
+                + "', and a write cannot call seal or admit for its own resource");
       }
       lock.lock();
       try {

@@ -7,11 +7,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import javax.sql.DataSource;
 
-/** Marks of claims in a guard's table, with one transaction per claim. */
+/**
+ * Stores high-water marks in the table of a {@link JdbcFencingGuard}, using one transaction per
+ * claim.
+ */
 final class JdbcClaimMarks implements ClaimMarks {
   private static final int MAX_ATTEMPTS = 8;
   private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-  private static final String RUN_AGAIN_CLASS = "40";
+  private static final String RETRYABLE_STATE_CLASS = "40";
 
   private final JdbcFencingGuard guard;
   private final DataSource dataSource;
@@ -45,10 +48,12 @@ final class JdbcClaimMarks implements ClaimMarks {
         throw e;
       } catch (SQLException e) {
         rollback(tx, e);
-        if (attempt == MAX_ATTEMPTS || !asksToRunAgain(e)) {
+        if (attempt == MAX_ATTEMPTS || !isRetryable(e)) {
           throw e;
         }
-        /* Random, since transactions that deadlocked would otherwise conflict again. */
+        /*
+         * The pause is random, because transactions that deadlocked would otherwise conflict again.
+         */
         LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(FIRST_PAUSE_NANOS << attempt));
       }
     }
@@ -70,7 +75,7 @@ final class JdbcClaimMarks implements ClaimMarks {
     }
   }
 
-  private static boolean asksToRunAgain(SQLException e) {
-    return e.getSQLState() != null && e.getSQLState().startsWith(RUN_AGAIN_CLASS);
+  private static boolean isRetryable(SQLException e) {
+    return e.getSQLState() != null && e.getSQLState().startsWith(RETRYABLE_STATE_CLASS);
   }
 }

@@ -8,8 +8,9 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A guard for data in a SQL database: a table with one high-water mark for each resource name,
- * checked and raised inside the caller's own transaction.
+ * A fencing guard for data in a SQL database. It keeps a table with one high-water mark (the
+ * greatest token seen) for each resource name, and checks and raises the mark inside the caller's
+ * own transaction.
  *
  * <pre>{@code
  * tx.setAutoCommit(false);
@@ -21,42 +22,48 @@ import java.util.Optional;
  * tx.commit();
  * }</pre>
  *
- * <p>Check and write are one atomic step because they share a transaction: admitting a token locks
- * the resource's row until that transaction ends. Meanwhile every other transaction that admits a
- * token for the resource waits, and then sees the committed mark. The mark is as durable as the
- * write: both are committed or neither. If a transaction is rolled back, or rolled back to a
- * savepoint set before the admission, its token counts as not seen and the lock is released; admit
- * again before writing.
+ * <p>The check and the write are one atomic step because they share a transaction: admitting a
+ * token locks the resource's row until that transaction ends. Every other transaction that admits a
+ * token for the resource waits for the lock, and then sees the committed mark. The mark is as
+ * durable as the write, because both are committed together. If a transaction is rolled back, or
+ * rolled back to a savepoint set before the admission, its token counts as not seen and the lock is
+ * released. Admit the token again before writing.
  *
- * <p>The {@linkplain io.tenure.fencing package} explains why to seal before reading, and what a
- * token does not do.
+ * <p>The {@linkplain io.tenure.fencing package documentation} explains why a new holder must seal
+ * (raise the mark) before reading, and what a token does not guarantee.
  *
- * <p><b>Transactions.</b> READ COMMITTED or stronger. The guard never commits or rolls back the
- * caller's transaction and refuses a connection in autocommit mode. A {@link StaleTokenException}
- * leaves the transaction usable, for example to record the refusal; after any other exception the
- * caller rolls back. Errors of the database (serialization failure, deadlock, lock timeout) are
- * passed on unchanged: the caller rolls back, pauses for a short random time, and retries the whole
- * transaction. They occur above READ COMMITTED, and on MariaDB and MySQL also at READ COMMITTED
- * when several transactions use a new resource at the same time. From REPEATABLE READ on, a
- * transaction may read a snapshot that is older than its own seal: PostgreSQL reports a
- * serialization failure then, but H2 at SERIALIZABLE does not, even if the seal was the first
- * statement. Commit the seal before reading to prevent this on every database.
+ * <p><b>Transactions.</b> The isolation level must be READ COMMITTED or stronger. The guard never
+ * commits or rolls back the caller's transaction, and it refuses a connection in autocommit mode. A
+ * {@link StaleTokenException} leaves the transaction usable, for example to record the refusal.
+ * After any other exception the caller must roll back.
  *
- * <p><b>The table.</b> Its primary key makes the first admission of a resource safe. Never delete a
- * row or lower a mark while a request with an old token may still be in flight. Names must be
- * compared exactly: if a collation treats different names as equal, they share one mark and one
- * sequence, and valid writes are refused or treated as repeated. {@link #createTable} makes the
- * column VARBINARY on MySQL and MariaDB for that. Oracle cannot have this table, since {@code
- * RESOURCE} is a reserved word there: use {@link FenceColumn}.
+ * <p><b>Retries.</b> The guard passes on serialization failures, deadlocks and lock timeouts. The
+ * caller should roll back, pause for a short random time, and retry the whole transaction. These
+ * errors occur at isolation levels above READ COMMITTED. On MariaDB and MySQL they occur even at
+ * READ COMMITTED, when several transactions use a new resource at the same time.
  *
- * <p>Thread-safe, since its only state is the table's name; a {@link Connection} is used by one
- * thread at a time. Does I/O on the given connection only, on the calling thread. Statements wait
- * for a row lock as long as the database is configured to.
+ * <p><b>Snapshots.</b> At REPEATABLE READ and stronger levels, a transaction may read a snapshot
+ * that is older than its own seal. PostgreSQL then reports a serialization failure, but H2 at
+ * SERIALIZABLE does not, even if the seal was the first statement. Commit the seal before reading
+ * to prevent such stale reads on every database.
+ *
+ * <p><b>The table.</b> The table's primary key makes the first admission of a resource safe. Never
+ * delete a row or lower a mark while a request with an old token may still be in flight. The
+ * database must compare names exactly: if a collation treats different names as equal, those names
+ * share one mark and one sequence number, and valid writes are refused or treated as duplicates.
+ * For this reason, {@link #createTable} makes the name column VARBINARY on MySQL and MariaDB. The
+ * table cannot be created on Oracle, where {@code RESOURCE} is a reserved word. Use {@link
+ * FenceColumn} on Oracle.
+ *
+ * <p>The guard is thread-safe, because its only state is the table's name, but each {@link
+ * Connection} must be used by one thread at a time. All I/O happens on the given connection and on
+ * the calling thread. Statements wait for a row lock until the database's own lock timeout expires.
  */
 public final class JdbcFencingGuard {
   /*
-   * Two are enough if another transaction inserts the row first. More are needed only if rows are
-   * deleted meanwhile, and no number helps if this transaction's snapshot hides the row.
+   * Two attempts are enough if another transaction inserts the row first. More attempts are needed
+   * only if rows are deleted concurrently. Retrying never helps if this transaction's snapshot
+   * hides the row.
    */
   private static final int MAX_ATTEMPTS = 4;
 
@@ -70,9 +77,9 @@ public final class JdbcFencingGuard {
    * Returns a guard that keeps its marks in the given table. Does no I/O; the table may be created
    * later.
    *
-   * @param table the table's name, optionally with its schema's name and a dot in front; each
-   *     consists of ASCII letters, digits and underscores and does not begin with a digit, since it
-   *     becomes part of the SQL text
+   * @param table the table's name, optionally qualified as {@code schema.table}. Because the name
+   *     becomes part of the SQL text, each part must consist of ASCII letters, digits and
+   *     underscores, and must not begin with a digit.
    * @return the guard
    * @throws IllegalArgumentException if the name has any other form
    */
@@ -91,19 +98,19 @@ public final class JdbcFencingGuard {
   }
 
   /**
-   * Creates the table unless it exists, and adds the column {@code exclusive_token} to one from
-   * before there were shared leases. Replicas may call it concurrently, and also without the
-   * permission to create tables if the table exists.
+   * Creates the table unless it exists. If an existing table predates shared leases, this method
+   * adds the column {@code exclusive_token}. Replicas may call it concurrently. If the table
+   * already exists, the caller needs no permission to create tables.
    *
-   * <p>H2 may lose a table that two processes alter at once. If several share a server of H2 and
-   * the column is missing, start one of them first.
+   * <p>H2 may lose a table that two processes alter at once. If several processes share an H2
+   * server and the column is missing, start one process before the others.
    *
-   * <p>Does I/O. It needs autocommit, because many databases commit a running transaction when a
-   * table is created.
+   * <p>This method does I/O. It requires autocommit mode, because many databases commit a running
+   * transaction when a table is created.
    *
    * @param connection a connection in autocommit mode
-   * @throws IllegalStateException if the connection is in a transaction of the caller
-   * @throws SQLException if the database refuses
+   * @throws IllegalStateException if the connection is not in autocommit mode
+   * @throws SQLException if the database reports an error
    */
   public void createTable(Connection connection) throws SQLException {
     if (!connection.getAutoCommit()) {
@@ -118,9 +125,10 @@ public final class JdbcFencingGuard {
    * Raises the mark of a resource, so that all older tokens are refused from now on. A new holder
    * calls it before it reads the data that it will change.
    *
-   * <p>It waits until all earlier transactions that admitted this resource have ended, so that
-   * later reads see their writes: at READ COMMITTED in the same transaction, at stronger levels
-   * after the seal was committed. It changes the table like {@link #admit}. Does I/O.
+   * <p>This method waits until all earlier transactions that admitted a token for this resource
+   * have ended, so that later reads see their writes. At READ COMMITTED, reads in the same
+   * transaction see those writes. At stronger levels, commit the seal first. Sealing does I/O and
+   * changes the table in the same way as {@link #admit}.
    *
    * @param tx a connection with autocommit off
    * @param resource the resource's name, 1 to 255 bytes in UTF-8, no control characters
@@ -128,8 +136,8 @@ public final class JdbcFencingGuard {
    * @throws StaleTokenException if the resource has seen a newer token
    * @throws IllegalArgumentException if the name is not allowed
    * @throws IllegalStateException if the connection is in autocommit mode
-   * @throws SQLException if the database refuses; roll back; its SQLState tells whether a retry may
-   *     succeed
+   * @throws SQLException if the database reports an error. Roll back, and check the SQLState to
+   *     learn whether a retry may succeed.
    */
   public void seal(Connection tx, String resource, FencingToken token) throws SQLException {
     raise(tx, resource, token, HighWaterMark.NO_SEQUENCE);
@@ -137,11 +145,11 @@ public final class JdbcFencingGuard {
 
   /**
    * Raises the mark of a resource and locks it until the caller's transaction ends, or refuses the
-   * token. Writes that follow in the same transaction are covered.
+   * token. The check protects all writes that follow in the same transaction.
    *
    * <p>A token equal to the mark is admitted. If the transaction that admitted a newer token is
-   * rolled back, the mark falls back with it and the older token is admitted again, since nothing
-   * of the newer one was applied. Does I/O.
+   * rolled back, the mark is rolled back too. The older token is then admitted again, because no
+   * write with the newer token was applied. This method does I/O.
    *
    * @param tx a connection with autocommit off, which the write will use too
    * @param resource the resource's name, 1 to 255 bytes in UTF-8, no control characters
@@ -149,17 +157,17 @@ public final class JdbcFencingGuard {
    * @throws StaleTokenException if the resource has seen a newer token
    * @throws IllegalArgumentException if the name is not allowed
    * @throws IllegalStateException if the connection is in autocommit mode
-   * @throws SQLException if the database refuses; roll back; its SQLState tells whether a retry may
-   *     succeed
+   * @throws SQLException if the database reports an error. Roll back, and check the SQLState to
+   *     learn whether a retry may succeed.
    */
   public void admit(Connection tx, String resource, FencingToken token) throws SQLException {
     raise(tx, resource, token, HighWaterMark.NO_SEQUENCE);
   }
 
   /**
-   * Raises the mark and returns whether to apply a numbered write, or refuses the token: a retried
+   * Raises the mark and returns whether to apply a numbered write, or refuses the token. A retried
    * or duplicated request is applied at most once, and exactly once if its sender retries until it
-   * is answered.
+   * gets an answer.
    *
    * <pre>{@code
    * if (guard.admitOnce(tx, "accounts/42", token, sequence) == Admission.APPLY) {
@@ -168,11 +176,12 @@ public final class JdbcFencingGuard {
    * tx.commit();
    * }</pre>
    *
-   * <p>The sender numbers the writes of one resource under one token, from 1 on, and retries a
-   * write with the same number. A new token restarts at 1. The number is committed or rolled back
-   * together with the write, so {@link Admission#APPLIED_BEFORE} means that the write is committed
-   * (or was made earlier in this same transaction). {@link #admit} and {@link #seal} with an equal
-   * token do not change the number. The row is locked only after {@link Admission#APPLY}. Does I/O.
+   * <p>The sender numbers its writes to each resource, starting at 1 for each new token, and
+   * retries a write with the same number. The number is committed or rolled back together with the
+   * write, so {@link Admission#APPLIED_BEFORE} means that the write is committed (or was made
+   * earlier in this same transaction). Calling {@link #admit} or {@link #seal} with the same token
+   * does not change the stored number. The row is locked only if the result is {@link
+   * Admission#APPLY}. This method does I/O.
    *
    * @param tx a connection with autocommit off, which the write will use too
    * @param resource the resource's name, 1 to 255 bytes in UTF-8, no control characters
@@ -183,8 +192,8 @@ public final class JdbcFencingGuard {
    * @throws IllegalArgumentException if the name or the sequence is not allowed, or the token is
    *     shared
    * @throws IllegalStateException if the connection is in autocommit mode
-   * @throws SQLException if the database refuses; roll back; its SQLState tells whether a retry may
-   *     succeed
+   * @throws SQLException if the database reports an error. Roll back, and check the SQLState to
+   *     learn whether a retry may succeed.
    */
   public Admission admitOnce(Connection tx, String resource, FencingToken token, long sequence)
       throws SQLException {
@@ -194,13 +203,14 @@ public final class JdbcFencingGuard {
   /**
    * Returns the newest token that a resource has seen, as visible to this connection.
    *
-   * <p>For diagnosis and tests: it takes no lock, and the result may be outdated. Does I/O.
+   * <p>This method is meant for diagnosis and tests. It does I/O but takes no lock, so the result
+   * may be outdated.
    *
-   * @param connection a connection, in either mode
+   * @param connection a connection with autocommit on or off
    * @param resource the resource's name, 1 to 255 bytes in UTF-8, no control characters
    * @return the mark, or empty if no token was admitted or sealed yet
    * @throws IllegalArgumentException if the name is not allowed
-   * @throws SQLException if the database refuses
+   * @throws SQLException if the database reports an error
    */
   public Optional<FencingToken> highWaterMark(Connection connection, String resource)
       throws SQLException {
@@ -223,8 +233,8 @@ public final class JdbcFencingGuard {
     }
     if (tx.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED) {
       throw new IllegalStateException(
-          "at READ UNCOMMITTED a mark may be read that is rolled back later: use READ COMMITTED or"
-              + " a stronger level");
+          "READ UNCOMMITTED could read a high-water mark that is rolled back later: use READ"
+              + " COMMITTED or a stronger level");
     }
     Optional<SQLException> lostRace = Optional.empty();
     for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
@@ -239,21 +249,24 @@ public final class JdbcFencingGuard {
         }
         continue;
       }
-      /* An old snapshot is sufficient to refuse, since marks are never lowered. */
+      /* Even an old snapshot is enough to refuse the token, because marks are never lowered. */
       long mark = row.get().markFor(token);
       if (mark > token.value()) {
         throw new StaleTokenException(resource, token, FencingToken.of(mark));
       }
-      /* There is nothing to change, and the driver counts changes: useAffectedRows of MySQL. */
+      /*
+       * With MySQL's useAffectedRows, the driver counts only rows that changed, so an UPDATE that
+       * writes the same values reports 0. Lock the row and check it again.
+       */
       if (sequence == HighWaterMark.NO_SEQUENCE
-          && row.get().has(token)
-          && table.lock(tx, resource).filter(locked -> locked.has(token)).isPresent()) {
+          && row.get().alreadyRecords(token)
+          && table.lock(tx, resource).filter(locked -> locked.alreadyRecords(token)).isPresent()) {
         return Admission.APPLY;
       }
       if (mark == token.value()
           && sequence != HighWaterMark.NO_SEQUENCE
           && sequence <= row.get().sequence()) {
-        return HighWaterMark.notAgain(sequence, row.get().sequence());
+        return HighWaterMark.rejectSequence(sequence, row.get().sequence());
       }
     }
     throw new SQLTransactionRollbackException(
@@ -261,7 +274,8 @@ public final class JdbcFencingGuard {
             + resource
             + "' in "
             + table.name()
-            + ", which another one has set since it began: roll back and run it again",
+            + ", which another transaction has set since this transaction began: roll back and"
+            + " retry",
         Sql.SERIALIZATION_FAILURE,
         lostRace.orElse(null));
   }

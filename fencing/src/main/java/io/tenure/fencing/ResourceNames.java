@@ -7,7 +7,7 @@ import java.util.Locale;
 
 /** Checks the names of guarded resources, for all guards. */
 final class ResourceNames {
-  /** The width of the column that {@link JdbcFencingGuard} keeps the name in. */
+  /** The width of the column in which {@link JdbcFencingGuard} stores the name. */
   static final int MAX_BYTES = 255;
 
   private ResourceNames() {}
@@ -22,18 +22,18 @@ final class ResourceNames {
     check("a resource's name", resource);
   }
 
-  /** Applies the same rule to another text, which messages call {@code what}. */
+  /** Applies the same rules to any string. Error messages refer to the string as {@code what}. */
   static void check(String what, String resource) {
     if (resource.isEmpty()) {
       throw new IllegalArgumentException(
-          what + " has 1 to " + MAX_BYTES + " bytes in UTF-8, but this one is empty");
+          what + " must have 1 to " + MAX_BYTES + " bytes in UTF-8, but this one is empty");
     }
     int control = firstControl(resource);
     if (control >= 0) {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
-              "%s has no control characters, but this one has U+%04X at index %d",
+              "%s must not contain control characters, but this one has U+%04X at index %d",
               what,
               (int) resource.charAt(control),
               control));
@@ -41,7 +41,7 @@ final class ResourceNames {
     int bytes = utf8Length(what, resource);
     if (bytes > MAX_BYTES) {
       throw new IllegalArgumentException(
-          what + " has 1 to " + MAX_BYTES + " bytes in UTF-8, but this one has " + bytes);
+          what + " must have 1 to " + MAX_BYTES + " bytes in UTF-8, but this one has " + bytes);
     }
   }
 
@@ -60,7 +60,7 @@ final class ResourceNames {
       return StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(resource)).remaining();
     } catch (CharacterCodingException e) {
       throw new IllegalArgumentException(
-          what + " is well-formed Unicode, but this one has half of a surrogate pair", e);
+          what + " must be well-formed Unicode, but this one has half of a surrogate pair", e);
     }
   }
 }

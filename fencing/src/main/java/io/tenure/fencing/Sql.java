@@ -10,19 +10,18 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** SQL helpers of the guards: checks of names that become part of the text, and parameters. */
+/** SQL helpers for the guards. They validate identifiers and run statements with parameters. */
 final class Sql {
   /** The SQLState of a transaction that has to be retried. */
   static final String SERIALIZATION_FAILURE = "40001";
 
-  /** MariaDB: changed since the last read, and lock wait timeout. */
-  private static final Set<Integer> RUN_AGAIN = Set.of(1020, 1205);
+  /** MariaDB's error codes for "record has changed since last read" and "lock wait timeout". */
+  private static final Set<Integer> RETRYABLE_ERROR_CODES = Set.of(1020, 1205);
 
   private static final String NAME = "[A-Za-z_][A-Za-z0-9_]*";
   private static final Pattern COLUMN = Pattern.compile(NAME);
   private static final Pattern TABLE = Pattern.compile("(" + NAME + "\\.)?" + NAME);
 
-  /** Reads the result of a query. */
   interface Reader<T> {
     T read(ResultSet rows) throws SQLException;
   }
@@ -32,8 +31,8 @@ final class Sql {
   static String checkTable(String table) {
     if (!TABLE.matcher(table).matches()) {
       throw new IllegalArgumentException(
-          "a table's name is letters, digits and underscores, not beginning with a digit, with at"
-              + " most one schema in front (as in 'app.tenure_fence'), but this is '"
+          "a table name must consist of letters, digits and underscores, must not begin with a"
+              + " digit, and may have one schema prefix (as in 'app.tenure_fence'), but this is '"
               + table
               + "'");
     }
@@ -43,8 +42,8 @@ final class Sql {
   static String checkColumn(String column) {
     if (!COLUMN.matcher(column).matches()) {
       throw new IllegalArgumentException(
-          "a column's name is letters, digits and underscores, not beginning with a digit, but this"
-              + " is '"
+          "a column name must consist of letters, digits and underscores and must not begin with a"
+              + " digit, but this is '"
               + column
               + "'");
     }
@@ -82,7 +81,7 @@ final class Sql {
     try (PreparedStatement statement = prepare(connection, sql, parameters)) {
       return statement.executeUpdate();
     } catch (SQLException e) {
-      throw withItsState(e);
+      throw withRetryableState(e);
     }
   }
 
@@ -92,16 +91,16 @@ final class Sql {
         ResultSet rows = statement.executeQuery()) {
       return reader.read(rows);
     } catch (SQLException e) {
-      throw withItsState(e);
+      throw withRetryableState(e);
     }
   }
 
   /**
-   * MariaDB reports conflicts with a transaction's snapshot, and lock timeouts, with the state for
-   * general errors. A caller would not retry these.
+   * Converts a retryable MariaDB error to a serialization failure. MariaDB reports snapshot
+   * conflicts and lock timeouts with the generic SQLState HY000, which a caller would not retry.
    */
-  private static SQLException withItsState(SQLException e) {
-    return RUN_AGAIN.contains(e.getErrorCode()) && "HY000".equals(e.getSQLState())
+  private static SQLException withRetryableState(SQLException e) {
+    return RETRYABLE_ERROR_CODES.contains(e.getErrorCode()) && "HY000".equals(e.getSQLState())
         ? new SQLTransactionRollbackException(
             e.getMessage(), SERIALIZATION_FAILURE, e.getErrorCode(), e)
         : e;

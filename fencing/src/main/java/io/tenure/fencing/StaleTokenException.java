@@ -7,8 +7,8 @@ import io.tenure.FencingToken;
  * Thrown if a guarded resource has seen a newer token: the sender is a former holder, and its write
  * was not applied.
  *
- * <p>The same token is never accepted again, so do not retry: stop the work of that lease, roll
- * back, and acquire a new lease.
+ * <p>The same token is never accepted again, so do not retry. Stop the work that relies on the
+ * lease, roll back, and acquire a new lease.
  */
 public final class StaleTokenException extends CoordinationException {
   private static final long serialVersionUID = 1L;
@@ -18,7 +18,7 @@ public final class StaleTokenException extends CoordinationException {
   private final long highWaterMark;
 
   /**
-   * Creates a refusal.
+   * Creates the exception for a refused token.
    *
    * @param resource the name of the guarded resource
    * @param presented the token that was refused
@@ -32,9 +32,9 @@ public final class StaleTokenException extends CoordinationException {
             + resource
             + "', which has already seen token "
             + highWaterMark.value()
-            + ": there is a newer holder, and this one's writes are refused. If this lease is still"
-            + " held, there is none: the store was replaced or has lost data, and tenure generation"
-            + " raise is needed");
+            + ": there is a newer holder, so writes with this token are refused. If this lease is"
+            + " still held, the store was replaced or has lost data: run 'tenure generation"
+            + " raise'");
     this.resource = resource;
     this.presented = presented.value();
     this.highWaterMark = highWaterMark.value();
@@ -64,7 +64,7 @@ public final class StaleTokenException extends CoordinationException {
   }
 
   /**
-   * Returns the newer token that refused the presented one.
+   * Returns the newer token that caused the refusal.
    *
    * @return the resource's high-water mark at that time; it may be higher now
    */

@@ -60,7 +60,7 @@ class ClaimGateTest {
     enter(request(FencingToken.ofShared(0, 5)));
 
     assertThat(enter(request(FencingToken.ofShared(0, 6)))).isEqualTo(Admission.APPLY);
-    assertWouldWait(7, "2 requests of older tokens have not ended within 0 ms");
+    assertWouldWait(7, "2 requests with older tokens have not ended within 0 ms");
   }
 
   @Test
@@ -70,21 +70,21 @@ class ClaimGateTest {
     AdmittedRequest another = request(5);
     enter(one);
     enter(another);
-    assertWouldWait(6, "2 requests of older tokens have not ended within 0 ms");
+    assertWouldWait(6, "2 requests with older tokens have not ended within 0 ms");
 
     one.close();
     one.close();
-    assertWouldWait(6, "1 requests of older tokens have not ended within 0 ms");
+    assertWouldWait(6, "1 requests with older tokens have not ended within 0 ms");
 
     another.close();
     assertThat(enter(6)).isEqualTo(Admission.APPLY);
-    assertWouldWait(7, "1 requests of older tokens have not ended within 0 ms");
+    assertWouldWait(7, "1 requests with older tokens have not ended within 0 ms");
   }
 
   @Test
   void noOlderRequestBeginsOnceANewerOneHasArrived() throws InterruptedException {
     enter(5);
-    assertWouldWait(6, "1 requests of older tokens have not ended within 0 ms");
+    assertWouldWait(6, "1 requests with older tokens have not ended within 0 ms");
 
     assertThatExceptionOfType(StaleTokenException.class).isThrownBy(() -> enter(5));
   }
@@ -108,7 +108,7 @@ class ClaimGateTest {
     assertThatExceptionOfType(ClaimRefusedException.class)
         .isThrownBy(
             () -> gate.enter(request(6), HighWaterMark.NO_SEQUENCE, Duration.ofMillis(1).toNanos()))
-        .withMessage("1 requests of older tokens have not ended within 1 ms");
+        .withMessage("1 requests with older tokens have not ended within 1 ms");
   }
 
   @Test
@@ -122,8 +122,8 @@ class ClaimGateTest {
     stuck.onOvertaken(aborted::incrementAndGet);
     enter(stuck);
 
-    assertWouldWait(6, "1 requests of older tokens have not ended within 0 ms");
-    assertWouldWait(6, "1 requests of older tokens have not ended within 0 ms");
+    assertWouldWait(6, "1 requests with older tokens have not ended within 0 ms");
+    assertWouldWait(6, "1 requests with older tokens have not ended within 0 ms");
     assertThat(aborted).hasValue(1);
     stuck.onOvertaken(aborted::incrementAndGet);
     assertThat(aborted).hasValue(2);

@@ -118,16 +118,16 @@ class FencingClaimTest {
       delimiter = '|',
       quoteCharacter = '"',
       value = {
-        "hello | a claim reads 'v1;name=NAME;owner=OWNER;token=NUMBER', with ';sequence=NUMBER' if"
-            + " there is one, but this does not",
-        "v1;name=a;owner=b;token=9223372036854775808 | a claim's token is at most"
-            + " 9223372036854775807, but this is greater",
-        "v1;name=a b;owner=b;token=1 | a claim's name is of A-Z a-z 0-9 - . _ ~ and %XX, but this"
-            + " is not",
-        "v1;name=%41;owner=b;token=1 | a claim escapes in UTF-8 what has to be and nothing else,"
-            + " but this does not",
-        "v1;name=a;owner=%0A;token=1 | an owner has no control characters, but this one has U+000A"
-            + " at index 0"
+        "hello | a claim must have the form 'v1;name=NAME;owner=OWNER;token=NUMBER',"
+            + " optionally followed by ';sequence=NUMBER', but this claim does not",
+        "v1;name=a;owner=b;token=9223372036854775808 | a claim's token must be at most"
+            + " 9223372036854775807, but this one is greater",
+        "v1;name=a b;owner=b;token=1 | a claim's name must consist of A-Z a-z 0-9 - . _ ~"
+            + " and %XX, but this one does not",
+        "v1;name=%41;owner=b;token=1 | a claim must use UTF-8 and escape only the bytes"
+            + " that require it, but this claim does not",
+        "v1;name=a;owner=%0A;token=1 | an owner must not contain control characters, but"
+            + " this one has U+000A at index 0"
       })
   void saysInASentenceWhatIsWrong(String garbage, String sentence) {
     assertThatIllegalArgumentException()
@@ -170,7 +170,7 @@ class FencingClaimTest {
     assertThatIllegalArgumentException().isThrownBy(() -> claim("", "b", 1));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> claim("a", "", 1))
-        .withMessage("an owner has 1 to 255 bytes in UTF-8, but this one is empty");
+        .withMessage("an owner must have 1 to 255 bytes in UTF-8, but this one is empty");
     assertThatIllegalArgumentException().isThrownBy(() -> claim("a", "b\ud83d", 1));
     assertThatIllegalArgumentException().isThrownBy(() -> CLAIM.withSequence(0));
   }

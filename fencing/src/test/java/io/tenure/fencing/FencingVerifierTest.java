@@ -90,7 +90,7 @@ class FencingVerifierTest {
     one.close();
     assertThatExceptionOfType(ClaimRefusedException.class)
         .isThrownBy(() -> withShortTimeout.admit(NAME, claim(6)))
-        .withMessage("1 requests of older tokens have not ended within 0 ms")
+        .withMessage("1 requests with older tokens have not ended within 0 ms")
         .extracting(ClaimRefusedException::reason)
         .isEqualTo(Reason.UNCHECKED);
     another.close();
@@ -197,9 +197,9 @@ class FencingVerifierTest {
         .isEqualTo(
             "{\"type\":\"urn:tenure:claim:stale\",\"title\":\"The token is"
                 + " stale\",\"status\":409,\"detail\":\"token 10 is stale for resource"
-                + " 'accounts/42', which has already seen token 12: there is a newer holder, and"
-                + " this one's writes are refused. If this lease is still held, there is none: the"
-                + " store was replaced or has lost data, and tenure generation raise is needed\","
+                + " 'accounts/42', which has already seen token 12: there is a newer holder,"
+                + " so writes with this token are refused. If this lease is still held, the"
+                + " store was replaced or has lost data: run 'tenure generation raise'\","
                 + "\"expectedToken\":\"12\"}");
   }
 

@@ -43,7 +43,8 @@ class H2FencingTest extends JdbcFencingContract {
           .isThrownBy(() -> GUARD.admit(old, "r", FencingToken.of(0, 2)))
           .withMessage(
               "this transaction does not see the current mark of resource 'r' in tenure_fence,"
-                  + " which another one has set since it began: roll back and run it again")
+                  + " which another transaction has set since this transaction began: roll"
+                  + " back and retry")
           .withCauseInstanceOf(SQLException.class);
     }
   }

@@ -140,8 +140,8 @@ class InMemoryFencingGuardTest {
                     FencingToken.of(0, 1),
                     () -> guard.<String>admit(CACHE, FencingToken.of(0, 2), () -> "inner")))
         .withMessage(
-            "this thread is inside a write of resource 'cache/7', and a write cannot seal or admit"
-                + " to its own resource");
+            "this thread is inside a write of resource 'cache/7', and a write cannot call"
+                + " seal or admit for its own resource");
     assertThat(guard.highWaterMark(CACHE)).contains(FencingToken.of(0, 1));
   }
 

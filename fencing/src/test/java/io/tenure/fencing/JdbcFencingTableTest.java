@@ -166,7 +166,7 @@ class JdbcFencingTableTest {
   void refusesATableNameThatIsMoreThanAName(String name) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> JdbcFencingGuard.onTable(name))
-        .withMessageStartingWith("a table's name is letters, digits and underscores")
+        .withMessageStartingWith("a table name must consist of letters, digits and underscores")
         .withMessageEndingWith("but this is '" + name + "'");
   }
 

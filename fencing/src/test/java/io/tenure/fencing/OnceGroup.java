@@ -118,7 +118,7 @@ abstract class OnceGroup extends DatabaseGroup {
       for (long sequence : new long[] {0, -1, Long.MIN_VALUE}) {
         assertThatIllegalArgumentException()
             .isThrownBy(() -> GUARD.admitOnce(tx, ACCOUNT, FencingToken.of(0, 1), sequence))
-            .withMessage("a sequence is greater than 0, but this one is " + sequence);
+            .withMessage("a sequence number must be greater than 0, but this one is " + sequence);
       }
     }
   }

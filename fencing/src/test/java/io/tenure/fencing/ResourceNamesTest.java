@@ -27,7 +27,7 @@ class ResourceNamesTest {
   void refusesAnEmptyName() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> ResourceNames.check(""))
-        .withMessage("a resource's name has 1 to 255 bytes in UTF-8, but this one is empty");
+        .withMessage("a resource's name must have 1 to 255 bytes in UTF-8, but this one is empty");
   }
 
   @Test
@@ -36,7 +36,7 @@ class ResourceNamesTest {
     assertThatCode(() -> ResourceNames.check(longest)).doesNotThrowAnyException();
     assertThatIllegalArgumentException()
         .isThrownBy(() -> ResourceNames.check(longest + "a"))
-        .withMessage("a resource's name has 1 to 255 bytes in UTF-8, but this one has 256");
+        .withMessage("a resource's name must have 1 to 255 bytes in UTF-8, but this one has 256");
   }
 
   @ParameterizedTest
@@ -45,7 +45,7 @@ class ResourceNamesTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> ResourceNames.check(name))
         .withMessageStartingWith(
-            "a resource's name has no control characters, but this one has U+");
+            "a resource's name must not contain control characters, but this one has U+");
   }
 
   @Test

@@ -166,7 +166,7 @@ class SharedTokenTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> claim(shared(2)).withSequence(1))
         .withMessage(
-            "only the token of an exclusive lease carries a sequence, but this one is shared");
+            "a sequence number requires the token of an exclusive lease, but this token is shared");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new InMemoryFencingGuard().admitOnce(NAME, shared(2), 1, () -> {}));
   }

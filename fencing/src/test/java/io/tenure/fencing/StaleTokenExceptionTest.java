@@ -19,9 +19,9 @@ class StaleTokenExceptionTest {
     assertThat(refusal)
         .hasMessage(
             "token 14 is stale for resource 'accounts/42', which has already seen token 18: there"
-                + " is a newer holder, and this one's writes are refused. If this lease is still"
-                + " held, there is none: the store was replaced or has lost data, and tenure"
-                + " generation raise is needed");
+                + " is a newer holder, so writes with this token are refused. If this lease"
+                + " is still held, the store was replaced or has lost data: run 'tenure"
+                + " generation raise'");
   }
 
   @Test
