@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 import org.apache.http.client.config.RequestConfig;
 
 /**
- * The Consul agent: its blocking calls as futures with a time limit.
+ * Turns the blocking HTTP calls to a Consul agent into futures with a time limit.
  *
  * <p>There are three pools, so that renewals do not wait for other requests, and requests do not
  * wait for blocking queries. Futures are completed on a pool's thread. They fail with a {@link
@@ -37,7 +37,7 @@ final class Agent implements AutoCloseable {
   private final RequestConfig requestTimeouts;
   private final RequestConfig waitTimeouts;
 
-  /** The parameter that names the datacenter. */
+  /** The URL parameter that selects the datacenter, if a datacenter is configured. */
   private final Optional<String> datacenter;
 
   private final RequestTimeouts timeouts;
@@ -47,7 +47,8 @@ final class Agent implements AutoCloseable {
   private final ConnectionBudget dedicatedQueries;
   private final EscapedKeys escapedKeys = new EscapedKeys(this);
   private final Set<Call> calls = ConcurrentHashMap.newKeySet();
-  private volatile CompletableFuture<?> renewal = CompletableFuture.completedFuture("none yet");
+  private volatile CompletableFuture<?> renewal =
+      CompletableFuture.completedFuture("no renewal has been sent yet");
   private volatile boolean closed;
 
   /** Sends a request and waits for the answer. */
@@ -60,10 +61,11 @@ final class Agent implements AutoCloseable {
     this.addresses = new AgentAddresses(settings.addresses(), System::nanoTime);
     this.timeout = timeout;
     this.timeouts = new RequestTimeouts(timeout);
-    // The timer of the request decides. The socket's own timeout would race with it.
+    // The request's own timer ends a slow request. The socket timeout is longer, so that the two
+    // timeouts do not race.
     this.requestTimeouts = Call.timeouts(timeout.dividedBy(2), timeout.multipliedBy(2));
-    // The servers add up to a sixteenth as jitter.
-    Duration held = settings.longestWait().plus(settings.longestWait().dividedBy(16));
+    // Consul's servers add up to a sixteenth of the wait time as jitter.
+    Duration held = settings.maxWait().plus(settings.maxWait().dividedBy(16));
     this.waitTimeouts = Call.timeouts(timeout.dividedBy(2), held.plus(timeout));
     this.datacenter =
         settings.datacenter().map(name -> "dc=" + URLEncoder.encode(name, StandardCharsets.UTF_8));
@@ -85,7 +87,10 @@ final class Agent implements AutoCloseable {
     return answer;
   }
 
-  /** Creates a session through a connection for renewals: without one, its leases would be lost. */
+  /**
+   * Creates a session. The request uses the renewal pool, because a client that cannot get a
+   * connection for renewals would lose its leases and so must not open a session.
+   */
   CompletableFuture<Reply> createSession(String what, String body) {
     return send(
         renewals,
@@ -108,9 +113,10 @@ final class Agent implements AutoCloseable {
   }
 
   /**
-   * Destroys a session. A leader confirms that for each session that it does not know, also for one
-   * that it has yet to read from its log after an election. So a linearizable read has the last
-   * word: the answer shows the session if it still exists.
+   * Destroys a session. Consul's leader also reports success for a session that it does not know,
+   * which includes a session that it has not yet applied from its log after an election. This
+   * method therefore verifies the result with a linearizable read. If the session still exists, it
+   * returns the reply of that read.
    */
   CompletableFuture<Reply> destroySession(String what, String sessionId) {
     return send(
@@ -140,7 +146,7 @@ final class Agent implements AutoCloseable {
     return call.put(endpoint + datacenter.map(name -> "?" + name).orElse(""), body);
   }
 
-  /** Sends a transaction of reads, which is not a write for Consul. */
+  /** Sends a transaction that contains only reads. Consul does not treat it as a write. */
   CompletableFuture<Reply> readTransaction(String what, String operations) {
     return send(
         requests,
@@ -159,7 +165,10 @@ final class Agent implements AutoCloseable {
                     : CompletableFuture.failedFuture(error));
   }
 
-  /** Reads a range whose path has no escapes, or fails if the answer is too large. */
+  /**
+   * Reads a range with a single request, and fails if the answer is too large. The path must not
+   * contain percent escapes.
+   */
   CompletableFuture<Snapshot> readWhole(String what, KeyRange range) {
     return send(requests, Request.READ, what, call -> call.get(url(range)))
         .thenApply(reply -> Snapshot.of(range, what, reply));
@@ -198,10 +207,11 @@ final class Agent implements AutoCloseable {
   }
 
   private StoreException unanswered(Call call, Request kind, String what) {
-    boolean sent = call.giveUp();
-    if (sent && !leave(call)) {
-      // Queries are cancelled at most once per timeout, since the servers keep them open.
-      giveUpWaits(wait -> wait.isBefore(call));
+    boolean sent = call.abort();
+    if (sent && !switchAgent(call)) {
+      // Only blocking queries that are older than the failed request are cancelled, which limits
+      // cancellations to one per timeout. The servers keep cancelled queries open.
+      abortWaits(wait -> wait.isBefore(call));
     }
     return new StoreException(
         sent ? kind.lost() : Outcome.NOT_DONE,
@@ -214,23 +224,24 @@ final class Agent implements AutoCloseable {
   }
 
   /**
-   * Uses another agent from now on, if there is one. Pending blocking queries are cancelled and
-   * sent again, since the failed agent may wait for an unreachable server and never answer them.
+   * Switches to another agent, if there is more than one, and returns whether it switched. Pending
+   * blocking queries are cancelled and sent again, because the failed agent may be waiting for an
+   * unreachable server and might never answer them.
    */
-  private boolean leave(Call failed) {
+  private boolean switchAgent(Call failed) {
     escapedKeys.forget(failed.address());
     boolean left = addresses.failed(failed.address(), failed.ageNanos());
     if (left) {
-      giveUpWaits(wait -> wait.address().equals(failed.address()));
+      abortWaits(wait -> wait.address().equals(failed.address()));
     }
     return left;
   }
 
-  private void giveUpWaits(Predicate<Call> which) {
-    calls.stream().filter(call -> call.isOf(waits)).filter(which).forEach(Call::giveUp);
+  private void abortWaits(Predicate<Call> which) {
+    calls.stream().filter(call -> call.isOf(waits)).filter(which).forEach(Call::abort);
   }
 
-  private StoreException isClosed() {
+  private StoreException closedException() {
     return new StoreException(Outcome.REFUSED, "the Consul backend is closed");
   }
 
@@ -238,7 +249,7 @@ final class Agent implements AutoCloseable {
     calls.add(call);
     try {
       if (closed) {
-        throw isClosed();
+        throw closedException();
       }
       if (!call.address().equals(addresses.current())) {
         throw new StoreException(
@@ -250,15 +261,16 @@ final class Agent implements AutoCloseable {
       }
       if (reply.status() == TOO_MANY_CONNECTIONS
           || (reply.status() >= 500 && !ErrorMapper.isKeyRefused(reply))) {
-        // Usually it has no leader, or is a proxy without an agent.
-        leave(call);
+        // Such a status usually means that the agent has no leader, or that a proxy cannot reach
+        // the agent.
+        switchAgent(call);
       }
       return reply;
     } catch (IOException | RuntimeException e) {
       StoreException known = ErrorMapper.lost(kind, what + " at " + call.address(), e);
       if (!ErrorMapper.isTooLarge(known)) {
         dedicatedQueries.onFailure();
-        leave(call);
+        switchAgent(call);
       }
       throw known;
     } finally {
@@ -281,11 +293,11 @@ final class Agent implements AutoCloseable {
   }
 
   /**
-   * Reads a key or prefix linearizably, in the calling thread.
+   * Reads a key or prefix linearizably with a blocking query, in the calling thread.
    *
-   * @param index the known index; the answer comes when there is a later one, or after a while.
-   *     Zero for an immediate answer
-   * @throws StoreException if there is none
+   * @param index the last index that the caller has seen. Consul answers when the index has grown
+   *     or the wait time has passed. With zero, it answers immediately
+   * @throws StoreException if no valid answer arrives
    */
   Snapshot await(Call call, String what, KeyRange range, long index) {
     try {
@@ -294,7 +306,7 @@ final class Agent implements AutoCloseable {
           : query(call, what, range, index);
     } catch (StoreException e) {
       if (isTooLarge(range, e)) {
-        return new LargeTree(this, what, LargeTree.SLOWLY).read(range).join();
+        return new LargeTree(this, what, LargeTree.THROTTLED).read(range).join();
       }
       throw e;
     }
@@ -303,11 +315,11 @@ final class Agent implements AutoCloseable {
   /** Sends a blocking query, in the calling thread. */
   Snapshot query(Call call, String what, KeyRange range, long index) {
     if (settings.lent().isPresent()) {
-      // The application may have few connections, and a renewal must not wait for more queries.
+      // The application's client may have few connections. Waiting for the pending renewal keeps
+      // new queries from taking the connection that the renewal needs.
       renewal.handle((reply, error) -> "over").join();
     }
-    String url =
-        url(range) + "&index=" + index + "&wait=" + settings.longestWait().toMillis() + "ms";
+    String url = url(range) + "&index=" + index + "&wait=" + settings.maxWait().toMillis() + "ms";
     return Snapshot.of(range, what, perform(call, Request.READ, what, it -> it.get(url)));
   }
 
@@ -316,7 +328,7 @@ final class Agent implements AutoCloseable {
     return addresses.current();
   }
 
-  /** The namespace of Consul Enterprise, which transactions need for each operation. */
+  /** Returns the Consul Enterprise namespace, which a transaction must name in each operation. */
   Optional<String> namespace() {
     return settings.namespace();
   }
@@ -325,7 +337,7 @@ final class Agent implements AutoCloseable {
     return escapedKeys;
   }
 
-  /** The number of allowed separate queries, which depends on earlier failures. */
+  /** Returns the budget for dedicated blocking queries, which shrinks after connection failures. */
   ConnectionBudget dedicatedQueries() {
     return dedicatedQueries;
   }
@@ -344,7 +356,7 @@ final class Agent implements AutoCloseable {
   public void close() {
     closed = true;
     requests.finish();
-    calls.forEach(Call::giveUp);
+    calls.forEach(Call::abort);
     renewals.close();
     requests.close();
     waits.close();

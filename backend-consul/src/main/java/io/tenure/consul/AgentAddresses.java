@@ -12,8 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The agents' addresses. One is used until a request to it fails. Then another one is chosen: one
- * that has not failed, or else the one that is avoided for the shortest time. Thread-safe.
+ * Chooses the agent that receives requests. The current address stays in use until a request to it
+ * fails. The next address is then an address that has never failed or, failing that, the address
+ * whose avoidance period ends first. This class is thread-safe.
  */
 final class AgentAddresses {
   private static final Pattern ADDRESS =
@@ -21,8 +22,9 @@ final class AgentAddresses {
           "(https?)://([a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?|\\[[0-9a-fA-F:.]+])(:\\d{1,5})?/?");
 
   /**
-   * An address is avoided for the duration of its failed request times this factor: retrying an
-   * unresponsive agent costs a whole timeout, and one that refuses almost nothing.
+   * After a failure, an address is avoided for the duration of the failed request times this
+   * factor. Retrying an unresponsive agent costs a whole timeout, whereas retrying an agent that
+   * refuses connections costs almost nothing.
    */
   private static final int AVOIDANCE_FACTOR = 10;
 
@@ -42,8 +44,7 @@ final class AgentAddresses {
   }
 
   /**
-   * Switches from a failed address to another one, unless that has happened since the request was
-   * sent.
+   * Switches away from a failed address, unless another request has already caused the switch.
    *
    * @param tookNanos how long it took the request to fail
    * @return true if another address is used from now on
@@ -67,7 +68,7 @@ final class AgentAddresses {
     return until == null ? Long.MIN_VALUE : until - now;
   }
 
-  /** Tells whether requests to one of them leave this machine unencrypted. */
+  /** Returns whether requests to any of the addresses would leave this machine unencrypted. */
   static boolean exposeSecrets(List<URI> all) {
     return all.stream()
         .filter(address -> address.getScheme().equals("http"))
@@ -76,28 +77,30 @@ final class AgentAddresses {
   }
 
   /**
-   * Parses addresses that are separated by commas, and adds default ports.
+   * Parses a comma-separated list of addresses, and adds default ports.
    *
-   * @throws IllegalArgumentException if one has no scheme and host, or more than a port
+   * @throws IllegalArgumentException if an address lacks the scheme or the host, or has a user,
+   *     path or query
    */
   static List<URI> parse(String addresses) {
-    List<URI> all = Arrays.stream(addresses.split(",", -1)).map(AgentAddresses::one).toList();
+    List<URI> all =
+        Arrays.stream(addresses.split(",", -1)).map(AgentAddresses::parseAddress).toList();
     if (all.stream().map(URI::getScheme).distinct().count() > 1) {
       throw new IllegalArgumentException("the agents' addresses must be all http or all https");
     }
     return all;
   }
 
-  private static URI one(String address) {
+  private static URI parseAddress(String address) {
     Matcher parts = ADDRESS.matcher(address.strip());
     if (!parts.matches()) {
-      // It may contain a secret, so the message does not repeat it.
+      // The address may contain a secret, so the message does not repeat it.
       throw new IllegalArgumentException(
           "an agent's address is http://host:port or https://host:port, without user, path or"
               + " query");
     }
-    String usualPort = parts.group(1).equals("https") ? ":8501" : ":8500";
-    String port = Optional.ofNullable(parts.group(3)).orElse(usualPort);
+    String defaultPort = parts.group(1).equals("https") ? ":8501" : ":8500";
+    String port = Optional.ofNullable(parts.group(3)).orElse(defaultPort);
     return URI.create(parts.group(1) + "://" + parts.group(2) + port);
   }
 }

@@ -18,15 +18,15 @@ final class Call {
   private final Settings settings;
   private final URI address;
   private final RequestConfig timeouts;
-  private final long madeAtNanos = System.nanoTime();
+  private final long createdAtNanos = System.nanoTime();
   private @Nullable HttpRequestBase request;
-  private boolean givenUp;
+  private boolean aborted;
 
   /**
    * Prepares a request.
    *
-   * @param address the agent's
-   * @param timeouts see {@link #timeouts}
+   * @param address the address of the agent
+   * @param timeouts the result of {@link #timeouts}
    */
   Call(Pool pool, Settings settings, URI address, RequestConfig timeouts) {
     this.pool = pool;
@@ -51,7 +51,7 @@ final class Call {
         .build();
   }
 
-  /** Zero would mean forever. */
+  /** Converts a timeout to at least 1 ms, because the HTTP client treats zero as no timeout. */
   private static int millis(Duration limit) {
     return Math.toIntExact(Math.max(1, limit.toMillis()));
   }
@@ -68,7 +68,7 @@ final class Call {
 
   private Reply send(HttpRequestBase made) throws IOException {
     made.setConfig(timeouts);
-    String token = Settings.ask(settings.token(), "token");
+    String token = Settings.callSupplier(settings.token(), "token");
     if (!token.isEmpty()) {
       made.setHeader("X-Consul-Token", token);
     }
@@ -79,7 +79,7 @@ final class Call {
 
   private synchronized void begin(HttpRequestBase sent) {
     request = sent;
-    if (givenUp) {
+    if (aborted) {
       sent.abort();
     }
   }
@@ -89,10 +89,10 @@ final class Call {
    *
    * @return true if it may have been sent
    */
-  boolean giveUp() {
+  boolean abort() {
     Optional<HttpRequestBase> sent;
     synchronized (this) {
-      givenUp = true;
+      aborted = true;
       sent = Optional.ofNullable(request);
     }
     sent.ifPresent(HttpRequestBase::abort);
@@ -104,15 +104,15 @@ final class Call {
   }
 
   long ageNanos() {
-    return System.nanoTime() - madeAtNanos;
+    return System.nanoTime() - createdAtNanos;
   }
 
   boolean isOf(Pool other) {
     return pool == other;
   }
 
-  /** Tells whether this was made earlier, for the same agent. */
+  /** Returns whether this call goes to the same agent as the other call and was created earlier. */
   boolean isBefore(Call other) {
-    return address.equals(other.address) && madeAtNanos - other.madeAtNanos < 0;
+    return address.equals(other.address) && createdAtNanos - other.createdAtNanos < 0;
   }
 }

@@ -19,14 +19,19 @@ import java.util.concurrent.CompletableFuture;
 /**
  * One atomic write of cells.
  *
- * <p>The store compares absence and versions. An expected value is read first, compared here, and
- * written on the condition that its version is unchanged. Used by one request, sequentially.
+ * <p>Consul can check that a key is absent or has a given version, but it cannot compare values. To
+ * check an expected value, this class reads the cell, compares the value itself, and then writes on
+ * the condition that the version is unchanged. An instance serves one request, whose steps run one
+ * after another.
  */
 final class CellWrite {
-  /** How often concurrent writes may come between the read and the write. */
+  /**
+   * The write fails after this many attempts if concurrent writes keep changing a cell between the
+   * read and the write.
+   */
   private static final int ATTEMPTS = 4;
 
-  /** Used instead of a cell's number. */
+  /** Stands in for the index of a cell when an operation checks the guard instead. */
   private static final int GUARD = -1;
 
   private final Agent agent;
@@ -36,13 +41,13 @@ final class CellWrite {
   private final List<Mutation> writes;
   private final String what;
 
-  /** The index of the last write of the guard's entry, if that was updated. */
+  /** The index of the last write to the guard's entry. It is empty unless the entry was updated. */
   private OptionalLong guardWritten = OptionalLong.empty();
 
   /**
-   * What was read of a cell before it is written.
+   * The state of a cell as it was read before the write.
    *
-   * @param keys its keys, if it has an old one too
+   * @param keys both keys of the cell, or empty if the cell has no {@linkplain Keys old key}
    */
   private record Found(Optional<Versioned> content, Optional<StoredCell> keys) {
     boolean isInOldKey() {
@@ -84,7 +89,10 @@ final class CellWrite {
             done -> compare(reads.stream().map(CompletableFuture::join).toList(), attempt));
   }
 
-  /** For the store, an index of zero means that the key does not exist. */
+  /**
+   * Returns whether the client has to check the expectation itself. Consul cannot compare values,
+   * and it takes an index of zero to mean that the key must not exist.
+   */
   private static boolean isComparedHere(Expected expected) {
     return expected instanceof Expected.Value
         || (expected instanceof Expected.Version version && version.version() <= 0);
@@ -137,7 +145,8 @@ final class CellWrite {
             })
         .exceptionallyCompose(
             error ->
-                found.stream().anyMatch(Found::isInOldKey) && agent.escapedKeys().isRefused(error)
+                found.stream().anyMatch(Found::isInOldKey)
+                        && agent.escapedKeys().recordIfRefused(error)
                     ? attempt(attempt + 1)
                     : CompletableFuture.failedFuture(error));
   }
@@ -147,7 +156,8 @@ final class CellWrite {
     OptionalLong version = version(write.expected(), content);
     if (write.next().isEmpty()) {
       if (version.isPresent()) {
-        // A conditional deletion succeeds if the key does not exist.
+        // Consul's conditional delete succeeds if the key does not exist, so the index is checked
+        // in a separate operation.
         transaction.checkIndex(key, version.getAsLong()).delete(key);
       } else {
         transaction.checkNotExists(key);
@@ -166,7 +176,7 @@ final class CellWrite {
             () -> new StoreException(Outcome.REFUSED, "an ephemeral cell needs a session"));
   }
 
-  /** The version that the cell must have; empty if it must not exist. */
+  /** Returns the version that the cell must have, or empty if the cell must not exist. */
   private static OptionalLong version(Expected expected, Optional<Versioned> content) {
     if (expected instanceof Expected.Version version) {
       return OptionalLong.of(version.version());
@@ -201,7 +211,10 @@ final class CellWrite {
                     : CompletableFuture.completedFuture(new WriteOutcome.Mismatch(cell, content)));
   }
 
-  /** The guard's entry is gone, or was updated. */
+  /**
+   * Handles a failed check of the guard. If the guard's entry is gone, the write is rejected. If
+   * the entry was only updated, the write is retried with the entry's new index.
+   */
   private CompletableFuture<WriteOutcome> guardFailed(int attempt) {
     Entry guard = writer.flatMap(Writer::guard).orElseThrow();
     return agent

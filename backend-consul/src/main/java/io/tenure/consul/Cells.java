@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Versioned cells.
+ * Reads and writes versioned cells.
  *
- * <p>A cell is a key. Its version is the raft index of its last write, which is unique, so versions
- * never repeat.
+ * <p>Each cell is stored in a key. Its version is the Raft index of its last write, which is
+ * unique, so versions never repeat.
  */
 final class Cells {
   private final Agent agent;
@@ -39,7 +39,7 @@ final class Cells {
                     .map(pair -> new Versioned(pair.bytes(), pair.modifyIndex())));
   }
 
-  /** Reads a cell that has an old key too. */
+  /** Reads both keys of a cell that also has an {@linkplain Keys old key}. */
   CompletableFuture<StoredCell> read(String key) {
     String what = "read " + key;
     String own = keys.cell(key);
@@ -57,7 +57,8 @@ final class Cells {
             cell ->
                 cell.key().isPresent()
                     ? CompletableFuture.completedFuture(cell)
-                    // Trees leave out what the token may not read; this read would be refused.
+                    // A prefix read silently omits keys that the token may not read. A read of the
+                    // single key is refused instead, which reveals the missing permission.
                     : agent
                         .read(what, new KeyRange(own, KeyRange.Scope.KEY))
                         .thenApply(permitted -> cell));

@@ -6,20 +6,20 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the number of separate blocking queries, each of which occupies a connection.
+ * Limits the number of dedicated blocking queries, each of which occupies a connection.
  *
- * <p>An agent limits the connections of an address, including those of other processes, and does
- * not reveal the limit. So any failure halves the current number, and each minute after that allows
- * one more. Thread-safe.
+ * <p>An agent limits the connections from each client address, including the connections of other
+ * processes, and does not reveal the limit. Any connection failure therefore halves the budget,
+ * which then grows by one query per minute. This class is thread-safe.
  */
 final class ConnectionBudget {
-  /** How many waits may have a query of their own; further waits share their queries. */
+  /** The maximum number of watches that have their own query. Further watches share queries. */
   static final int MAX_DEDICATED_QUERIES = 32;
 
   private static final long INCIDENT_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private final int most;
+  private final int max;
   private final LongSupplier clock;
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -32,13 +32,15 @@ final class ConnectionBudget {
   @GuardedBy("lock")
   private long limitedAtNanos;
 
-  ConnectionBudget(int most, LongSupplier clock) {
-    this.most = most;
+  ConnectionBudget(int max, LongSupplier clock) {
+    this.max = max;
     this.clock = clock;
-    this.limit = most;
+    this.limit = max;
   }
 
-  /** Acquires a query, if one is available; it has to be released. */
+  /**
+   * Reserves a query if the budget allows it. After a result of true, the caller must release it.
+   */
   boolean acquire() {
     lock.lock();
     try {
@@ -59,7 +61,7 @@ final class ConnectionBudget {
     }
   }
 
-  /** Releases a query if more are in use than are allowed now. */
+  /** Releases the caller's query if the budget is exceeded, and returns whether it did. */
   boolean releaseIfExceeded() {
     lock.lock();
     try {
@@ -71,12 +73,12 @@ final class ConnectionBudget {
     }
   }
 
-  /** Reduces the limit after a connection failed; simultaneous failures count once. */
+  /** Reduces the limit after a connection failure. Failures within one second count as one. */
   void onFailure() {
     lock.lock();
     try {
       long now = clock.getAsLong();
-      if (used > 0 && (limit == most || now - limitedAtNanos >= INCIDENT_NANOS)) {
+      if (used > 0 && (limit == max || now - limitedAtNanos >= INCIDENT_NANOS)) {
         limit = Math.min(limit(), used) / 2;
         limitedAtNanos = now;
       }
@@ -87,8 +89,8 @@ final class ConnectionBudget {
 
   @GuardedBy("lock")
   private int limit() {
-    return limit == most
-        ? most
-        : (int) Math.min(most, limit + (clock.getAsLong() - limitedAtNanos) / QUIET_NANOS);
+    return limit == max
+        ? max
+        : (int) Math.min(max, limit + (clock.getAsLong() - limitedAtNanos) / QUIET_NANOS);
   }
 }

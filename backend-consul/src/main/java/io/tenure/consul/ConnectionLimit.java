@@ -10,14 +10,15 @@ import java.net.URI;
 import java.util.Arrays;
 
 /**
- * Recognizes an agent that accepts no more connections from this address.
+ * Detects that an agent accepts no more connections from this client's address.
  *
- * <p>It answers such a connection with status 429 before it has read a request, and closes it. A
- * client that is sending its request meanwhile usually sees only a reset, which has other causes
- * too. So one more connection is opened, and nothing is sent.
+ * <p>The agent answers an excess connection with status 429 before it has read a request, and
+ * closes the connection. A client that is sending its request at that time usually sees only a
+ * connection reset, which can have other causes. This class therefore opens one more connection and
+ * reads from it without sending anything.
  */
 final class ConnectionLimit {
-  /** For messages: what to change. */
+  /** The agent's setting that error messages tell the operator to raise. */
   static final String SETTING = "limits.http_max_conns_per_client";
 
   private static final ClientLog log = ClientLog.of(ConnectionLimit.class);
@@ -27,8 +28,9 @@ final class ConnectionLimit {
   private ConnectionLimit() {}
 
   /**
-   * Asks an agent, for a quarter of a second at most. With TLS it does not answer. The address of
-   * an application's client is not known.
+   * Probes an agent, with a timeout of a quarter of a second. The result is always false with TLS,
+   * where the agent sends no readable answer, and with an application's own client, whose address
+   * is unknown.
    */
   static boolean isReached(URI agent) {
     if (agent.isOpaque()) {
@@ -39,7 +41,7 @@ final class ConnectionLimit {
       socket.setSoTimeout(TIMEOUT_MILLIS);
       return Arrays.equals(socket.getInputStream().readNBytes(TOO_MANY.length), TOO_MANY);
     } catch (IOException e) {
-      log.debug("{} has not refused a connection because of a limit", agent, e);
+      log.debug("could not check the connection limit of {}", agent, e);
       return false;
     }
   }

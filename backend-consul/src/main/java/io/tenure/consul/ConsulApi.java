@@ -5,22 +5,30 @@ import static java.util.Objects.requireNonNull;
 import com.ecwid.consul.v1.ConsulRawClient;
 
 /**
- * Creates backends on an application's client of the library consul-api, which provides the agent's
- * address, TLS and connections.
+ * Creates backends that use the application's own client from the consul-api library. That client
+ * provides the agent's address, the TLS settings and the connections.
+ *
+ * <pre>{@code
+ * ConsulRawClient consul = new ConsulRawClient("localhost", 8500);
+ * try (CoordinationClient client = CoordinationClient.create(ConsulApi.using(consul))) {
+ *   // Use the client's locks and elections here.
+ * }
+ * }</pre>
  *
  * <p><b>Each Tenure client needs about 25 connections</b>, and consul-api allows 500 by default. If
- * few are free, requests wait for each other: locks are granted late, and a lease may be lost
- * early.
+ * few connections are free, requests wait for each other: locks are granted late, and a lease may
+ * be lost early.
  *
  * <p>A request that was sent through consul-api cannot be cancelled. If the agent does not answer,
  * up to 96 connections stay occupied until the client's own timeout has passed, 10 minutes by
  * default. {@link ConsulBackend#connect} has no such limits.
  *
- * <p>An HTTP client that was given to consul-api must not repeat writes that may have been sent; by
- * default none does.
+ * <p>An HTTP client that was given to consul-api must not retry writes that may have been sent. By
+ * default, it does not.
  */
 public final class ConsulApi {
-  // Apart from ConsulBackend, whose methods frameworks inspect also where consul-api is missing.
+  // These methods are not part of ConsulBackend, because frameworks inspect that class by
+  // reflection even when consul-api is not on the class path.
   private ConsulApi() {}
 
   /**
@@ -34,7 +42,8 @@ public final class ConsulApi {
   }
 
   /**
-   * Returns a builder for a backend. The token has to be set, since the client has none.
+   * Returns a builder for a backend. If the agent requires an ACL token, set it on the builder,
+   * because the consul-api client does not store a token.
    *
    * @param client the application's client
    * @return the builder, which refuses the settings {@code tls} and {@code http}

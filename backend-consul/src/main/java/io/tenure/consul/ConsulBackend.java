@@ -22,32 +22,43 @@ import org.apache.http.impl.client.HttpClientBuilder;
 /**
  * A backend that keeps everything in Consul's key-value store.
  *
- * <p>Each contender has a key that is held by a Consul session; the fencing token is that key's
- * {@code CreateIndex}. Consul keeps an abandoned session for twice its time to live, and the
- * shortest time to live is 10 s unless the servers are configured otherwise: failover after a crash
- * takes up to about 21 s.
+ * <pre>{@code
+ * Backend backend =
+ *     ConsulBackend.builder("https://consul.example.com:8501")
+ *         .token(System.getenv("CONSUL_HTTP_TOKEN"))
+ *         .build();
+ * try (CoordinationClient client = CoordinationClient.create(backend)) {
+ *   // Use the client's locks and elections here.
+ * }
+ * }</pre>
+ *
+ * <p>Each contender has a key that is held by a Consul session. The fencing token is that key's
+ * {@code CreateIndex}. Consul keeps an abandoned session for twice its TTL, and the minimum TTL is
+ * 10 s unless the servers are configured otherwise. With that TTL, failover after a crash takes up
+ * to about 21 s.
  *
  * <p><b>Sessions belong to a node named {@code <root>-sessions}</b>, which the first client
- * registers in Consul's catalogue. It runs no agent, so the end of an agent or server does not end
- * a session. Deregistering it ends all sessions of that root.
+ * registers in Consul's catalog. No agent runs on this node, so stopping an agent or a server does
+ * not end a session. Deregistering the node ends all sessions of that root.
  *
- * <p>Each client has three pools of HTTP connections. {@code ConsulApi} uses those of an
+ * <p>Each client has three pools of HTTP connections. {@code ConsulApi} uses the connections of an
  * application's consul-api client instead.
  *
- * <p>Each client uses up to 32 connections for waiting, further ones that are shared by all queues
- * of a directory, and up to 18 for requests; an agent allows 200 for all clients of one address
- * together. If fewer are available, it uses fewer; without one for renewals it opens no session.
+ * <p>Each client uses up to 18 connections for requests and up to 32 for dedicated watches. Further
+ * watches share one connection for each directory of queues. An agent allows 200 connections in
+ * total for all clients at one address. If fewer connections are available, the client uses fewer.
+ * If it cannot get a connection for renewals, it does not open a session.
  *
- * <p>When Consul's index goes back, for example after the restore of a snapshot, the session ends,
- * since its tokens are no longer valid.
+ * <p>When Consul's index goes backwards, for example after a snapshot is restored, the session
+ * ends, because its tokens are no longer valid.
  */
 public final class ConsulBackend implements Backend {
   private static final ClientLog log = ClientLog.of(ConsulBackend.class);
   private static final Supplier<String> NO_TOKEN = () -> "";
-  private static final Duration LONGEST_TTL = Duration.ofHours(24);
-  private static final Duration USUAL_TTL = Duration.ofSeconds(15);
+  private static final Duration MAX_TTL = Duration.ofHours(24);
+  private static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
 
-  /** A transaction has 64 operations: two for the guard, and up to two for a cell. */
+  /** Consul allows 64 operations in a transaction. The guard needs two, and each cell up to two. */
   private static final int MAX_WRITES = 31;
 
   private final Settings settings;
@@ -59,9 +70,9 @@ public final class ConsulBackend implements Backend {
   /**
    * Creates a backend with default settings, for an agent that needs no token.
    *
-   * @param address the agent's, {@code http://host:port} or {@code https://host:port}; the port is
-   *     8500 or 8501 if it is left out. Several agents of one datacenter are separated by commas:
-   *     one is used until a request to it fails, then the next
+   * @param address the agent's address, {@code http://host:port} or {@code https://host:port}. The
+   *     default port is 8500, or 8501 for https. Separate several agents of one datacenter with
+   *     commas: the client uses one agent until a request to it fails, and then moves to the next
    * @return the backend
    * @throws IllegalArgumentException if an address is malformed
    */
@@ -82,12 +93,12 @@ public final class ConsulBackend implements Backend {
 
   @Override
   public Traits traits() {
-    Duration shortest = settings.shortestTtl();
+    Duration shortest = settings.minTtl();
     return new Traits(
         "Consul",
         shortest,
-        LONGEST_TTL,
-        USUAL_TTL.compareTo(shortest) < 0 ? shortest : USUAL_TTL,
+        MAX_TTL,
+        DEFAULT_TTL.compareTo(shortest) < 0 ? shortest : DEFAULT_TTL,
         2.0,
         Duration.ofSeconds(1),
         MAX_WRITES,
@@ -97,15 +108,15 @@ public final class ConsulBackend implements Backend {
   @Override
   public StoreConnection open(ClientSpec spec) {
     Duration ttl = spec.ttl();
-    if (ttl.compareTo(settings.shortestTtl()) < 0 || ttl.compareTo(LONGEST_TTL) > 0) {
+    if (ttl.compareTo(settings.minTtl()) < 0 || ttl.compareTo(MAX_TTL) > 0) {
       throw new IllegalArgumentException(
           "leaseTtl must be between "
-              + settings.shortestTtl()
+              + settings.minTtl()
               + " and "
-              + LONGEST_TTL
+              + MAX_TTL
               + " on Consul, was "
               + ttl
-              + "; the shortest is the servers' session_ttl_min, see sessionTtlMin");
+              + "; the minimum is the servers' session_ttl_min, see sessionTtlMin");
     }
     return new Store(settings, spec);
   }
@@ -124,8 +135,8 @@ public final class ConsulBackend implements Backend {
     private Optional<String> datacenter = Optional.empty();
     private Optional<String> namespace = Optional.empty();
     private Consumer<HttpClientBuilder> http = builder -> {};
-    private Duration shortestTtl = Duration.ofSeconds(10);
-    private Duration longestWait = Duration.ofSeconds(15);
+    private Duration minTtl = Duration.ofSeconds(10);
+    private Duration maxWait = Duration.ofSeconds(15);
     private Function<String, ThreadFactory> threads =
         job -> task -> DaemonThread.of("tenure-consul-" + job, task);
     private Optional<Function<ThreadFactory, Http>> lent = Optional.empty();
@@ -134,11 +145,14 @@ public final class ConsulBackend implements Backend {
       this.addresses = addresses;
     }
 
-    /** For the application's client; its requests cannot be cancelled, so waits are short. */
+    /**
+     * Creates a builder that uses the application's client. Requests through that client cannot be
+     * cancelled, so blocking queries are kept short.
+     */
     Builder(Function<ThreadFactory, Http> lent) {
       this(List.of(URI.create("consul-api:client")));
       this.lent = Optional.of(lent);
-      this.longestWait = Duration.ofSeconds(1);
+      this.maxWait = Duration.ofSeconds(1);
     }
 
     /**
@@ -212,8 +226,8 @@ public final class ConsulBackend implements Backend {
     }
 
     /**
-     * Sets the datacenter, the agent's own by default. For another one, the addresses must be those
-     * of servers, since client agents create no sessions elsewhere.
+     * Sets the datacenter, by default the agent's own. To use a different datacenter, give the
+     * addresses of servers, because client agents cannot create sessions in other datacenters.
      *
      * @param name the datacenter's name
      * @return this builder
@@ -244,11 +258,11 @@ public final class ConsulBackend implements Backend {
      * @throws IllegalArgumentException if it is not 1 ms to 24 h
      */
     public Builder sessionTtlMin(Duration shortest) {
-      if (shortest.compareTo(Duration.ofMillis(1)) < 0 || shortest.compareTo(LONGEST_TTL) > 0) {
+      if (shortest.compareTo(Duration.ofMillis(1)) < 0 || shortest.compareTo(MAX_TTL) > 0) {
         throw new IllegalArgumentException(
-            "session_ttl_min must be 1 ms to " + LONGEST_TTL + ", but is " + shortest);
+            "session_ttl_min must be 1 ms to " + MAX_TTL + ", but is " + shortest);
       }
-      this.shortestTtl = shortest;
+      this.minTtl = shortest;
       return this;
     }
 
@@ -270,13 +284,13 @@ public final class ConsulBackend implements Backend {
       return this;
     }
 
-    /** Sets the longest duration of a blocking query. */
-    Builder longestWait(Duration longest) {
-      this.longestWait = longest;
+    /** Sets the maximum duration of a blocking query. */
+    Builder maxWait(Duration longest) {
+      this.maxWait = longest;
       return this;
     }
 
-    /** Sets the thread factory for each job. */
+    /** Sets the function that returns a thread factory for each pool, given the pool's name. */
     Builder threads(Function<String, ThreadFactory> factory) {
       this.threads = factory;
       return this;
@@ -301,8 +315,8 @@ public final class ConsulBackend implements Backend {
               datacenter,
               namespace,
               http,
-              shortestTtl,
-              longestWait,
+              minTtl,
+              maxWait,
               threads,
               lent));
     }

@@ -33,18 +33,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session in Consul, without health checks, whose end deletes the keys it holds.
+ * A Consul session without health checks. When the session ends, Consul deletes the keys that it
+ * holds.
  *
- * <p>The leader keeps a session for twice its TTL after its last renewal, or after its own
- * election. A renewal proves only one TTL: the second one covers answers of a leader that was
- * replaced without knowing it.
+ * <p>Consul's leader keeps a session for twice its TTL after the last renewal, or after the
+ * leader's own election. The client relies on a renewal for only one TTL. The second TTL is a
+ * safety margin for answers from a leader that has been replaced without knowing it.
  */
 final class ConsulSession implements StoreSession {
   private final String id;
   private final Duration ttl;
   private final Agent agent;
   private final Keys keys;
-  private final RegressionDetector age;
+  private final RegressionDetector regressions;
   private final Mark openedAt;
   private final SessionRevisionKey revisionKey;
   private final Entries entries;
@@ -56,7 +57,7 @@ final class ConsulSession implements StoreSession {
   private final AtomicBoolean closing = new AtomicBoolean();
   private final CompletableFuture<@Nullable Void> closed = new CompletableFuture<>();
 
-  /** The used part of a session in Consul's JSON. */
+  /** The only field of a session in Consul's JSON that this backend needs. */
   record Shown(@SerializedName("ID") String id) {}
 
   /**
@@ -69,11 +70,11 @@ final class ConsulSession implements StoreSession {
     this.ttl = ttl;
     this.agent = store.agent();
     this.keys = store.keys();
-    this.age = store.age();
+    this.regressions = store.regressions();
     this.openedAt = openedAt;
     this.ended = openedAt.regressed();
-    this.revisionKey = new SessionRevisionKey(agent, keys, age, id);
-    this.entries = new Entries(agent, keys, store.queues(), age, revisionKey, id);
+    this.revisionKey = new SessionRevisionKey(agent, keys, regressions, id);
+    this.entries = new Entries(agent, keys, store.queues(), regressions, revisionKey, id);
     this.cells = store.cells();
     this.followers = store.followers();
   }
@@ -95,31 +96,39 @@ final class ConsulSession implements StoreSession {
 
   @Override
   public CompletionStage<Duration> heartbeat() {
-    // One read with each renewal: alternately the session's last write and the store's index.
-    if (heartbeats.getAndIncrement() % 2 == 0 || !revisionKey.look()) {
-      age.look();
+    // Each renewal comes with one read that checks for lost history. The reads alternate between
+    // the session's last write and the store's index.
+    if (heartbeats.getAndIncrement() % 2 == 0 || !revisionKey.checkInBackground()) {
+      regressions.checkInBackground();
     }
     return request(() -> agent.renew(id).thenCompose(this::renewed));
   }
 
   /**
-   * A server that was just elected does not know sessions of log entries that it has yet to apply.
-   * It has applied them when it answers the read of the store's index, which also shows whether the
-   * store was replaced.
+   * Processes the reply to a renewal, and retries once if the session was not found. A newly
+   * elected leader does not know the sessions in log entries that it has not applied yet. The retry
+   * therefore follows a read of the store's index, which the leader answers only after it has
+   * applied its log. That read also reveals whether the store was replaced.
    */
   private CompletableFuture<Duration> renewed(Reply reply) {
     return isNotFound(reply)
-        ? age.ask().thenCompose(ready -> agent.renew(id)).thenApply(this::proved)
-        : CompletableFuture.completedFuture(proved(reply));
+        ? regressions.checkIndex().thenCompose(ready -> agent.renew(id)).thenApply(this::validityOf)
+        : CompletableFuture.completedFuture(validityOf(reply));
   }
 
-  /** A proxy may answer "not found" too, and may repeat the address. */
+  /**
+   * Matches Consul's exact message, because a proxy may also answer with status 404 and repeat the
+   * URL, which contains the session id.
+   */
   private boolean isNotFound(Reply reply) {
     return reply.status() == 404 && reply.body().contains("Session id '" + id + "' not found");
   }
 
-  /** Only the session in the answer proves it, since the answer may come from a proxy. */
-  private Duration proved(Reply reply) {
+  /**
+   * Returns the validity that a reply guarantees. The reply must name this session, because a
+   * success status alone may come from a proxy.
+   */
+  private Duration validityOf(Reply reply) {
     String what = "renew the session " + id;
     if (isNotFound(reply)) {
       throw gone("renew it");
@@ -133,7 +142,10 @@ final class ConsulSession implements StoreSession {
     return ttl;
   }
 
-  /** Detected by the store's index, or by the first request that fails for that reason. */
+  /**
+   * Completes when the store's index has gone backwards, or when a request first fails because the
+   * session is gone.
+   */
   @Override
   public CompletionStage<StoreException> ended() {
     return ended.minimalCompletionStage();
@@ -183,17 +195,17 @@ final class ConsulSession implements StoreSession {
 
   @Override
   public Subscription watch(Entry entry, long fromVersion, EntryListener listener) {
-    EntryWatch departure =
-        new EntryWatch(keys, entry, listener, entryWatches, () -> request(age::ask));
-    entryWatches.add(departure);
+    EntryWatch watch =
+        new EntryWatch(keys, entry, listener, entryWatches, () -> request(regressions::checkIndex));
+    entryWatches.add(watch);
     if (!closing.get()) {
-      followers.follow(departure, fromVersion);
+      followers.follow(watch, fromVersion);
     }
-    // The session may have been closed meanwhile, before or after it registered this wait.
+    // The session may have been closed concurrently, and close() may have missed this watch.
     if (closing.get()) {
-      departure.fail(gone("watch an entry"));
+      watch.fail(gone("watch an entry"));
     }
-    return departure;
+    return watch;
   }
 
   @Override
@@ -202,7 +214,10 @@ final class ConsulSession implements StoreSession {
     return request(() -> cells.write(Optional.of(writer), List.copyOf(writes)));
   }
 
-  /** Sends a request, and fails it if the session is known to have ended before or afterwards. */
+  /**
+   * Sends a request. The request fails if the session was closed before it, or if the store is
+   * known to have lost history before or during it.
+   */
   private <T extends @Nullable Object> CompletableFuture<T> request(
       Supplier<CompletableFuture<T>> send) {
     if (closing.get()) {
@@ -235,13 +250,13 @@ final class ConsulSession implements StoreSession {
   }
 
   /**
-   * Sends a request each time until Consul has confirmed it, which it also does if the session does
-   * not exist.
+   * Destroys the session. Every call sends a new request until Consul has confirmed the
+   * destruction. Consul also confirms it if the session does not exist.
    */
   @Override
   public CompletionStage<@Nullable Void> close() {
     if (closing.compareAndSet(false, true)) {
-      entryWatches.forEach(departure -> departure.fail(gone("watch an entry")));
+      entryWatches.forEach(watch -> watch.fail(gone("watch an entry")));
     }
     if (closed.isDone()) {
       return closed();

@@ -7,8 +7,9 @@ import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreProvider;
 
 /**
- * Reads {@code consul://host:8500,host:8500}. Without a port, an agent has 8500, or 8501 with TLS.
- * Found by {@link io.tenure.spi.StoreAddress}; programs use {@link ConsulBackend}.
+ * Creates a backend from an address of the form {@code consul://host:8500,host:8500}. The default
+ * port is 8500, or 8501 with TLS. {@link io.tenure.spi.StoreAddress} finds this provider through
+ * the service loader. Applications use {@link ConsulBackend} instead.
  */
 public final class ConsulStoreProvider implements StoreProvider {
   private static final int PORT = 8500;

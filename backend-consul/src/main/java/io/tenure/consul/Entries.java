@@ -22,24 +22,16 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/*
- * A request that timed out may still reach the leader much later: an agent keeps it while there is
- * no leader, and a paused agent has it in its buffer. If an enqueue is applied after the removal of
- * its entry, the orphaned entry blocks the queue until the session ends.
- *
- * So after an unanswered enqueue the core withdraws the entry, which also writes a mark for it,
- * and an enqueue creates its entry only if there is no such mark. Both are transactions, so no
- * entry is left in either order. The mark is held by the session and deleted with it.
- */
+/* A request that timed out may still reach the leader much later: an agent holds requests while there is no leader, and a paused agent keeps them in its buffer. If an enqueue were applied after the removal of its entry, the orphaned entry would block the queue until the session ends. After an unanswered enqueue, the core therefore withdraws the entry. The withdrawal writes a marker key, and an enqueue creates its entry only if that marker does not exist. Both steps are transactions, so no entry remains, whichever is applied first. The session holds the marker, so Consul deletes it when the session ends. */
 
-/** The entries of one session. */
+/** Creates, updates and removes the queue entries of one session. */
 final class Entries {
   private static final byte[] NOTHING = {};
 
   private final Agent agent;
   private final Keys keys;
   private final Queues queues;
-  private final RegressionDetector age;
+  private final RegressionDetector regressions;
   private final SessionRevisionKey revisionKey;
   private final TransactionGroups groups;
   private final String session;
@@ -48,13 +40,13 @@ final class Entries {
       Agent agent,
       Keys keys,
       Queues queues,
-      RegressionDetector age,
+      RegressionDetector regressions,
       SessionRevisionKey revisionKey,
       String session) {
     this.agent = agent;
     this.keys = keys;
     this.queues = queues;
-    this.age = age;
+    this.regressions = regressions;
     this.revisionKey = revisionKey;
     this.groups = new TransactionGroups(revisionKey, keys);
     this.session = session;
@@ -66,7 +58,7 @@ final class Entries {
         .thenApply(enqueued -> enqueued.get(0));
   }
 
-  /** Creates all entries with one transaction, whose index they share. */
+  /** Creates all entries in one transaction, so that they have the same index. */
   CompletableFuture<List<Enqueued>> enqueueAll(Map<QueueName, EntrySpec> specs) {
     String what = "enqueue " + specs;
     return enqueue(what, specs, creation -> revisionKey.send(creation, what))
@@ -74,19 +66,24 @@ final class Entries {
             enqueued ->
                 enqueued.stream().map(it -> it.self().order()).distinct().count() == 1
                     ? CompletableFuture.completedFuture(enqueued)
-                    : startAgain(enqueued, specs));
+                    : removeAndFail(enqueued, specs));
   }
 
   /**
-   * A part was left from an earlier attempt. The core asks for all again, if it still wants them.
+   * Removes the entries and fails the request, because some of them were left over from an earlier
+   * attempt. The core enqueues all of them again if it still needs them.
    */
-  private CompletableFuture<List<Enqueued>> startAgain(
+  private CompletableFuture<List<Enqueued>> removeAndFail(
       List<Enqueued> enqueued, Map<QueueName, EntrySpec> specs) {
     return CompletableFuture.allOf(
             enqueued.stream().map(it -> remove(it.self(), false)).toArray(CompletableFuture[]::new))
         .thenApply(
             deleted -> {
-              throw new StoreException(Outcome.NOT_DONE, "a part of " + specs + " was deleted");
+              throw new StoreException(
+                  Outcome.NOT_DONE,
+                  "only some of "
+                      + specs
+                      + " existed from an earlier attempt, so all were deleted");
             });
   }
 
@@ -94,9 +91,9 @@ final class Entries {
       String what,
       Map<QueueName, EntrySpec> specs,
       Function<Transaction, CompletableFuture<Result>> send) {
-    Mark sentAt = age.mark();
+    Mark sentAt = regressions.mark();
     return lock(what, specs, send)
-        // A queue inside another one is returned twice if both were requested.
+        // If one requested queue is nested in another, Consul returns its keys twice.
         .thenApply(pairs -> specs.size() == 1 ? pairs : pairs.stream().distinct().toList())
         .thenCompose(
             pairs -> {
@@ -106,14 +103,16 @@ final class Entries {
                       .toList();
               return enqueued.stream().allMatch(it -> hasEqualCopy(it.self(), pairs))
                   ? CompletableFuture.completedFuture(enqueued)
-                  : startAgain(enqueued, specs);
+                  : removeAndFail(enqueued, specs);
             })
-        .thenCompose(enqueued -> checkAge(sentAt, enqueued.get(0)).thenApply(checked -> enqueued));
+        .thenCompose(
+            enqueued -> checkForRegression(sentAt, enqueued.get(0)).thenApply(checked -> enqueued));
   }
 
   /**
-   * An attempt that an agent without old keys has answered leaves no copy, and one through another
-   * agent would then add it at another place of the old queue.
+   * Returns whether the entry's copy in the old queue, if it exists, has the same index as the
+   * entry. The indexes differ if an agent that refuses old keys created the entry without a copy,
+   * and a retry through another agent added the copy later.
    */
   private boolean hasEqualCopy(Entry own, List<Pair> pairs) {
     return keys.copy(own)
@@ -129,7 +128,10 @@ final class Entries {
     return withCopies(specs.keySet(), copies -> lock(what, specs, send, copies));
   }
 
-  /** Sends a request that includes the copies of entries, if there are any and can be. */
+  /**
+   * Sends a request, and tells it whether to include the {@linkplain Keys copies} of the entries.
+   * Copies are included if a queue has an old key and the agent accepts old keys.
+   */
   private <T> CompletableFuture<T> withCopies(
       Collection<QueueName> changed, Function<Boolean, CompletableFuture<T>> request) {
     return changed.stream().anyMatch(queue -> Keys.hasOldKey(queue.path()))
@@ -156,7 +158,7 @@ final class Entries {
       return lockAndRead(what, specs, withoutQueues);
     }
     return send.apply(creation)
-        .thenApply(result -> madeBy(specs, result))
+        .thenApply(result -> requireCreated(specs, result))
         .exceptionallyCompose(
             error ->
                 ErrorMapper.isTooLarge(error)
@@ -168,7 +170,7 @@ final class Entries {
       String what, Map<QueueName, EntrySpec> specs, Transaction lock) {
     return revisionKey
         .send(lock, what)
-        .thenApply(result -> madeBy(specs, result))
+        .thenApply(result -> requireCreated(specs, result))
         .thenCompose(own -> read(what, specs.keySet()));
   }
 
@@ -194,7 +196,7 @@ final class Entries {
     return lock;
   }
 
-  private static List<Pair> madeBy(Map<QueueName, EntrySpec> specs, Result result) {
+  private static List<Pair> requireCreated(Map<QueueName, EntrySpec> specs, Result result) {
     if (result.failure() != null) {
       throw new StoreException(
           Outcome.REFUSED,
@@ -216,7 +218,10 @@ final class Entries {
                 () ->
                     new StoreException(
                         Outcome.UNKNOWN,
-                        "the entry " + spec + " is not shown as one of the session " + session))
+                        "the entry "
+                            + spec
+                            + " is missing from the answer, or is not held by the session "
+                            + session))
             .createIndex();
     Entry self = new Entry(queue, spec.id(), spec.kind(), order, order, session, Optional.empty());
     List<Pair> older = pairs.stream().filter(pair -> pair.createIndex() < order).toList();
@@ -236,27 +241,31 @@ final class Entries {
   }
 
   /**
-   * A new entry has a greater index than all earlier answers. Otherwise it is an old one after a
-   * retry, or the store lost history.
+   * Checks an enqueue for signs of lost history. A new entry has a greater index than all earlier
+   * answers. A lower index means either that a retry found the existing entry or that the store
+   * lost history, and a read of the store's index tells which.
    */
-  private CompletableFuture<Enqueued> checkAge(Mark sentAt, Enqueued enqueued) {
+  private CompletableFuture<Enqueued> checkForRegression(Mark sentAt, Enqueued enqueued) {
     long index = enqueued.self().order();
-    age.wrote(sentAt, index);
+    regressions.wrote(sentAt, index);
     return index > sentAt.index()
         ? CompletableFuture.completedFuture(enqueued)
-        : age.ask()
+        : regressions
+            .checkIndex()
             .handle(
                 (known, error) -> {
                   if (error != null) {
                     throw new StoreException(
-                        Outcome.UNKNOWN, "whether the store went back is not known", error);
+                        Outcome.UNKNOWN, "cannot check whether Consul lost history", error);
                   }
                   return enqueued;
                 });
   }
 
   /**
-   * Reads whether an own entry is at the head of its queue, because its predecessor was.
+   * Checks whether this session's entry is now at the head of its queue, without reading the queue.
+   * That is the case if the predecessor's session has recorded that it removed the predecessor from
+   * the head.
    *
    * @return empty if the queue has to be read to find out
    */
@@ -280,9 +289,10 @@ final class Entries {
   }
 
   /**
-   * Removes an entry, and no later one with the same id, since each write has its own index.
+   * Removes an entry. The delete is conditional on the entry's index, so it never removes a later
+   * entry with the same id.
    *
-   * @param isHead whether nothing is ahead of it
+   * @param isHead whether the entry is the first in its queue
    */
   CompletableFuture<Boolean> remove(Entry own, boolean isHead) {
     return delete(own, own.order(), isHead)

@@ -25,8 +25,9 @@ final class EntryWatch extends EntrySubscription implements Follower {
   /**
    * Prepares a watch.
    *
-   * @param running the session's watches, from which this one removes itself at its end
-   * @param checkHistory reads the store's index, and fails if the session's history is lost
+   * @param running the session's watches, from which this watch removes itself when it ends
+   * @param checkHistory reads the store's index, and fails if the store has lost history since the
+   *     session was opened
    */
   EntryWatch(
       Keys keys,
@@ -46,7 +47,9 @@ final class EntryWatch extends EntrySubscription implements Follower {
     return new KeyRange(keys.entry(entry), KeyRange.Scope.KEY);
   }
 
-  /** With values, since names alone do not show that a key was created again. */
+  /**
+   * The shared query reads values too, because names alone do not show that a key was recreated.
+   */
   @Override
   public KeyRange sharedRange() {
     return new KeyRange(Keys.parent(Keys.directory(keys.entry(entry))), KeyRange.Scope.TREE)
@@ -63,7 +66,7 @@ final class EntryWatch extends EntrySubscription implements Follower {
   }
 
   @Override
-  public boolean see(Snapshot now) {
+  public boolean onSnapshot(Snapshot now) {
     Optional<Pair> found = now.find(keys, entry);
     if (found.isEmpty() && now.index() < entry.order()) {
       checkHistory.get().whenComplete((same, error) -> goneBeforeItsCreation(error));
@@ -77,7 +80,11 @@ final class EntryWatch extends EntrySubscription implements Follower {
     return found.isPresent();
   }
 
-  /** A store that was restored never had the entry, which is neither a release nor a revocation. */
+  /**
+   * Handles a missing entry when the store's index is lower than the entry's. If the store was
+   * restored to a time before the entry existed, the watch fails, because the entry was neither
+   * released nor revoked.
+   */
   private void goneBeforeItsCreation(@Nullable Throwable error) {
     if (error != null
         && ErrorMapper.unwrap(error) instanceof StoreException known
@@ -97,7 +104,7 @@ final class EntryWatch extends EntrySubscription implements Follower {
     failed(e);
   }
 
-  /** The query continues until the servers answer it; see {@link Feed}. */
+  /** The blocking query keeps running until the servers answer it. {@link Feed} explains why. */
   @Override
   protected void unregister() {
     running.remove(this);

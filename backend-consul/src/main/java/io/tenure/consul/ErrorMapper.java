@@ -15,11 +15,11 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.apache.http.NoHttpResponseException;
 import org.apache.http.conn.ConnectTimeoutException;
 
-/** Maps the agent's answers and missing answers to the outcome of a request. */
+/** Maps error replies and connection failures to the outcome of a request. */
 final class ErrorMapper {
   private ErrorMapper() {}
 
-  /** The kinds of request, by what is known of one whose answer was lost. */
+  /** The kinds of request, which differ in their outcome when the answer is lost. */
   enum Request {
     READ(Outcome.NOT_DONE),
     WRITE(Outcome.UNKNOWN);
@@ -43,16 +43,17 @@ final class ErrorMapper {
         : new StoreException(outcome(request, reply), message);
   }
 
-  /** With status 400 or 500. */
+  /** Returns whether the agent rejected a key's name. It does so with status 400 or 500. */
   static boolean isKeyRefused(Reply reply) {
     return !reply.isOk() && reply.body().contains("invalid key name");
   }
 
   /**
-   * What an operator or user can do about an answer; Consul answers 404 only for keys and sessions.
+   * Returns advice to append to an error message, or an empty string. Consul itself answers 404
+   * only for missing keys and sessions, so any other 404 comes from a different server.
    */
   static String hint(Reply reply) {
-    if (isForServers(reply)) {
+    if (needsServerAgent(reply)) {
       return ": with datacenter(...), use the address of a server, not of a client agent";
     }
     if (hasTooManyConnections(reply)) {
@@ -63,27 +64,27 @@ final class ErrorMapper {
     return reply.status() == 404 ? ": this is not Consul's HTTP API" : "";
   }
 
-  /** Other answers with this status are about the rate of requests. */
+  /** Checks the body too, because Consul also uses status 429 for its rate limit. */
   static boolean hasTooManyConnections(Reply reply) {
     return reply.status() == 429
         && (reply.body().contains("concurrent connections")
             || reply.body().contains(ConnectionLimit.SETTING));
   }
 
-  /** Client agents create no sessions in other datacenters. */
-  private static boolean isForServers(Reply reply) {
+  /** Recognizes the error with which a client agent refuses a session in another datacenter. */
+  private static boolean needsServerAgent(Reply reply) {
     return reply.body().contains("must be created at server agent");
   }
 
   private static Outcome outcome(Request request, Reply reply) {
     int status = reply.status();
     if (isDenied(reply.body())
-        || isForServers(reply)
+        || needsServerAgent(reply)
         || reply.body().contains("Invalid Session TTL")) {
       return Outcome.REFUSED;
     }
-    // Without a leader the server has not forwarded the request; a busy one has not accepted it.
-    // After any other 503 or 408, which may come from a proxy, the outcome is unknown.
+    // A server without a leader has not forwarded the request, and a busy server has not accepted
+    // it. After any other 503 or 408, which may come from a proxy, the outcome is unknown.
     if (reply.body().contains("No cluster leader")
         || reply.body().contains("rate limit exceeded")
         || status == 429) {
@@ -92,12 +93,15 @@ final class ErrorMapper {
     return status >= 300 && status < 500 && status != 408 ? Outcome.REFUSED : request.lost();
   }
 
-  /** Transactions use status 409 for this, other requests 403. */
+  /**
+   * Recognizes an ACL denial by its text, because the status is 409 for transactions and 403 for
+   * other requests.
+   */
   static boolean isDenied(String text) {
     return text.contains("Permission denied") || text.contains("ACL not found");
   }
 
-  /** Maps a missing answer. */
+  /** Maps the failure of a request that received no answer. */
   static StoreException lost(Request request, String what, Throwable error) {
     Throwable cause = unwrap(error);
     if (cause instanceof StoreException known) {
@@ -118,7 +122,7 @@ final class ErrorMapper {
 
   private static Outcome outcome(Request request, Throwable cause) {
     if (cause instanceof SSLHandshakeException || cause instanceof SSLPeerUnverifiedException) {
-      return isDistrust(cause) ? Outcome.REFUSED : Outcome.NOT_DONE;
+      return isUntrustedCertificate(cause) ? Outcome.REFUSED : Outcome.NOT_DONE;
     }
     boolean unsent =
         cause instanceof ConnectException
@@ -128,7 +132,7 @@ final class ErrorMapper {
     return unsent ? Outcome.NOT_DONE : request.lost();
   }
 
-  private static boolean isDistrust(Throwable error) {
+  private static boolean isUntrustedCertificate(Throwable error) {
     for (Throwable cause = error; cause != null; cause = cause.getCause()) {
       if (cause instanceof SSLPeerUnverifiedException
           || cause instanceof CertificateException

@@ -12,23 +12,27 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * Requests for keys with percent signs, which not every agent treats alike.
+ * Sends the requests for keys that contain percent signs, which Consul versions treat differently.
  *
- * <p>In URLs, Consul 1.21.5 refuses these keys, and 1.12.0 to 1.12.2 decode them twice and look for
- * another key. So they are read with transactions. Only a blocking query needs a URL. It is not
- * believed when it finds nothing, and its followers share a query without escapes if the agent
- * cannot answer it.
+ * <p>In URLs, Consul 1.21.5 refuses these keys, and versions 1.12.0 to 1.12.2 decode them twice and
+ * so look up the wrong key. This class therefore reads them with transactions. Only a blocking
+ * query needs the key in a URL. When such a query finds nothing, a transaction verifies the result.
+ * If the agent cannot answer the query, its followers move to a shared query on a prefix without
+ * escapes.
  *
- * <p>Newer agents refuse {@linkplain Keys old keys} also in transactions. Thread-safe.
+ * <p>Newer agents refuse {@linkplain Keys old keys} even in transactions. This class is
+ * thread-safe.
  */
 final class EscapedKeys {
   private final Agent agent;
 
-  /** Agents that have found such a key for a query. */
-  private final Set<URI> reading = ConcurrentHashMap.newKeySet();
+  /**
+   * The agents that are known to decode escaped keys correctly, because a query has found a key.
+   */
+  private final Set<URI> decodingCorrectly = ConcurrentHashMap.newKeySet();
 
   /** Agents that have refused an old key in a transaction. */
-  private final Set<URI> refusing = ConcurrentHashMap.newKeySet();
+  private final Set<URI> refusingOldKeys = ConcurrentHashMap.newKeySet();
 
   /** The agent does not accept a key's name. */
   static final class KeyRefusedException extends IOException {
@@ -40,7 +44,7 @@ final class EscapedKeys {
       this.address = reply.agent();
     }
 
-    /** The agent that has refused a request for this reason, if it is the reason. */
+    /** Returns the agent that refused a key's name, or empty if the error has another cause. */
     static Optional<URI> address(Throwable error) {
       return ErrorMapper.unwrap(error).getCause() instanceof KeyRefusedException refused
           ? Optional.of(refused.address)
@@ -52,10 +56,10 @@ final class EscapedKeys {
     this.agent = agent;
   }
 
-  /** Forgets what is known of an agent, which may have been replaced by another version. */
+  /** Forgets what is known about an agent, because it may restart with a different version. */
   void forget(URI address) {
-    reading.remove(address);
-    refusing.remove(address);
+    decodingCorrectly.remove(address);
+    refusingOldKeys.remove(address);
   }
 
   /** Reads a key or prefix linearizably. */
@@ -64,11 +68,14 @@ final class EscapedKeys {
       case NAMES -> agent.read(what, range.withoutEscapes()).thenApply(now -> now.within(range));
       case TREE -> trees(what, List.of(range.path()));
       case KEY ->
-          new Transaction().get(range.path()).read(agent, what).thenApply(it -> one(what, it));
+          new Transaction()
+              .get(range.path())
+              .read(agent, what)
+              .thenApply(it -> singleKey(what, it));
     };
   }
 
-  /** Reads several prefixes at one moment. */
+  /** Reads several prefixes atomically. */
   CompletableFuture<Snapshot> trees(String what, List<String> prefixes) {
     Transaction reads = new Transaction();
     prefixes.forEach(reads::getTree);
@@ -81,7 +88,7 @@ final class EscapedKeys {
             });
   }
 
-  private static Snapshot one(String what, Transaction.Result result) {
+  private static Snapshot singleKey(String what, Transaction.Result result) {
     if (result.failure() != null && !result.failure().isMissingKey()) {
       result.requireApplied(what);
     }
@@ -94,15 +101,17 @@ final class EscapedKeys {
 
   /** Waits for a change of a range, in the calling thread; see {@link Agent#await}. */
   Snapshot await(Call call, String what, KeyRange range, long index) {
-    // An agent that looks for another key would only answer when the wait is over.
-    boolean isKnown = reading.contains(call.address());
+    // An agent that looks up the wrong key would block for the whole wait time, so the query does
+    // not block until the agent is known to decode the key correctly.
+    boolean isKnown = decodingCorrectly.contains(call.address());
     Snapshot now = agent.query(call, what, range, isKnown ? index : 0);
     if (!now.pairs().isEmpty()) {
-      reading.add(call.address());
+      decodingCorrectly.add(call.address());
     } else if (!agent.read(what, range).join().pairs().isEmpty()) {
-      reading.remove(call.address());
+      decodingCorrectly.remove(call.address());
       throw new StoreException(
-          Outcome.NOT_DONE, "cannot " + what + ": " + call.address() + " looks for another key");
+          Outcome.NOT_DONE,
+          "cannot " + what + ": " + call.address() + " decodes the key incorrectly");
     }
     return now;
   }
@@ -110,23 +119,28 @@ final class EscapedKeys {
   /**
    * Sends a request that includes old keys, unless the agent refuses them.
    *
-   * @param request gets whether to include them
+   * @param request sends the request, and is told whether to include old keys
    */
   <T> CompletableFuture<T> withOldKeys(Function<Boolean, CompletableFuture<T>> request) {
-    if (refusing.contains(agent.address())) {
+    if (refusingOldKeys.contains(agent.address())) {
       return request.apply(false);
     }
     return request
         .apply(true)
         .exceptionallyCompose(
             error ->
-                isRefused(error) ? withOldKeys(request) : CompletableFuture.failedFuture(error));
+                recordIfRefused(error)
+                    ? withOldKeys(request)
+                    : CompletableFuture.failedFuture(error));
   }
 
-  /** Whether a request failed because of an old key; the agent will not be sent any more. */
-  boolean isRefused(Throwable error) {
+  /**
+   * Returns whether a request failed because the agent refused an old key. If so, it records the
+   * agent, which then receives no more old keys.
+   */
+  boolean recordIfRefused(Throwable error) {
     Optional<URI> refused = KeyRefusedException.address(error);
-    refused.ifPresent(refusing::add);
+    refused.ifPresent(refusingOldKeys::add);
     return refused.isPresent();
   }
 }

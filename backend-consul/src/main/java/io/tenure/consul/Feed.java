@@ -10,42 +10,45 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reads a key or prefix whenever it has changed, with blocking queries on its own thread.
+ * Reads a key or prefix whenever it changes, with blocking queries on its own thread.
  *
- * <p>A query may return without a change, and it restarts if the index went back, for example after
- * a restore. A feed that is no longer needed ends when its query returns: the servers keep
- * cancelled queries open and count their connections, so cancelling and replacing queries would
- * exceed any limit.
+ * <p>A query may return without a change. The feed starts again from index zero if the index went
+ * backwards, for example after a restore. A feed that is no longer needed ends only when its query
+ * returns. The servers keep cancelled queries open and count their connections, so cancelling and
+ * replacing queries would exceed any connection limit.
  */
 final class Feed implements Runnable {
   private static final ClientLog log = ClientLog.of(Feed.class);
 
-  /** Reading a key costs a tenth of this, so a large range takes a tenth of a processor at most. */
+  /**
+   * The pause between queries for each key in the range. Reading a key takes about a tenth of this
+   * time, so watching a large range uses at most 10% of a CPU.
+   */
   private static final Duration SPACING_PER_KEY = Duration.ofNanos(20_000);
 
   private static final long FIRST_PAUSE_MILLIS = 50;
-  private static final long LONGEST_PAUSE_MILLIS = 500;
+  private static final long MAX_PAUSE_MILLIS = 500;
 
   private final Agent agent;
   private final KeyRange range;
   private final long fromIndex;
-  private final Duration longestOutage;
+  private final Duration maxOutage;
   private final Duration spacing;
   private final Reader reader;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private volatile Call call;
-  // Both are used only by the feed's thread.
+  // Only the feed's thread uses these two fields.
   private OptionalLong failingSinceNanos = OptionalLong.empty();
   private long pauseMillis = FIRST_PAUSE_MILLIS;
 
-  /** The consumer. Called on the feed's thread, one call at a time. */
+  /** Receives the results of a feed. The feed's thread calls it, one call at a time. */
   interface Reader {
     /**
-     * Takes the current content.
+     * Receives the current content of the range.
      *
      * @return false to end the feed
      */
-    boolean see(Snapshot now);
+    boolean onSnapshot(Snapshot now);
 
     /** Called when the feed has ended because the store could not be read. */
     void fail(StoreException e);
@@ -54,21 +57,22 @@ final class Feed implements Runnable {
   /**
    * Prepares a feed.
    *
-   * @param fromIndex the index of the reader's last view; zero if there is none
-   * @param longestOutage for how long the store may be unreachable
-   * @param spacing the minimal time between two queries; more if the range has many keys
+   * @param fromIndex the index of the reader's last view, or zero if it has no view yet
+   * @param maxOutage how long the store may be unreachable before the feed fails
+   * @param spacing the minimum time between two queries. The feed waits longer if the range has
+   *     many keys
    */
   Feed(
       Agent agent,
       KeyRange range,
       long fromIndex,
-      Duration longestOutage,
+      Duration maxOutage,
       Duration spacing,
       Reader reader) {
     this.agent = agent;
     this.range = range;
     this.fromIndex = fromIndex;
-    this.longestOutage = longestOutage;
+    this.maxOutage = maxOutage;
     this.spacing = spacing;
     this.reader = reader;
     this.call = agent.waiting();
@@ -92,7 +96,7 @@ final class Feed implements Runnable {
         Snapshot now = agent.await(call, "watch " + range.path(), range, index);
         index = now.index() < index ? 0 : now.index();
         failingSinceNanos = OptionalLong.empty();
-        if (!reader.see(now)) {
+        if (!reader.onSnapshot(now)) {
           return;
         }
         pause(spacing.plus(SPACING_PER_KEY.multipliedBy(now.byKey().size())).toMillis());
@@ -102,29 +106,29 @@ final class Feed implements Runnable {
         if (isStopped()) {
           return;
         }
-        if (isFinal(known)) {
+        if (recordFailureAndCheckIfFinal(known)) {
           reader.fail(known);
           return;
         }
-        log.debug("watching {} again", range.path(), known);
+        log.debug("the watch of {} failed and will be retried", range.path(), known);
         pause(pauseMillis + ThreadLocalRandom.current().nextLong(pauseMillis));
-        pauseMillis = Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS);
+        pauseMillis = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);
       }
       call = agent.waiting();
     }
   }
 
-  private boolean isFinal(StoreException e) {
+  private boolean recordFailureAndCheckIfFinal(StoreException e) {
     long now = System.nanoTime();
     if (failingSinceNanos.isEmpty()) {
       failingSinceNanos = OptionalLong.of(now);
       pauseMillis = FIRST_PAUSE_MILLIS;
     }
     return e.outcome() == Outcome.REFUSED
-        || now - failingSinceNanos.getAsLong() >= longestOutage.toNanos();
+        || now - failingSinceNanos.getAsLong() >= maxOutage.toNanos();
   }
 
-  /** Waits, but at most until the end of the feed. */
+  /** Waits for the given time, or until the feed is stopped. */
   private void pause(long millis) {
     try {
       if (stopped.await(millis, TimeUnit.MILLISECONDS)) {
@@ -143,6 +147,6 @@ final class Feed implements Runnable {
   /** Ends the feed immediately, without a call to the reader. */
   void stop() {
     stopped.countDown();
-    call.giveUp();
+    call.abort();
   }
 }

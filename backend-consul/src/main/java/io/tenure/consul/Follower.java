@@ -1,21 +1,24 @@
 package io.tenure.consul;
 
-/** Follows one key or prefix. Called by one thread at a time. */
+/** A watch of one key or prefix. Only one thread calls it at a time. */
 interface Follower extends Feed.Reader {
-  /** What it reads with a separate query. */
+  /** Returns the range that this follower reads when it has a dedicated query. */
   KeyRange range();
 
-  /** What it reads together with others if there are too many for separate queries. */
+  /**
+   * Returns the wider range that this follower shares with other followers when no dedicated query
+   * is available.
+   */
   KeyRange sharedRange();
 
   /**
    * Tells from the shared query's result whether {@link #range()} has to be read. May be called
-   * concurrently with {@link #see}.
+   * concurrently with {@link #onSnapshot}.
    *
    * @param shared the content of {@link #sharedRange()}
    */
   boolean isAffectedBy(Snapshot shared);
 
-  /** True if it is no longer needed. May be called on any thread. */
+  /** Returns whether this follower is no longer needed. Any thread may call this method. */
   boolean isOver();
 }

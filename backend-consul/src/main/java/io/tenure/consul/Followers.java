@@ -10,40 +10,41 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Serves all followers with a limited number of queries.
+ * Serves all followers with a limited number of blocking queries.
  *
- * <p>An agent refuses more than 200 connections from one address, including those of other
- * processes, and then requests fail as well. So the first {@value
- * ConnectionBudget#MAX_DEDICATED_QUERIES} followers have separate queries; the others share one
- * query for each directory of queues. After a failure of a separate query, its follower and some
- * others move to shared ones. Thread-safe.
+ * <p>An agent refuses more than 200 connections from one address, including the connections of
+ * other processes, and ordinary requests then fail as well. Only the first {@value
+ * ConnectionBudget#MAX_DEDICATED_QUERIES} followers therefore get dedicated queries. The remaining
+ * followers share one query for each directory of queues. When a dedicated query fails, its
+ * follower moves to a shared query, and so do the followers that exceed the reduced budget. This
+ * class is thread-safe.
  */
 final class Followers implements AutoCloseable {
   private static final Duration SPACING = Duration.ofMillis(20);
 
   private final Agent agent;
-  private final Duration longestOutage;
+  private final Duration maxOutage;
   private final ConnectionBudget dedicated;
   private final Map<KeyRange, SharedQuery> sharedQueries = new ConcurrentHashMap<>();
   private final Set<Feed> feeds = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  Followers(Agent agent, Duration longestOutage) {
+  Followers(Agent agent, Duration maxOutage) {
     this.agent = agent;
     this.dedicated = agent.dedicatedQueries();
-    this.longestOutage = longestOutage;
+    this.maxOutage = maxOutage;
   }
 
   /**
-   * Starts following.
+   * Starts to deliver changes to a follower.
    *
-   * @param fromIndex the index of the follower's last view; zero if there is none
+   * @param fromIndex the index of the follower's last view, or zero if it has no view yet
    */
   void follow(Follower follower, long fromIndex) {
     if (dedicated.acquire()) {
       DedicatedQuery query = new DedicatedQuery(follower);
       Feed feed = new Feed(agent, follower.range(), fromIndex, Duration.ZERO, Duration.ZERO, query);
-      start(feed, query::over).ifPresent(follower::fail);
+      start(feed, query::releaseBudget).ifPresent(follower::fail);
     } else {
       join(follower);
     }
@@ -54,7 +55,7 @@ final class Followers implements AutoCloseable {
         sharedQueries.computeIfAbsent(
             follower.sharedRange(), range -> new SharedQuery(agent, range));
     if (query.join(follower)) {
-      Feed feed = new Feed(agent, follower.sharedRange(), 0, longestOutage, SPACING, query);
+      Feed feed = new Feed(agent, follower.sharedRange(), 0, maxOutage, SPACING, query);
       start(feed, () -> {}).ifPresent(query::fail);
     }
   }
@@ -92,7 +93,7 @@ final class Followers implements AutoCloseable {
     feeds.forEach(Feed::stop);
   }
 
-  /** A follower with a separate query, until that fails. */
+  /** Serves one follower with its own query, until the query fails or the budget shrinks. */
   private final class DedicatedQuery implements Feed.Reader {
     private final Follower follower;
     private boolean counted = true;
@@ -102,8 +103,8 @@ final class Followers implements AutoCloseable {
     }
 
     @Override
-    public boolean see(Snapshot now) {
-      if (follower.isOver() || !follower.see(now)) {
+    public boolean onSnapshot(Snapshot now) {
+      if (follower.isOver() || !follower.onSnapshot(now)) {
         return false;
       }
       if (dedicated.releaseIfExceeded()) {
@@ -114,7 +115,7 @@ final class Followers implements AutoCloseable {
       return true;
     }
 
-    void over() {
+    void releaseBudget() {
       if (counted) {
         dedicated.release();
       }

@@ -7,15 +7,15 @@ import org.apache.http.client.methods.HttpRequestBase;
 
 /** The connections of a {@link Pool}. Thread-safe. */
 interface Http extends Closeable {
-  /** Limits untrusted content; sufficient for the names of 80,000 entries. */
-  int MOST_BYTES = 8 * 1024 * 1024;
+  /** Limits the size of untrusted answers. The limit is enough for the names of 80,000 entries. */
+  int MAX_BYTES = 8 * 1024 * 1024;
 
   /** An answer exceeded the size limit. */
   final class TooLargeException extends IOException {
     private static final long serialVersionUID = 1L;
 
     TooLargeException() {
-      super("the answer is larger than " + MOST_BYTES + " bytes");
+      super("the answer is larger than " + MAX_BYTES + " bytes");
     }
   }
 

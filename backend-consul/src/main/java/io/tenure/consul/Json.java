@@ -8,7 +8,7 @@ import io.tenure.spi.ClientLog;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 
-/** Consul's JSON, in which all names begin with a capital letter. */
+/** Reads and writes Consul's JSON, in which all field names begin with a capital letter. */
 final class Json {
   private static final ClientLog log = ClientLog.of(Json.class);
   private static final Gson GSON =
@@ -20,18 +20,19 @@ final class Json {
   private Json() {}
 
   /**
-   * Writes a request.
+   * Serializes a request.
    *
-   * @param value not a collection, whose elements would take twice as long as those of an array
+   * @param value the request. Pass an array rather than a collection, which takes twice as long to
+   *     serialize
    */
   static String write(Object value) {
     return GSON.toJson(value);
   }
 
   /**
-   * Reads an answer.
+   * Parses an answer.
    *
-   * @throws StoreException if it is invalid; the outcome of the request is unknown then
+   * @throws StoreException with an unknown outcome, if the answer is not valid JSON
    */
   static <T> T read(String json, Class<T> type) {
     try {
@@ -40,8 +41,9 @@ final class Json {
         return value;
       }
     } catch (JsonParseException e) {
-      // Its message may contain text from the store, of any length.
-      log.debug("not understood: {}", Reply.printable(String.valueOf(e.getMessage())));
+      // The exception's message may contain text of any length from the store.
+      log.debug(
+          "cannot parse Consul's answer: {}", Reply.printable(String.valueOf(e.getMessage())));
     }
     throw new StoreException(
         Outcome.UNKNOWN, "the answer is not Consul's JSON: '" + Reply.printable(json) + "'");

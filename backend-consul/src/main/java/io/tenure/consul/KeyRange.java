@@ -1,7 +1,7 @@
 package io.tenure.consul;
 
 /**
- * What a query reads.
+ * The keys that a query reads.
  *
  * @param path a key, or the prefix of keys
  */
@@ -11,7 +11,9 @@ record KeyRange(String path, Scope scope) {
     return path.indexOf('%') >= 0;
   }
 
-  /** The range up to the first percent sign, which contains this one. */
+  /**
+   * Returns a range that contains this range and whose path stops before the first percent sign.
+   */
   KeyRange withoutEscapes() {
     return isEscaped()
         ? new KeyRange(
@@ -23,7 +25,7 @@ record KeyRange(String path, Scope scope) {
     return scope == Scope.KEY ? key.equals(path) : key.startsWith(path);
   }
 
-  /** How much of it. */
+  /** The part of the range to read. */
   enum Scope {
     /** One key. */
     KEY(""),
@@ -32,7 +34,10 @@ record KeyRange(String path, Scope scope) {
     /** All keys with the prefix, and their values. */
     TREE("&recurse");
 
-    /** The parameter for it, which follows others in a URL. */
+    /**
+     * The URL parameter that selects this scope. It begins with an ampersand, so it cannot be
+     * first.
+     */
     final String parameter;
 
     Scope(String parameter) {

@@ -15,24 +15,26 @@ import java.util.stream.Stream;
 /**
  * The layout of the keys: {@code root/queue/kind.id} and {@code root/cell}.
  *
- * <p>Other keys begin with a dot, which the core escapes in users' names, so they cannot collide.
+ * <p>Internal keys begin with a dot. The core escapes dots in users' names, so the two cannot
+ * collide.
  *
- * <p>The core escapes names as {@code %XX}, and they are stored like that. All agents accept these
- * keys in transactions, except that newer ones refuse a key whose decoded form has a blank or two
- * dots in a row. So a segment like that is stored with commas, {@code nightly,20report}, whatever
- * the agent accepts: clients agree on a queue without knowing each other's agents. Names contain no
- * comma, so there are no collisions.
+ * <p>The core escapes names as {@code %XX}, and they are stored in that form. All agents accept
+ * these keys in transactions, except that newer agents refuse a key whose decoded form has a space
+ * or two dots in a row. Such a segment is therefore stored with commas instead of percent signs, as
+ * in {@code nightly,20report}. This happens regardless of what the agent accepts, so that clients
+ * agree on a queue without knowing each other's agents. Escaped names contain no commas, so there
+ * are no collisions.
  *
- * <p>Clients of the first version know such a segment only with percent signs, its <i>old key</i>.
- * While the agent accepts old keys, each entry has a <i>copy</i> there, which the same transaction
- * creates and deletes, so both have the same index: old and new clients see the same order. New
- * clients ignore copies, and respect the other entries there, which belong to old clients. For
- * cells see {@link StoredCell}.
+ * <p>Clients of Tenure's first version store such a segment with percent signs. That form is called
+ * the <i>old key</i>. While the agent accepts old keys, each entry has a <i>copy</i> under its old
+ * key. One transaction creates or deletes both, so they have the same index, and old and new
+ * clients see the same order. New clients ignore copies, but respect the other entries under old
+ * keys, which belong to old clients. {@link StoredCell} explains how cells are stored.
  */
 final class Keys {
   private static final Pattern ROOT = Pattern.compile("[A-Za-z0-9_-]+(/[A-Za-z0-9_-]+)*");
 
-  /** Before the session in the locator of an entry that has only an old key. */
+  /** Precedes the session id in the locator of an entry that exists only under an old key. */
   static final String OLD = "old ";
 
   private final String root;
@@ -45,7 +47,7 @@ final class Keys {
     return ROOT.matcher(root).matches();
   }
 
-  /** Whether the path has an old key besides its own. */
+  /** Returns whether old clients store this path under a different key. */
   static boolean hasOldKey(String path) {
     return path.contains("%20") || path.contains("%2E%2E");
   }
@@ -60,7 +62,7 @@ final class Keys {
             : path);
   }
 
-  /** The segment as the core escapes it. */
+  /** Converts a stored segment back to the form in which the core escapes it. */
   static String escaped(String segment) {
     return segment.replace(',', '%');
   }
@@ -72,14 +74,19 @@ final class Keys {
     return key(queue.path()) + "/";
   }
 
-  /** The prefix of the entries of old clients, if it is another one. */
+  /**
+   * Returns the prefix under which old clients store a queue's entries, or empty if it is the same
+   * as the current prefix.
+   */
   Optional<String> oldQueue(QueueName queue) {
     return hasOldKey(queue.path())
         ? Optional.of(root + "/" + queue.path() + "/")
         : Optional.empty();
   }
 
-  /** The prefix of a queue's entries, and that of old clients if it is another one. */
+  /**
+   * Returns the prefix of a queue's entries, followed by the prefix of old clients if it differs.
+   */
   List<String> prefixes(QueueName queue) {
     return Stream.concat(Stream.of(queue(queue)), oldQueue(queue).stream()).toList();
   }
@@ -100,7 +107,7 @@ final class Keys {
         + new EntryName(entry.kind(), entry.id());
   }
 
-  /** The old key of an entry, if it is another one. */
+  /** Returns the old key of an entry, or empty if it is the same as the current key. */
   Optional<String> copy(QueueName queue, String kind, String id) {
     return oldQueue(queue).map(prefix -> prefix + new EntryName(kind, id));
   }
@@ -119,7 +126,7 @@ final class Keys {
     return key(path);
   }
 
-  /** The key in which old clients have a cell; the same for most. */
+  /** Returns the key under which old clients store a cell. For most cells it is the current key. */
   String oldCell(String path) {
     return root + "/" + path;
   }
@@ -134,7 +141,7 @@ final class Keys {
     return root + "/.witness/" + session;
   }
 
-  /** A key that is never written. */
+  /** Returns a key that is never written. Reading it yields the index of the whole store. */
   String neverWritten() {
     return root + "/.nowhere";
   }
@@ -167,7 +174,9 @@ final class Keys {
     return key.substring(0, key.lastIndexOf('/') + 1);
   }
 
-  /** In a URL the percent sign is escaped once more, since the agent decodes the path. */
+  /**
+   * Returns the URL path of a key. Percent signs are escaped again, because the agent decodes it.
+   */
   static String url(String key) {
     return "/v1/kv/" + key.replace("%", "%25");
   }

@@ -7,18 +7,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Reads a prefix whose content is too large for one answer: first the names, and then only the
- * entries, since there may be foreign keys.
+ * Reads a prefix whose content is too large for one answer. It first reads the names, and then the
+ * values of the entries only, because the prefix may also contain other applications' keys.
  *
- * <p>One request reads many entries, and is sent after the answer to the last one. With a request
- * for each entry, all others of the client would wait for thousands.
+ * <p>Each request reads many entries, and is sent only after the previous request was answered.
+ * With one request per entry, the client's other requests would wait behind thousands of reads.
  */
 final class LargeTree {
   /**
-   * For what is read again after each change. A request takes about 2 ms, so this uses a tenth of a
-   * processor, as {@link Feed} does.
+   * Delays the requests of a watch, which reads the prefix again after each change. A request takes
+   * about 2 ms, so the watch uses a tenth of a CPU, as {@link Feed} does.
    */
-  static final Executor SLOWLY =
+  static final Executor THROTTLED =
       CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS, Runnable::run);
 
   private final Agent agent;
@@ -28,7 +28,7 @@ final class LargeTree {
   /**
    * Prepares a read.
    *
-   * @param next sends each further request
+   * @param next the executor that sends each request after the first
    */
   LargeTree(Agent agent, String what, Executor next) {
     this.agent = agent;

@@ -28,15 +28,16 @@ import org.apache.http.client.methods.HttpRequestBase;
 import org.apache.http.util.EntityUtils;
 
 /**
- * The connections of an application's consul-api client.
+ * Sends requests through an application's consul-api client.
  *
- * <p>It has no timeouts of ours, and a request that was sent cannot be cancelled. So each request
- * has a thread of its own, which remains until the client returns, while the caller gives up in
- * time. The interrupt ends only the wait for a free connection. If too many remain, further
- * requests are not sent: each of them occupies one of the application's connections.
+ * <p>That client ignores Tenure's timeouts, and cannot cancel a request that it has sent. Each
+ * request therefore runs on its own thread, which stays blocked until the client returns, while the
+ * caller gives up after its timeout. Interrupting the thread ends only the wait for a free
+ * connection. If too many requests are unanswered, further requests are not sent, because each
+ * request occupies one of the application's connections.
  */
 final class LentHttp implements Http {
-  static final int MOST_UNANSWERED = 32;
+  static final int MAX_UNANSWERED = 32;
 
   private final ConsulRawClient client;
   private final ThreadPoolExecutor threads;
@@ -46,7 +47,7 @@ final class LentHttp implements Http {
     this.threads =
         new ThreadPoolExecutor(
             0,
-            MOST_UNANSWERED,
+            MAX_UNANSWERED,
             Pool.IDLE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
@@ -61,7 +62,7 @@ final class LentHttp implements Http {
       threads.execute(answer);
       HttpResponse response =
           answer.get(request.getConfig().getSocketTimeout(), TimeUnit.MILLISECONDS);
-      if (response.getContent().length() > MOST_BYTES) {
+      if (response.getContent().length() > MAX_BYTES) {
         throw new TooLargeException();
       }
       Long index = response.getConsulIndex();
@@ -72,7 +73,7 @@ final class LentHttp implements Http {
           index == null ? OptionalLong.empty() : OptionalLong.of(index));
     } catch (RejectedExecutionException e) {
       throw new ConnectException(
-          "the application's Consul client has not answered " + MOST_UNANSWERED + " requests");
+          "the application's Consul client has not answered " + MAX_UNANSWERED + " requests");
     } catch (TimeoutException | CancellationException e) {
       answer.cancel(true);
       throw new SocketTimeoutException("the application's Consul client has not answered");
@@ -87,7 +88,9 @@ final class LentHttp implements Http {
     }
   }
 
-  /** The client accepts no header but the token's. */
+  /**
+   * Sends the namespace as a URL parameter, because consul-api supports no header but the token.
+   */
   private HttpResponse exchange(HttpRequestBase request) throws IOException {
     String endpoint = request.getRequestLine().getUri();
     String namespace = header(request, "X-Consul-Namespace");
@@ -110,7 +113,7 @@ final class LentHttp implements Http {
     return header == null ? "" : header.getValue();
   }
 
-  /** Its connections are the application's. */
+  /** Does nothing, because the application manages its own connections. */
   @Override
   public void closeIdle() {}
 

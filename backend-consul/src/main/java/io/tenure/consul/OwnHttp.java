@@ -25,7 +25,7 @@ import org.apache.http.impl.conn.PoolingHttpClientConnectionManager;
 import org.apache.http.protocol.HttpContext;
 import org.jspecify.annotations.Nullable;
 
-/** Connections of our own, which are created on demand. */
+/** Sends requests through the backend's own connections, which it opens on demand. */
 final class OwnHttp implements Http {
   private static final int BUFFER_BYTES = 8 * 1024;
   private static final int STALE_MILLIS = 1_000;
@@ -44,7 +44,7 @@ final class OwnHttp implements Http {
             .register("http", PlainConnectionSocketFactory.getSocketFactory())
             .register("https", tls(settings))
             .build();
-    // The default connections log all headers at DEBUG, including the token.
+    // HttpClient's default connections log all headers at DEBUG level, including the token.
     PoolingHttpClientConnectionManager connections =
         new PoolingHttpClientConnectionManager(
             schemes,
@@ -65,7 +65,8 @@ final class OwnHttp implements Http {
           Socket socket, String host, int port, @Nullable HttpContext context) throws IOException {
         return settings.tls().isEmpty()
             ? super.createLayeredSocket(socket, host, port, context)
-            : new SSLConnectionSocketFactory(Settings.ask(settings.tls().get(), "TLS context"))
+            : new SSLConnectionSocketFactory(
+                    Settings.callSupplier(settings.tls().get(), "TLS context"))
                 .createLayeredSocket(socket, host, port, context);
       }
     };
@@ -89,7 +90,7 @@ final class OwnHttp implements Http {
 
   @Override
   public Reply send(URI agent, HttpRequestBase request) throws IOException {
-    // Closing it returns the connection to the pool if the answer was read completely.
+    // Closing the response returns the connection to the pool if the body was read completely.
     try (CloseableHttpResponse response = client.execute(URIUtils.extractHost(agent), request)) {
       return new Reply(
           agent, response.getStatusLine().getStatusCode(), body(response), index(response));
@@ -101,8 +102,8 @@ final class OwnHttp implements Http {
     if (entity == null) {
       return "";
     }
-    byte[] body = entity.getContent().readNBytes(MOST_BYTES + 1);
-    if (body.length > MOST_BYTES) {
+    byte[] body = entity.getContent().readNBytes(MAX_BYTES + 1);
+    if (body.length > MAX_BYTES) {
       throw new TooLargeException();
     }
     return new String(body, StandardCharsets.UTF_8);

@@ -7,11 +7,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A key and its value in Consul's JSON.
  *
- * @param value in Base64; null if it is empty or was not requested
+ * @param value the value in Base64, or null if it is empty or was not requested
  * @param session the session that holds the key
- * @param createIndex the raft index of its creation, which is unique
- * @param modifyIndex the raft index of its last write
- * @param flags an unsigned number, which foreign keys use in full; null if it was not requested
+ * @param createIndex the Raft index of the key's creation, which is unique
+ * @param modifyIndex the Raft index of the key's last write
+ * @param flags an unsigned 64-bit number, or null if it was not requested. It is kept as text,
+ *     because other applications' keys may use all 64 bits
  */
 record Pair(
     String key,

@@ -16,7 +16,7 @@ import org.apache.http.client.methods.HttpRequestBase;
  * Threads and connections that are reserved for one kind of request. They are created on demand.
  */
 final class Pool implements AutoCloseable {
-  /** The size of a pool in which no task waits for another one. */
+  /** The size of a pool that starts a thread for every task, so that tasks never queue. */
   static final int UNLIMITED = Integer.MAX_VALUE;
 
   static final int IDLE_SECONDS = 5;
@@ -29,9 +29,9 @@ final class Pool implements AutoCloseable {
   private final Http http;
 
   /**
-   * Starts no thread yet.
+   * Creates a pool without starting a thread.
    *
-   * @param size the number of threads and connections; further tasks wait for a free one
+   * @param size the maximum number of threads and connections. Further tasks wait for a free thread
    */
   Pool(Settings settings, String job, int size) {
     this.http = settings.connections(job, size);
@@ -43,14 +43,15 @@ final class Pool implements AutoCloseable {
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             queue,
-            worker -> factory.newThread(() -> live(worker)),
-            (task, busy) -> keep(task));
+            worker -> factory.newThread(() -> runWorker(worker)),
+            (task, busy) -> enqueue(task));
   }
 
   /**
-   * Offers a task only to an idle thread, so that the pool starts another one only if there is
-   * none. With a plain queue each task would start a thread up to the limit, and then use the one
-   * that was idle for the longest time.
+   * A queue that accepts a task only if an idle thread takes it at once, so that the pool starts a
+   * new thread only when all threads are busy. With a plain queue, each task would start a thread
+   * until the limit is reached, and later tasks would use the thread that had been idle the
+   * longest.
    */
   private static final class IdleFirstQueue extends LinkedTransferQueue<Runnable> {
     private static final long serialVersionUID = 1L;
@@ -60,13 +61,13 @@ final class Pool implements AutoCloseable {
       return tryTransfer(task);
     }
 
-    void keep(Runnable task) {
+    void enqueue(Runnable task) {
       super.offer(task);
     }
   }
 
-  /** The life of a thread: it ends after an idle time, and its connection with it. */
-  private void live(Runnable worker) {
+  /** Runs a worker until it ends from being idle, and then closes the idle connections. */
+  private void runWorker(Runnable worker) {
     try {
       worker.run();
     } finally {
@@ -88,18 +89,18 @@ final class Pool implements AutoCloseable {
       if (threads.getPoolSize() == 0 || threads.getMaximumPoolSize() == UNLIMITED) {
         throw new StoreException(Outcome.NOT_DONE, "no thread could be started", e);
       }
-      queue.keep(task);
+      queue.enqueue(task);
     }
   }
 
-  /** Keeps a task for the next free thread, since all are busy. */
-  private void keep(Runnable task) {
+  /** Queues a task for the next free thread, because all threads are busy. */
+  private void enqueue(Runnable task) {
     if (threads.isShutdown()) {
       throw new RejectedExecutionException("the pool was closed");
     }
-    queue.keep(task);
+    queue.enqueue(task);
     if (threads.getPoolSize() == 0) {
-      // They have all ended meanwhile. The next one runs everything that was kept.
+      // All threads have ended in the meantime. This starts a thread that runs the queued tasks.
       threads.execute(() -> {});
     }
   }
@@ -109,8 +110,8 @@ final class Pool implements AutoCloseable {
   }
 
   /**
-   * Sets whether idle threads and their connections are kept, since new ones may not be available
-   * later.
+   * Sets whether idle threads and their connections stay open. Keeping them matters because the
+   * pool may be unable to get new threads or connections later.
    */
   void keepIdle(boolean on) {
     threads.setCorePoolSize(on ? threads.getMaximumPoolSize() : 0);

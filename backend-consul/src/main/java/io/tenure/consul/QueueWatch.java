@@ -18,7 +18,7 @@ final class QueueWatch implements Follower, Subscription {
   private final Detail detail;
   private final Consumer<QueueView> onView;
   private final Consumer<Throwable> onEnd;
-  private final AtomicBoolean over = new AtomicBoolean();
+  private final AtomicBoolean ended = new AtomicBoolean();
   private volatile Optional<List<Pair>> seen = Optional.empty();
 
   QueueWatch(
@@ -34,7 +34,7 @@ final class QueueWatch implements Follower, Subscription {
     this.onEnd = onEnd;
   }
 
-  /** With the entries that have only an old key, if the queue has such keys. */
+  /** If the queue has an old key, the range also covers the entries of old clients. */
   @Override
   public KeyRange range() {
     return keys.oldQueue(queue)
@@ -56,16 +56,16 @@ final class QueueWatch implements Follower, Subscription {
   }
 
   @Override
-  public boolean see(Snapshot now) {
+  public boolean onSnapshot(Snapshot now) {
     Optional<List<Pair>> entries = Optional.of(entries(now));
     if (!seen.equals(entries)) {
       seen = entries;
-      show(Queues.view(keys, queue, now, detail));
+      deliver(Queues.view(keys, queue, now, detail));
     }
-    return !over.get();
+    return !ended.get();
   }
 
-  private void show(QueueView view) {
+  private void deliver(QueueView view) {
     try {
       onView.accept(view);
     } catch (RuntimeException e) {
@@ -84,19 +84,19 @@ final class QueueWatch implements Follower, Subscription {
 
   @Override
   public void fail(StoreException e) {
-    if (over.compareAndSet(false, true)) {
+    if (ended.compareAndSet(false, true)) {
       onEnd.accept(e);
     }
   }
 
   @Override
   public boolean isOver() {
-    return over.get();
+    return ended.get();
   }
 
-  /** The query continues until the servers answer it; see {@link Feed}. */
+  /** The blocking query keeps running until the servers answer it. {@link Feed} explains why. */
   @Override
   public void close() {
-    over.set(true);
+    ended.set(true);
   }
 }

@@ -38,7 +38,8 @@ final class Queues {
     if (old.isEmpty()) {
       return agent.read(what, range);
     }
-    // Both at the same time: whoever was ahead of a known entry is in one of them, or has left.
+    // The two prefixes are read concurrently, not atomically. That is safe, because any entry that
+    // was ahead of a known entry is either in one of the two answers or has left the queue.
     return agent
         .escapedKeys()
         .withOldKeys(
@@ -50,7 +51,7 @@ final class Queues {
                     : agent.read(what, range));
   }
 
-  /** Lists the queues that have keys with entries' names. */
+  /** Lists the queues of a directory that contain at least one key that is named like an entry. */
   CompletableFuture<List<String>> list(String directory) {
     List<String> parents = keys.directories(directory);
     KeyRange range = new KeyRange(parents.get(parents.size() - 1), KeyRange.Scope.NAMES);
@@ -68,7 +69,9 @@ final class Queues {
                     .toList());
   }
 
-  /** Overwrites or deletes an entry of any session, which still holds its key. */
+  /**
+   * Overwrites or deletes an entry of any session. An overwritten key stays held by its session.
+   */
   CompletableFuture<Boolean> change(Entry entry, Optional<byte[]> payload) {
     String what = "change " + entry;
     String key = keys.entry(entry);

@@ -9,12 +9,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Detects that the store lost history: a snapshot was restored, or the cluster was replaced.
+ * Detects that the store lost history, because a snapshot was restored or the cluster was replaced.
  *
- * <p>Consul's indexes are the fencing tokens, and a snapshot may restore deleted entries of live
- * sessions, so all older sessions have to end. The index of all keys is read through a key that is
- * never written. It does not decrease otherwise, unlike the index of a prefix, which ignores old
- * deletions. Thread-safe.
+ * <p>Consul's indexes are the fencing tokens, and a snapshot may bring back deleted entries of live
+ * sessions, so all older sessions have to end. This class gets the index of the whole store by
+ * reading a key that is never written. That index decreases only when history is lost, unlike the
+ * index of a prefix, which ignores old deletions. An <i>epoch</i> is the time between two losses of
+ * history. This class is thread-safe.
  */
 final class RegressionDetector {
   private static final ClientLog log = ClientLog.of(RegressionDetector.class);
@@ -26,26 +27,27 @@ final class RegressionDetector {
 
   private final Agent agent;
   private final KeyRange neverWritten;
-  private final AtomicBoolean looking = new AtomicBoolean();
+  private final AtomicBoolean checkPending = new AtomicBoolean();
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
-  private long newest;
+  private long highestIndex;
 
   @GuardedBy("lock")
   private CompletableFuture<String> epoch = new CompletableFuture<>();
 
   /**
-   * The known state of the store when a request was sent.
+   * What the client knew about the store when it sent a request.
    *
-   * @param epoch the store's epoch at that time; completes with the evidence when it has ended
-   * @param index the store's index
+   * @param epoch the epoch at that time. It completes with a description of the loss when the store
+   *     loses history
+   * @param index the highest index that the client had seen
    */
   record Mark(CompletableFuture<String> epoch, long index) {
 
-    /** Completes when the store has lost history since then. */
+    /** Returns a future that completes when the store loses history after this mark. */
     CompletableFuture<StoreException> regressed() {
-      // On another thread, since an epoch ends under the lock.
+      // The callback runs on another thread, because the epoch is completed under the lock.
       return epoch.thenApplyAsync(RegressionDetector::regression);
     }
   }
@@ -62,19 +64,19 @@ final class RegressionDetector {
   Mark mark() {
     lock.lock();
     try {
-      return new Mark(epoch, newest);
+      return new Mark(epoch, highestIndex);
     } finally {
       lock.unlock();
     }
   }
 
   /** Reads the store's index, unless a read is pending. Failures are ignored. */
-  void look() {
-    if (looking.compareAndSet(false, true)) {
-      ask()
+  void checkInBackground() {
+    if (checkPending.compareAndSet(false, true)) {
+      checkIndex()
           .whenComplete(
               (done, error) -> {
-                looking.set(false);
+                checkPending.set(false);
                 if (error != null) {
                   log.debug("the store's index could not be read", error);
                 }
@@ -82,35 +84,37 @@ final class RegressionDetector {
     }
   }
 
-  /** Reads the store's index; completes when it has been processed. */
-  CompletableFuture<Void> ask() {
+  /** Reads the store's index. The future completes after the index has been checked. */
+  CompletableFuture<Void> checkIndex() {
     Mark sentAt = mark();
     return agent
         .read("read the store's index", neverWritten)
         .thenAccept(
             now -> {
-              // If the key exists, the answer has the index of that key.
+              // If someone has created the key, the answer has that key's index and is useless.
               if (now.pairs().isEmpty()) {
                 answered(sentAt, now.index());
               }
             });
   }
 
-  /** Processes the index of all keys, from a linearizable read that was sent at the mark. */
+  /** Checks the store's index, as returned by a linearizable read that was sent at the mark. */
   void answered(Mark sentAt, long index) {
     if (index < sentAt.index) {
       onRegression(sentAt, index, "from index " + sentAt.index + " to " + index);
     } else {
       lock.lock();
       try {
-        newest = sentAt.epoch == epoch ? Math.max(newest, index) : newest;
+        highestIndex = sentAt.epoch == epoch ? Math.max(highestIndex, index) : highestIndex;
       } finally {
         lock.unlock();
       }
     }
   }
 
-  /** Processes the loss of a write at an index, found by a read that was sent at the mark. */
+  /**
+   * Ends the epoch because a read, sent at the mark, found that an acknowledged write is missing.
+   */
   void onWriteLost(Mark sentAt, long written) {
     onRegression(
         sentAt,
@@ -123,7 +127,7 @@ final class RegressionDetector {
     try {
       if (sentAt.epoch == epoch) {
         epoch = new CompletableFuture<>();
-        newest = index;
+        highestIndex = index;
         sentAt.epoch.complete(
             "Consul went back in time, "
                 + how
@@ -143,9 +147,9 @@ final class RegressionDetector {
   }
 
   /**
-   * Checks that an earlier state is still valid.
+   * Checks that the epoch of a mark has not ended.
    *
-   * @throws StoreException if the store has lost history since then
+   * @throws StoreException if the store has lost history since the mark
    */
   static void requireSameEpoch(Mark since) {
     if (since.epoch.isDone()) {

@@ -12,13 +12,15 @@ import java.util.OptionalLong;
  * @param index the index for the next blocking query; only reads have it
  */
 record Reply(URI agent, int status, String body, OptionalLong index) {
-  private static final int SHOWN = 200;
+  private static final int MAX_SHOWN_CHARS = 200;
 
   boolean isOk() {
     return status == 200;
   }
 
-  /** For messages: the agent, the status, and the beginning of the body. */
+  /**
+   * Describes the reply for error messages, with the agent, the status and the start of the body.
+   */
   @Override
   public String toString() {
     return agent + " answered " + status + " " + printable(body);
@@ -26,8 +28,8 @@ record Reply(URI agent, int status, String body, OptionalLong index) {
 
   /** The beginning of a text from the store, without control characters. */
   static String printable(String text) {
-    String start = text.substring(0, Math.min(text.length(), SHOWN));
+    String start = text.substring(0, Math.min(text.length(), MAX_SHOWN_CHARS));
     return start.replaceAll("[\\s\\p{Cntrl}\\p{Cf}]+", " ").strip()
-        + (text.length() > SHOWN ? "..." : "");
+        + (text.length() > MAX_SHOWN_CHARS ? "..." : "");
   }
 }

@@ -9,21 +9,25 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node that sessions belong to: one for each root, since Consul grants permissions for sessions
- * by node.
+ * The catalog node that sessions belong to. Each root has its own node, because Consul grants
+ * session permissions by node.
  *
- * <p>When Consul removes a node it ends the node's sessions before their TTL: a client agent is
- * removed when it leaves, a server some seconds after it has failed. Heartbeats could not prove a
- * validity then. This node runs no agent and has no checks, so only an operator can remove it.
+ * <p>When Consul removes a node, it ends the node's sessions before their TTL has passed. It
+ * removes a client agent's node when the agent leaves, and a server's node some seconds after the
+ * server has failed. On such a node, a heartbeat could not guarantee any validity. This node runs
+ * no agent and has no checks, so only an operator can remove it.
  */
 final class SessionNode {
-  /** Named as in Consul's JSON. The address is required but never used. */
+  /** The fields are named as in Consul's JSON. Consul requires the address, but never uses it. */
   private record Registration(
       @Nullable String datacenter, String node, String address, Map<String, String> nodeMeta) {}
 
   private SessionNode() {}
 
-  /** Returns the name of a root's node. Consul ignores the case of node names. */
+  /**
+   * Returns the name of a root's node. Capital letters are marked with a plus sign, because Consul
+   * ignores the case of node names.
+   */
   static String of(String root) {
     return root.replace('/', '.').replaceAll("[A-Z]", "+$0") + "-sessions";
   }

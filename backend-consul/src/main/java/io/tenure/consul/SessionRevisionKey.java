@@ -11,18 +11,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A key that is written with every change of a session's entries.
+ * A key that is written with every change of a session's entries, in order to detect lost writes.
  *
- * <p>A lower index reveals that the store lost history, see {@link RegressionDetector}, but only
- * until others have written enough. Only the session writes this key: if its index is older than
- * the newest answered change, that change was lost. The key is deleted with the session.
- * Thread-safe.
+ * <p>A lower store index reveals lost history (see {@link RegressionDetector}), but only until
+ * other clients' writes have raised the index again. This key has no such gap, because only its
+ * session writes it: if the key's index is lower than the index of the last acknowledged change,
+ * that change was lost. Consul deletes the key with the session. This class is thread-safe.
  */
 final class SessionRevisionKey {
   private static final ClientLog log = ClientLog.of(SessionRevisionKey.class);
 
   private final Agent agent;
-  private final RegressionDetector age;
+  private final RegressionDetector regressions;
   private final String session;
   private final KeyRange range;
 
@@ -31,17 +31,17 @@ final class SessionRevisionKey {
 
   private final RemovedHeads removedHeads = new RemovedHeads();
 
-  /** The index of the newest change that was answered; zero if there is none. */
+  /** The index of the last acknowledged change, or zero before the first change. */
   private final AtomicLong newest = new AtomicLong();
 
-  SessionRevisionKey(Agent agent, Keys keys, RegressionDetector age, String session) {
+  SessionRevisionKey(Agent agent, Keys keys, RegressionDetector regressions, String session) {
     this.agent = agent;
-    this.age = age;
+    this.regressions = regressions;
     this.session = session;
     this.range = new KeyRange(keys.revisionKey(session), KeyRange.Scope.KEY);
   }
 
-  /** Sends a change of entries. The result does not contain this key. */
+  /** Sends a change of entries together with a write of this key, which the result leaves out. */
   CompletableFuture<Result> send(Transaction change, String what) {
     String heads = removedHeads.with(change.heads());
     String content = changes.incrementAndGet() + " " + heads;
@@ -53,11 +53,11 @@ final class SessionRevisionKey {
               if (result.failure() == null) {
                 removedHeads.applied(heads);
               }
-              return take(result);
+              return recordAndStripRevision(result);
             });
   }
 
-  private Result take(Result result) {
+  private Result recordAndStripRevision(Result result) {
     List<Pair> others = result.pairs().stream().filter(pair -> !isThis(pair)).toList();
     result.pairs().stream()
         .filter(this::isThis)
@@ -70,25 +70,25 @@ final class SessionRevisionKey {
   }
 
   /**
-   * Checks that the newest change still exists. Failures are ignored.
+   * Checks in the background that the last acknowledged change still exists, and ignores failures.
    *
    * @return false if there is no change to check
    */
-  boolean look() {
+  boolean checkInBackground() {
     long written = newest.get();
     if (written == 0) {
       return false;
     }
-    Mark sentAt = age.mark();
+    Mark sentAt = regressions.mark();
     agent
         .read("read the newest revision of " + session, range)
         .thenCompose(now -> isWriteLost(now, written))
         .whenComplete(
             (isWriteLost, error) -> {
               if (error != null) {
-                log.debug("it is unknown whether the store lost history", error);
+                log.debug("cannot check whether Consul lost history", error);
               } else if (isWriteLost) {
-                age.onWriteLost(sentAt, written);
+                regressions.onWriteLost(sentAt, written);
               }
             });
     return true;

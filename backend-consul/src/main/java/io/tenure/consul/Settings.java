@@ -18,14 +18,15 @@ import org.apache.http.impl.client.HttpClientBuilder;
 /**
  * The settings of a backend.
  *
- * @param addresses the agents', at least one
- * @param token called for each request; an empty one is not sent
- * @param tls called for each new connection; empty for the JVM's trust store
+ * @param addresses the addresses of the agents, at least one
+ * @param token supplies the ACL token for each request. An empty token is not sent
+ * @param tls supplies the TLS context for each new connection, or is empty for the JVM's trust
+ *     store
  * @param http customizes the HTTP clients
- * @param shortestTtl the servers' session_ttl_min
- * @param longestWait the longest duration of a blocking query
- * @param threads the thread factory for each job
- * @param lent creates connections of the application's client, if that is used
+ * @param minTtl the servers' session_ttl_min
+ * @param maxWait the maximum duration of a blocking query
+ * @param threads returns the thread factory for each pool
+ * @param lent wraps the application's client, or is empty if the backend opens its own connections
  */
 record Settings(
     List<URI> addresses,
@@ -35,11 +36,13 @@ record Settings(
     Optional<String> datacenter,
     Optional<String> namespace,
     Consumer<HttpClientBuilder> http,
-    Duration shortestTtl,
-    Duration longestWait,
+    Duration minTtl,
+    Duration maxWait,
     Function<String, ThreadFactory> threads,
     Optional<Function<ThreadFactory, Http>> lent) {
-  /** The application needs its connections too. */
+  /**
+   * The limit is low on the application's client, because the application needs connections too.
+   */
   private static final int DEDICATED_QUERIES_ON_LENT = 2;
 
   /** Creates the connections for a kind of request. */
@@ -48,19 +51,19 @@ record Settings(
         .orElseGet(() -> new OwnHttp(this, size));
   }
 
-  /** How many waits may have a separate query. */
+  /** Returns how many watches may have a dedicated query. */
   int dedicatedQueries() {
     return lent.isPresent() ? DEDICATED_QUERIES_ON_LENT : ConnectionBudget.MAX_DEDICATED_QUERIES;
   }
 
-  /** The record's default text would contain the token's supplier. */
+  /** Leaves out the token's supplier, which the record's default text would print. */
   @Override
   public String toString() {
     return addresses + " " + root;
   }
 
   /** Calls a user's supplier. */
-  static <T> T ask(Supplier<T> source, String what) {
+  static <T> T callSupplier(Supplier<T> source, String what) {
     try {
       return requireNonNull(source.get(), what);
     } catch (RuntimeException e) {

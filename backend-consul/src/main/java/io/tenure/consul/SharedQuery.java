@@ -9,11 +9,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Followers that share one query.
+ * One blocking query that several followers share.
  *
- * <p>The query only shows which followers may be affected; these are then read separately, and so
- * is each new follower. Consul omits keys that the token may not read, so a missing name proves
- * nothing. Thread-safe.
+ * <p>The query only shows which followers may be affected by a change. Each of those followers, and
+ * each new follower, then reads its own range with a separate request. That read is necessary
+ * because Consul omits keys that the token may not read, so a key that is missing from the shared
+ * result may still exist. This class is thread-safe.
  */
 final class SharedQuery implements Feed.Reader {
   private final Agent agent;
@@ -47,17 +48,17 @@ final class SharedQuery implements Feed.Reader {
     } finally {
       lock.unlock();
     }
-    member.look();
+    member.refresh();
     return start;
   }
 
   @Override
-  public boolean see(Snapshot now) {
+  public boolean onSnapshot(Snapshot now) {
     for (Member member : members()) {
       if (member.follower.isOver()) {
         leave(member);
       } else if (member.follower.isAffectedBy(now)) {
-        member.look();
+        member.refresh();
       }
     }
     lock.lock();
@@ -101,34 +102,34 @@ final class SharedQuery implements Feed.Reader {
     }
   }
 
-  /** A follower that is read separately; several triggers during a read cause one more read. */
+  /** Reads the range of one follower. Any number of triggers during a read cause one more read. */
   private final class Member {
     private final Follower follower;
-    private final AtomicInteger reasons = new AtomicInteger();
+    private final AtomicInteger triggers = new AtomicInteger();
 
     Member(Follower follower) {
       this.follower = follower;
     }
 
-    void look() {
-      if (reasons.getAndIncrement() == 0) {
+    void refresh() {
+      if (triggers.getAndIncrement() == 0) {
         read();
       }
     }
 
     private void read() {
-      int answered = reasons.get();
+      int answered = triggers.get();
       agent
           .read(what, follower.range())
-          .thenApply(now -> !follower.isOver() && follower.see(now))
+          .thenApply(now -> !follower.isOver() && follower.onSnapshot(now))
           .whenComplete(
-              (isOn, error) -> {
+              (keepFollowing, error) -> {
                 if (error != null) {
                   fail(ErrorMapper.lost(ErrorMapper.Request.READ, what, error));
                 }
-                if (error != null || !isOn) {
+                if (error != null || !keepFollowing) {
                   leave(this);
-                } else if (reasons.addAndGet(-answered) > 0) {
+                } else if (triggers.addAndGet(-answered) > 0) {
                   read();
                 }
               });

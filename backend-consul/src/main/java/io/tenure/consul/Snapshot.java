@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 /**
  * The content of a key or prefix at one moment.
  *
- * @param byKey the keys; only the names if only those were requested
- * @param index the store's index of the answer
+ * @param byKey the keys and their values. The values are missing if only names were requested
+ * @param index the index that Consul returned with the answer
  */
 record Snapshot(Map<String, Pair> byKey, long index) {
   Snapshot(List<Pair> pairs, long index) {
@@ -51,18 +51,21 @@ record Snapshot(Map<String, Pair> byKey, long index) {
     return new Snapshot(pairs, index);
   }
 
-  /** The answer to a transaction, which has no index: the newest of these keys has one. */
+  /**
+   * Wraps the answer to a transaction. Such an answer has no index, so the snapshot uses the
+   * highest index among the keys.
+   */
   static Snapshot of(List<Pair> pairs) {
     return new Snapshot(pairs, pairs.stream().mapToLong(Pair::modifyIndex).max().orElse(1));
   }
 
-  /** The part that is in a range. */
+  /** Returns the keys of this snapshot that lie in a range. */
   Snapshot within(KeyRange range) {
     return new Snapshot(
         pairs().stream().filter(pair -> range.contains(pair.key())).toList(), index);
   }
 
-  /** Adds what was read elsewhere at the same time. */
+  /** Merges this snapshot with a snapshot of another range that was read at the same time. */
   Snapshot with(Snapshot other) {
     return new Snapshot(
         Stream.concat(pairs().stream(), other.pairs().stream()).toList(),

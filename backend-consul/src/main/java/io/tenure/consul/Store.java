@@ -46,7 +46,7 @@ final class Store implements StoreConnection {
       Agent agent,
       Keys keys,
       Queues queues,
-      RegressionDetector age,
+      RegressionDetector regressions,
       Cells cells,
       Followers followers) {}
 
@@ -64,7 +64,8 @@ final class Store implements StoreConnection {
     this.settings = settings;
     this.candidate = spec.candidate();
     this.node = SessionNode.of(settings.root());
-    // Consul's TTLs have milliseconds, and a longer TTL in the client would be unsafe.
+    // Consul's TTLs have millisecond precision. The client rounds down too, because assuming a
+    // longer TTL than Consul's would be unsafe.
     this.ttl = Duration.ofMillis(spec.ttl().toMillis());
     Agent agent = new Agent(settings, spec.requestTimeout());
     Keys keys = new Keys(settings.root());
@@ -80,7 +81,7 @@ final class Store implements StoreConnection {
 
   @Override
   public CompletableFuture<StoreSession> openSession() {
-    Mark openedAt = parts.age().mark();
+    Mark openedAt = parts.regressions().mark();
     return create()
         .thenCompose(
             reply ->
@@ -91,7 +92,7 @@ final class Store implements StoreConnection {
         .thenApply(
             reply -> {
               if (ErrorMapper.hasTooManyConnections(reply)) {
-                // Retrying would take the connections of those that have a session.
+                // A retry would take connections away from clients that already have a session.
                 throw new StoreException(
                     Outcome.REFUSED, "cannot " + OPEN + ": " + reply + ErrorMapper.hint(reply));
               }
@@ -112,14 +113,15 @@ final class Store implements StoreConnection {
 
   private ConsulSession opened(Mark openedAt, String id) {
     ConsulSession session = new ConsulSession(parts, openedAt, id, ttl);
-    keep(session, true);
-    session.closed().whenComplete((done, error) -> keep(session, false));
-    // Reserves a connection for renewals before waits can use the last one, and reads the index.
+    setSessionOpen(session, true);
+    session.closed().whenComplete((done, error) -> setSessionOpen(session, false));
+    // An immediate heartbeat reserves a connection for renewals before watches can take the last
+    // connection. It also reads the store's index.
     session.heartbeat();
     return session;
   }
 
-  private synchronized void keep(ConsulSession session, boolean open) {
+  private synchronized void setSessionOpen(ConsulSession session, boolean open) {
     if (open) {
       sessions.add(session);
     } else {
@@ -162,8 +164,9 @@ final class Store implements StoreConnection {
   }
 
   /**
-   * Ends the remaining sessions, cancels all requests and closes the connections. Waits up to 5 s
-   * for that and for the threads. The servers keep cancelled queries open for up to 16 s.
+   * Ends the remaining sessions, cancels all requests and closes the connections. This method waits
+   * up to 5 s for those steps and for the threads to end. The servers keep cancelled queries open
+   * for up to 16 s.
    */
   @Override
   public void close() {
@@ -176,7 +179,7 @@ final class Store implements StoreConnection {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
-      log.info("a session could not be closed and ends with its TTL", e);
+      log.info("a session could not be closed and will expire after its TTL", e);
     }
     parts.followers().close();
     parts.agent().close();

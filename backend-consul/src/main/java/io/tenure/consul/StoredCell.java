@@ -8,13 +8,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The keys of a cell that has an {@linkplain Keys old key} too, at one moment.
+ * A snapshot of both keys of a cell that also has an {@linkplain Keys old key}.
  *
- * <p>Old clients read and write only the old key. New clients write both in one transaction while
- * the agent accepts the old one, and otherwise only the new one. Every write of a new client is
- * conditional on the new key, so two of them never overwrite each other, whichever agents they use.
- * The newest write counts: every agent returns the old key too when it reads a prefix without
- * escapes. The flags of the new key tell what a missing or older old key means.
+ * <p>Old clients read and write only the old key. New clients write both keys in one transaction
+ * while the agent accepts the old key, and otherwise only the new key. Every write of a new client
+ * is conditional on the new key, so two new clients never overwrite each other, whichever agents
+ * they use. The key with the most recent write holds the cell's value. A client can always compare
+ * the two keys, because every agent returns the old key when it reads a prefix without escapes. The
+ * flags of the new key say how to interpret an old key that is missing or older.
  *
  * @param key the new key, if it exists
  * @param old the old key, if it exists
@@ -23,18 +24,20 @@ import java.util.function.Supplier;
 record StoredCell(Optional<Pair> key, Optional<Pair> old, boolean isOldAccepted) {
   private static final byte[] NOTHING = {};
 
-  /** It does not depend on the old key, which may have an earlier value. */
+  /** The value was written to the new key only. The old key may still hold an earlier value. */
   private static final int ALONE = 0;
 
-  /** It is that of the old key too. If that is missing, an old client has deleted the cell. */
+  /**
+   * The value was written to both keys. If the old key is missing, an old client deleted the cell.
+   */
   private static final int COPIED = 1;
 
-  /** The cell was deleted, but its old key could not be. */
+  /** The cell was deleted, but its old key could not be removed. */
   private static final int DELETED = 2;
 
   private static final int STATES = 4;
 
-  /** What the new key's value means, from its flags. The rest of these makes each write unique. */
+  /** Returns the state that the new key's flags encode. The other bits make each write unique. */
   private static int state(Pair key) {
     long flags = Long.parseUnsignedLong(String.valueOf(key.flags()));
     return (int) Long.remainderUnsigned(flags, STATES);
@@ -90,7 +93,7 @@ record StoredCell(Optional<Pair> key, Optional<Pair> old, boolean isOldAccepted)
 
   private void delete(Transaction transaction, String own, String copy) {
     if (old.isPresent() && (key.isEmpty() || !isOldAccepted)) {
-      // The new key shows the change to clients whose agents refuse the old one.
+      // A tombstone in the new key shows the deletion to clients whose agents refuse the old key.
       transaction.replace(own, NOTHING, index(key), flags(DELETED, index(key)));
     } else {
       remove(transaction, own, key);

@@ -13,13 +13,13 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An atomic transaction, which is one write of the store.
+ * An atomic transaction, which counts as one write of the store.
  *
- * <p>If a key is set to the same value, Consul keeps the old index. So every write of a cell sets
- * the key's flags to the index that it replaces, which makes it unique.
+ * <p>If a key is set to the value that it already has, Consul keeps the old index. Every write of a
+ * cell therefore sets the key's flags to the index that it replaces, which makes the write unique.
  */
 final class Transaction {
-  /** How many operations Consul allows. */
+  /** The maximum number of operations that Consul allows in a transaction. */
   static final int MAX_SIZE = 64;
 
   private final List<Wrapped> operations = new ArrayList<>();
@@ -82,7 +82,9 @@ final class Transaction {
     }
   }
 
-  /** Creates or locks the key for a session; no change if the session already holds it. */
+  /**
+   * Creates or locks the key for a session. It also succeeds if the session already holds the key.
+   */
   Transaction lock(String key, byte[] value, String session) {
     return add(new Operation("lock", key, base64(value), session, null, null));
   }
@@ -91,7 +93,7 @@ final class Transaction {
     return add(new Operation("lock", key, base64(value), session, null, flags));
   }
 
-  /** Fails the transaction if the key does not exist. */
+  /** Reads a key, and fails the transaction if the key does not exist. */
   Transaction get(String key) {
     return add(new Operation("get", key, null, null, null, null));
   }
@@ -123,27 +125,30 @@ final class Transaction {
     return add(new Operation("check-not-exists", key, null, null, null, null));
   }
 
-  /** Replaces the value that was written at an index; zero creates the key. Keeps its session. */
+  /**
+   * Replaces a value if the key was last written at the given index, or creates the key if the
+   * index is zero. The key stays held by its session.
+   */
   Transaction replace(String key, byte[] value, long index) {
     return replace(key, value, index, index);
   }
 
-  /** The same with other flags, which must differ from those of the replaced value. */
+  /** Replaces a value and sets explicit flags, which must differ from the key's current flags. */
   Transaction replace(String key, byte[] value, long index, long flags) {
     return add(new Operation("cas", key, base64(value), null, index, flags));
   }
 
-  /** Deletes the key if its last write was that at an index. It need not exist. */
+  /** Deletes the key if it was last written at the given index. A missing key is not an error. */
   Transaction delete(String key, long written) {
     return add(new Operation("delete-cas", key, null, null, written, null));
   }
 
-  /** Deletes the key. It need not exist. */
+  /** Deletes the key. A missing key is not an error. */
   Transaction delete(String key) {
     return add(new Operation("delete", key, null, null, null, null));
   }
 
-  /** Records that an entry which it deletes is at the head of its queue. */
+  /** Records that this transaction deletes an entry that is at the head of its queue. */
   Transaction deletesHead(Entry entry) {
     heads.add(entry);
     return this;
@@ -172,7 +177,7 @@ final class Transaction {
     return operations.size();
   }
 
-  /** The length of all values as they are sent. */
+  /** Returns the total length of all values after Base64 encoding. */
   int length() {
     return operations.stream()
         .map(it -> it.operation().value())
@@ -184,7 +189,7 @@ final class Transaction {
     return agent.put(what, "/v1/txn", json(agent)).thenApply(reply -> result(what, reply));
   }
 
-  /** Sends a transaction that writes nothing; it is linearizable too. */
+  /** Sends a read-only transaction, which is linearizable like a writing transaction. */
   CompletableFuture<Result> read(Agent agent, String what) {
     return agent.readTransaction(what, json(agent)).thenApply(reply -> result(what, reply));
   }

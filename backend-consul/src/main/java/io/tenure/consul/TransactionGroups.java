@@ -12,13 +12,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Combines concurrent changes of a session's entries into one transaction. Consul applies all of
- * them or none. If one cannot be applied, each is sent again alone.
+ * Combines concurrent changes of a session's entries into one transaction. Consul applies either
+ * all of the changes or none. If the transaction is rejected, each change is sent again on its own.
  */
 final class TransactionGroups {
   private static final int MAX_OPERATIONS_EACH = 3;
 
-  /** One more operation is for the revision key. */
+  /** One operation of each transaction is reserved for the revision key. */
   private static final int MAX_SIZE = (Transaction.MAX_SIZE - 1) / MAX_OPERATIONS_EACH;
 
   /** Longer changes are sent alone. Consul allows 512 KiB by default ({@code txn_max_req_len}). */
@@ -36,7 +36,7 @@ final class TransactionGroups {
     this.groups = new RequestGroups<>(MAX_SIZE, true, this::send);
   }
 
-  /** Sends a change, alone if it is long. */
+  /** Sends a change as part of a group, or on its own if it is too large for a group. */
   CompletableFuture<Result> send(String what, QueueName queue, Transaction operations) {
     return operations.length() > MAX_LENGTH_EACH || operations.size() > MAX_OPERATIONS_EACH
         ? revisionKey.send(operations, what)

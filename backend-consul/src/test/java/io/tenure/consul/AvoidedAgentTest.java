@@ -100,7 +100,7 @@ class AvoidedAgentTest extends ConsulTest {
                         : new Answer(500, "leadership lost while committing log", Map.of()).now()));
     ConsulBackend.Builder builder =
         ConsulBackend.builder(failing.url() + "," + cluster.leader().url())
-            .longestWait(Duration.ofHours(1));
+            .maxWait(Duration.ofHours(1));
     StoreConnection connection = started(builder, TTL);
     CompletableFuture<QueueView> view = new CompletableFuture<>();
     closeLater(connection.watch(queue, Detail.NAMES, view::complete, view::completeExceptionally));

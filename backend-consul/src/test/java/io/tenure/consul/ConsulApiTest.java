@@ -88,7 +88,7 @@ class ConsulApiTest extends ConsulTest {
                 .isInstanceOfSatisfying(
                     StoreException.class,
                     e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_DONE)));
-    agent.awaitAsked(LentHttp.MOST_UNANSWERED);
-    assertThat(agent.asked()).hasSize(LentHttp.MOST_UNANSWERED);
+    agent.awaitAsked(LentHttp.MAX_UNANSWERED);
+    assertThat(agent.asked()).hasSize(LentHttp.MAX_UNANSWERED);
   }
 }

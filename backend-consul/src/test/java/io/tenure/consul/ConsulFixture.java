@@ -78,7 +78,7 @@ final class ConsulFixture implements BackendFixture {
 
   /** With short waits, since a server keeps the query of a closed client until its end. */
   private static ConsulBackend.Builder forTests(ConsulBackend.Builder builder) {
-    return builder.sessionTtlMin(Duration.ofSeconds(1)).longestWait(Duration.ofMillis(250));
+    return builder.sessionTtlMin(Duration.ofSeconds(1)).maxWait(Duration.ofMillis(250));
   }
 
   @Override

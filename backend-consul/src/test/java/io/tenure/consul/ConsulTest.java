@@ -72,7 +72,7 @@ abstract class ConsulTest {
   ConsulBackend.Builder builder() {
     return ConsulBackend.builder(SharedServer.get().url())
         .sessionTtlMin(SHORT_TTL)
-        .longestWait(Duration.ofSeconds(2));
+        .maxWait(Duration.ofSeconds(2));
   }
 
   final StoreConnection connect() {

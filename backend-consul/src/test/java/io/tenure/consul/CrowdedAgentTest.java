@@ -39,7 +39,7 @@ class CrowdedAgentTest extends ConsulTest {
 
   private CoordinationClient client(StoreServer server, String candidate) {
     ConsulBackend backend =
-        ConsulBackend.builder(server.url()).longestWait(Duration.ofSeconds(2)).build();
+        ConsulBackend.builder(server.url()).maxWait(Duration.ofSeconds(2)).build();
     return closeLater(
         CoordinationClient.builder(backend)
             .namespace(namespace)

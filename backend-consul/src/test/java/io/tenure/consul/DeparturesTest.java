@@ -119,7 +119,7 @@ class DeparturesTest extends ConsulTest {
   void aWaitOutlastsManyQueriesThatReturnWithoutNews() {
     StoreSession owner = session();
     Enqueued entry = enqueue(owner, "a");
-    StoreSession waiter = session(started(builder().longestWait(Duration.ofSeconds(1)), TTL));
+    StoreSession waiter = session(started(builder().maxWait(Duration.ofSeconds(1)), TTL));
     WatchedEntry wait = WatchedEntry.of(waiter, entry.self(), entry.version());
     throughout(Duration.ofSeconds(3), () -> assertThat(isDone(wait)).isFalse());
     answer(owner.remove(entry.self()));
@@ -192,7 +192,7 @@ class DeparturesTest extends ConsulTest {
         started(
             ConsulBackend.builder("http://" + proxy.address())
                 .sessionTtlMin(SHORT_TTL)
-                .longestWait(Duration.ofSeconds(1)),
+                .maxWait(Duration.ofSeconds(1)),
             TTL);
     WatchedEntry wait =
         WatchedEntry.of(answer(backend.openSession()), entry.self(), entry.version());

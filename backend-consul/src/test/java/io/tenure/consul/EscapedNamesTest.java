@@ -43,7 +43,7 @@ class EscapedNamesTest extends ConsulTest {
         CoordinationClient.builder(
                 ConsulBackend.builder(agent.url())
                     .sessionTtlMin(SHORT_TTL)
-                    .longestWait(Duration.ofSeconds(60))
+                    .maxWait(Duration.ofSeconds(60))
                     .build())
             .namespace(names)
             .leaseTtl(TTL)

@@ -298,7 +298,7 @@ class FakeAgentTest extends ConsulTest {
 
   @Test
   void anAnswerIsNotReadBeyondItsLimit() throws Exception {
-    String endless = "x".repeat(Http.MOST_BYTES + 1);
+    String endless = "x".repeat(Http.MAX_BYTES + 1);
     StoreConnection backend =
         backend(closeLater(FakeAgent.answering(Answer.found(1, endless))).url());
     assertThat(outcome(backend.get("k"))).isEqualTo(Outcome.NOT_DONE);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Foreign keys in a queue neither block it nor fill the memory. */
 class ForeignKeysTest extends ConsulTest {
   private static final int VALUE_BYTES = 500_000;
-  private static final int MORE_THAN_IS_READ = Http.MOST_BYTES / VALUE_BYTES + 1;
+  private static final int MORE_THAN_IS_READ = Http.MAX_BYTES / VALUE_BYTES + 1;
 
   private void plant(String name, String value) {
     operator().put(Keys.url("tenure/" + queue.path() + "/" + name), value);

@@ -33,7 +33,7 @@ class LargeTreeTest extends ConsulTest {
     HttpRequestInterceptor count = (request, context) -> requests.incrementAndGet();
     StoreConnection reader = started(builder().http(http -> http.addInterceptorLast(count)), TTL);
 
-    assertThat(PAYLOAD.length() * ENTRIES).isGreaterThan(Http.MOST_BYTES);
+    assertThat(PAYLOAD.length() * ENTRIES).isGreaterThan(Http.MAX_BYTES);
     answer(reader.read(queue, Detail.NAMES));
     assertThat(requests.get()).isBetween(3, MOST_REQUESTS);
   }

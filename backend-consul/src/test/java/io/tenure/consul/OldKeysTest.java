@@ -46,9 +46,7 @@ class OldKeysTest extends ConsulTest {
   private StoreConnection connect(Version version) {
     ImitatedAgent agent = closeLater(ImitatedAgent.start(version, SharedServer.get().url()));
     return started(
-        ConsulBackend.builder(agent.url())
-            .sessionTtlMin(SHORT_TTL)
-            .longestWait(Duration.ofSeconds(60)),
+        ConsulBackend.builder(agent.url()).sessionTtlMin(SHORT_TTL).maxWait(Duration.ofSeconds(60)),
         TTL);
   }
 
@@ -261,7 +259,7 @@ class OldKeysTest extends ConsulTest {
   @Tag("full")
   void aCellAmongTooManyKeysIsNotTakenForMissing() {
     operator().put(Keys.url(oldCell), "old");
-    for (int i = 0; i <= Http.MOST_BYTES / 500_000; i++) {
+    for (int i = 0; i <= Http.MAX_BYTES / 500_000; i++) {
       operator().put(Keys.url("tenure/" + namespace + "/cell/schedule" + i), "x".repeat(500_000));
     }
     assertThat(failure(connect(Version.V2_0).get(cell))).hasMessageContaining("larger than");

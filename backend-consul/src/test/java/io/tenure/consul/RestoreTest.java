@@ -26,7 +26,7 @@ class RestoreTest extends ConsulTest {
       started(
           ConsulBackend.builder(server.url())
               .sessionTtlMin(SHORT_TTL)
-              .longestWait(Duration.ofSeconds(1)),
+              .maxWait(Duration.ofSeconds(1)),
           TTL);
   private final StoreSession session = answer(backend.openSession());
 

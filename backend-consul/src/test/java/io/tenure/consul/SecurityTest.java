@@ -62,7 +62,7 @@ class SecurityTest extends ConsulTest {
   private ConsulBackend.Builder with(String token) {
     return ConsulBackend.builder(server.url())
         .sessionTtlMin(SHORT_TTL)
-        .longestWait(Duration.ofSeconds(1))
+        .maxWait(Duration.ofSeconds(1))
         .token(token);
   }
 
