@@ -12,13 +12,21 @@ import java.time.Duration;
 /**
  * A backend whose store lives in this JVM's memory.
  *
- * <p>It coordinates the clients of one {@link InMemoryStore} and nothing beyond this JVM: two
- * processes that use it both lead. It is for tests, for development, and for a program that may run
- * as a single instance. When the process ends everything is forgotten, tokens included, so a
- * resource that outlives the process must not be guarded with them.
+ * <pre>{@code
+ * InMemoryBackend backend = InMemoryBackend.create();
+ * try (CoordinationClient first = CoordinationClient.create(backend);
+ *     CoordinationClient second = CoordinationClient.create(backend)) {
+ *   // The two clients share one store, so they compete for the same locks and elections.
+ * }
+ * }</pre>
  *
- * <p>A request does no I/O and is normally answered before the call returns. A client that is
- * closed ends its own sessions and watches, never the store.
+ * <p>The backend coordinates only the clients of one {@link InMemoryStore} within this JVM. If two
+ * processes use it, both become leader. It is meant for tests, for development, and for a program
+ * that runs as a single instance. All state, including the token counter, is lost when the process
+ * ends, so its tokens must not guard a resource that outlives the process.
+ *
+ * <p>A request does no I/O and is normally answered before the call returns. Closing a client ends
+ * that client's sessions and watches, but never the store.
  */
 public final class InMemoryBackend implements Backend {
   private final InMemoryStore store;
@@ -39,7 +47,7 @@ public final class InMemoryBackend implements Backend {
   }
 
   /**
-   * Creates a backend with a new store, which the clients that are made from it share.
+   * Creates a backend with a new store. All clients that use this backend share the store.
    *
    * @return the backend
    */
@@ -48,7 +56,7 @@ public final class InMemoryBackend implements Backend {
   }
 
   /**
-   * Creates a backend for a store that exists.
+   * Creates a backend for an existing store.
    *
    * @param store the store
    * @return the backend

@@ -33,23 +33,29 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A store in this JVM's memory, shared by any number of clients through {@link
- * InMemoryBackend#on(InMemoryStore)}.
+ * InMemoryBackend#on(InMemoryStore)}. Tests use its public methods to inspect the store's content,
+ * and to act on it as an operator would.
  *
- * <p>Linearizable: one lock orders all requests. A session whose time to live has run out is gone
- * at the first look at the store after that moment, whether or not its timer was in time. The store
- * needs no closing: its one daemon thread, named {@code tenure-memory-store}, lives only while a
+ * <pre>{@code
+ * InMemoryStore store = InMemoryStore.create();
+ * try (CoordinationClient client = CoordinationClient.create(InMemoryBackend.on(store))) {
+ *   // Let the code under test acquire its leases, and then make it lose them:
+ *   store.sessions().forEach(store::expireSession);
+ * }
+ * }</pre>
+ *
+ * <p>The store is linearizable, because one lock orders all requests. A session whose TTL has run
+ * out is removed before the next access to the store, even if its timer is late. The store does not
+ * need to be closed: its only thread, a daemon named {@code tenure-memory-store}, runs only while a
  * session is open.
  *
- * <p>All methods may be called from any thread and none blocks. Answers and callbacks are delivered
- * in the order of the store's changes, one at a time and outside the lock, on the calling thread or
- * on another one that is already delivering.
- *
- * <p>The public methods are for tests: they show the content of the store, and act on it like an
- * operator.
+ * <p>All methods may be called from any thread, and none of them blocks. Answers and callbacks are
+ * delivered one at a time, outside the lock, in the order of the store's changes. They run on the
+ * calling thread, or on another thread that is already delivering.
  */
 public final class InMemoryStore {
   /*
-   * Locking. `lock` guards the model and the outbox, and no foreign code runs under it. Completing
+   * `lock` guards the model and the outbox, and no code of a caller runs under it. Completing
    * a stage, calling a watcher and setting a timer are put into the outbox under the lock, in the
    * order of the changes. The thread that releases the lock then empties the outbox, unless another
    * thread is already doing that and also takes the new effects. So deliveries are serial, and a
@@ -70,10 +76,10 @@ public final class InMemoryStore {
   @GuardedBy("lock")
   private boolean delivering;
 
-  /** Only used by deliveries, of which there is one at a time; the lock is not held then. */
+  /** Only deliveries use this map. It needs no lock, because they run one at a time. */
   private final Map<StoredSession, Cancellable> timers = new HashMap<>();
 
-  /** Puts the resulting events into the outbox. */
+  /** A model that puts the events that its changes cause into the outbox. */
   private final class Model extends StoreModel {
     @Override
     protected void changed(QueueName queue, Detail detail) {
@@ -116,12 +122,12 @@ public final class InMemoryStore {
   }
 
   /**
-   * Returns the store's revision, which every applied write raises by one. So it is also the number
-   * of quorum writes that a real store would have made: opening a session, its end, every new,
-   * changed or removed entry, every write of cells; not a heartbeat, a read or a watch, nor
-   * anything that changed nothing.
+   * Returns the store's revision, which every applied write raises by one. The revision therefore
+   * equals the number of quorum writes that a real store would have made. It counts the start and
+   * the end of a session, every new, changed or removed entry, and every write of cells. It does
+   * not count heartbeats, reads, watches, or requests that changed nothing.
    *
-   * @return 0 for a new store
+   * @return the revision, which is 0 for a new store
    */
   public long revision() {
     return apply(StoreModel::revision);
@@ -181,9 +187,9 @@ public final class InMemoryStore {
   }
 
   /**
-   * Returns the number of watches on queues and waits for entries.
+   * Returns the total number of watches on queues and on entries.
    *
-   * @return 0 if there is none
+   * @return the number of watches
    */
   public int watchCount() {
     return apply(
@@ -203,15 +209,15 @@ public final class InMemoryStore {
     return apply(model -> model.delete(model.find(queue, entryId)));
   }
 
-  // ---- For the clients
+  // ---- Methods for connections and sessions
 
-  /** The watches on queues. Called under the lock. */
+  /** Returns the watches on queues. The caller must hold the lock. */
   Set<MemoryWatch> watches() {
     assert lock.isHeldByCurrentThread();
     return watches;
   }
 
-  /** Runs something after the lock is released. Called under the lock. */
+  /** Queues an effect to run after the lock is released. The caller must hold the lock. */
   void emit(Runnable effect) {
     assert lock.isHeldByCurrentThread();
     outbox.add(effect);
@@ -271,25 +277,25 @@ public final class InMemoryStore {
     expired.forEach(model::end);
   }
 
-  /** Opens a session and schedules its expiry. Called under the lock. */
+  /** Opens a session and schedules its expiry. The caller must hold the lock. */
   StoredSession open(MemoryConnection owner, ClientSpec client) {
     StoredSession session =
         model.open(owner, client.candidate(), client.ttl().toNanos(), ticker.read());
     extend(session);
-    arm(session);
+    scheduleExpiry(session);
     return session;
   }
 
-  /** Renews a session for its TTL from now on. Called under the lock. */
+  /** Renews a session for one TTL, counted from now. The caller must hold the lock. */
   void extend(StoredSession session) {
     session.extend(ticker.read() + session.ttlNanos());
   }
 
   /**
-   * Sets the session's one timer. A heartbeat does not change it: if it fires too early it is set
-   * again.
+   * Sets the session's expiry timer. A heartbeat does not move the timer. Instead, a timer that
+   * fires while the session is still open is set again.
    */
-  private void arm(StoredSession session) {
+  private void scheduleExpiry(StoredSession session) {
     long remainingNanos = session.expiresAtNanos() - ticker.read();
     emit(() -> timers.put(session, scheduler.schedule(() -> checkExpiry(session), remainingNanos)));
   }
@@ -298,7 +304,7 @@ public final class InMemoryStore {
     run(
         model -> {
           if (session.isOpen()) {
-            arm(session);
+            scheduleExpiry(session);
           }
         });
   }
@@ -312,13 +318,13 @@ public final class InMemoryStore {
   /**
    * Takes the next effect out of the outbox.
    *
-   * @param mine true if the calling thread is the one that delivers
-   * @return empty if there is none, or another thread delivers
+   * @param isDeliverer true if the calling thread is already delivering effects
+   * @return empty if the outbox is empty, or if another thread is delivering
    */
-  private Optional<Runnable> nextDelivery(boolean mine) {
+  private Optional<Runnable> nextDelivery(boolean isDeliverer) {
     lock.lock();
     try {
-      if (delivering && !mine) {
+      if (delivering && !isDeliverer) {
         return Optional.empty();
       }
       Optional<Runnable> next = Optional.ofNullable(outbox.poll());
@@ -333,7 +339,7 @@ public final class InMemoryStore {
     try {
       effect.run();
     } catch (RuntimeException | Error e) {
-      log.error("A callback of the in-memory store failed; the store goes on", e);
+      log.error("A callback of the in-memory store failed; the store keeps running", e);
     }
   }
 }

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The store as one client sees it. */
+/** The connection of one client to an in-memory store. */
 final class MemoryConnection implements StoreConnection {
   private final InMemoryStore store;
   private final ClientSpec client;

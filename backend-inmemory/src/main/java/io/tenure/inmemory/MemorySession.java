@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A session for its client: turns each call into a request. */
+/** The client's side of a session, which turns each call into a request to the store. */
 record MemorySession(MemoryConnection connection, StoredSession stored) implements StoreSession {
   @Override
   public String id() {
@@ -32,7 +32,7 @@ record MemorySession(MemoryConnection connection, StoredSession stored) implemen
 
   @Override
   public Duration validityFromOpen() {
-    // The TTL starts when the store opens the session, which is after the request.
+    // The whole TTL is valid, because the store starts it only after the request was sent.
     return ttl();
   }
 
@@ -89,7 +89,9 @@ record MemorySession(MemoryConnection connection, StoredSession stored) implemen
     return connection.send(model -> model.write(Optional.of(stored), guard, copy));
   }
 
-  /** Not refused by a closed connection, which has ended the session. */
+  /**
+   * Succeeds even if the connection is closed, because closing it has already ended the session.
+   */
   @Override
   public CompletionStage<@Nullable Void> close() {
     return connection

@@ -5,8 +5,9 @@ import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreProvider;
 
 /**
- * Reads {@code memory:}, a store of its own each time. Found by {@link io.tenure.spi.StoreAddress};
- * programs use {@link InMemoryBackend}.
+ * Creates a backend with a new store each time it is given the address {@code memory:}. {@link
+ * io.tenure.spi.StoreAddress} finds this provider through the service loader. Applications use
+ * {@link InMemoryBackend} instead.
  */
 public final class MemoryStoreProvider implements StoreProvider {
   /** Called by the service loader. */

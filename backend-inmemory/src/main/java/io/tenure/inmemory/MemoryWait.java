@@ -14,7 +14,7 @@ final class MemoryWait implements StoredWait, Subscription {
   private final StoredSession session;
   private final Entry entry;
   private final EntryListener listener;
-  private final AtomicBoolean over = new AtomicBoolean();
+  private final AtomicBoolean ended = new AtomicBoolean();
 
   private MemoryWait(
       InMemoryStore store, StoredSession session, Entry entry, EntryListener listener) {
@@ -54,7 +54,7 @@ final class MemoryWait implements StoredWait, Subscription {
   public void entryRevoked() {
     store.emit(
         () -> {
-          if (!over.get()) {
+          if (!ended.get()) {
             listener.revoked();
           }
         });
@@ -64,7 +64,7 @@ final class MemoryWait implements StoredWait, Subscription {
   public void entryWoken(long mark) {
     store.emit(
         () -> {
-          if (!over.get()) {
+          if (!ended.get()) {
             listener.woken(mark);
           }
         });
@@ -72,8 +72,8 @@ final class MemoryWait implements StoredWait, Subscription {
 
   @Override
   public void entryDeparted() {
-    // If the entry ended with the waiting session, the session's end is reported instead, which
-    // follows.
+    // If the entry disappeared because the waiting session itself ended, the listener is told about
+    // the end of the session instead, in a later call.
     if (session.isOpen()) {
       store.emit(this::complete);
     }
@@ -85,24 +85,24 @@ final class MemoryWait implements StoredWait, Subscription {
   }
 
   private void complete() {
-    if (leave()) {
+    if (tryEnd()) {
       listener.deleted();
     }
   }
 
   private void fail(Throwable cause) {
-    if (leave()) {
+    if (tryEnd()) {
       listener.failed(cause);
     }
   }
 
   @Override
   public void close() {
-    leave();
+    tryEnd();
   }
 
-  private boolean leave() {
-    boolean first = over.compareAndSet(false, true);
+  private boolean tryEnd() {
+    boolean first = ended.compareAndSet(false, true);
     if (first) {
       store.run(model -> model.forget(this));
     }

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A watch on a queue. An event only says that something changed; the view is taken when it is
- * delivered, so quick changes are shown as one.
+ * A watch on a queue. An event only says that something changed. The view is taken at the time of
+ * delivery, so several quick changes result in a single view.
  */
 final class MemoryWatch implements Subscription {
   private final MemoryConnection owner;
@@ -18,7 +18,7 @@ final class MemoryWatch implements Subscription {
   private final Consumer<QueueView> onView;
 
   /** Guarded by the store's lock. */
-  private boolean underway;
+  private boolean deliveryPending;
 
   MemoryWatch(MemoryConnection owner, QueueName queue, Detail detail, Consumer<QueueView> onView) {
     this.owner = owner;
@@ -31,15 +31,20 @@ final class MemoryWatch implements Subscription {
     return owner;
   }
 
-  /** Whether a change is visible in views of this detail. */
+  /**
+   * Returns whether this watch sees a change that is visible at the given level of detail or above.
+   */
   boolean shows(QueueName changed, Detail least) {
     return queue.equals(changed) && detail.compareTo(least) >= 0;
   }
 
-  /** Delivers a new view, unless one is already pending. Called under the store's lock. */
+  /**
+   * Delivers a new view, unless a delivery is already pending. The caller must hold the store's
+   * lock.
+   */
   void changed() {
-    if (!underway) {
-      underway = true;
+    if (!deliveryPending) {
+      deliveryPending = true;
       owner.store().emit(this::show);
     }
   }
@@ -49,7 +54,7 @@ final class MemoryWatch implements Subscription {
     store
         .apply(
             model -> {
-              underway = false;
+              deliveryPending = false;
               return store.watches().contains(this)
                   ? Optional.of(model.view(queue, detail))
                   : Optional.<QueueView>empty();

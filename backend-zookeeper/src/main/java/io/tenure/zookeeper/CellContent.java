@@ -8,13 +8,15 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The content of a cell's node: a header with the id of the cell's incarnation, and a value.
+ * The content of a cell's node: a header with the id of the cell's incarnation, followed by the
+ * value. A cell gets a new incarnation each time it is created.
  *
- * @param incarnation identifies this creation of the cell; empty if another tool created the node
- * @param value the bytes
- * @param version the id of the transaction that wrote them, which is unique
+ * @param incarnation identifies this creation of the cell, or is empty if another tool created the
+ *     node
+ * @param value the cell's value
+ * @param version the unique id of the transaction that wrote the value
  * @param dataVersion the node's own count of writes, which restarts when the node is created again
- * @param owner the session of an ephemeral node; otherwise zero
+ * @param owner the session that owns an ephemeral node, or zero for a persistent node
  */
 record CellContent(
     Optional<String> incarnation, byte[] value, long version, int dataVersion, long owner) {
@@ -51,7 +53,7 @@ record CellContent(
         .array();
   }
 
-  /** The same content, without a marker. */
+  /** Returns the same content without its incarnation, for a cell whose marker node is missing. */
   CellContent withoutMarker() {
     return new CellContent(Optional.empty(), value, version, dataVersion, owner);
   }

@@ -15,7 +15,10 @@ import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 
-/** The operations of one attempt of an atomic write, and the purpose of each. */
+/**
+ * The ZooKeeper operations for one attempt of an atomic write. The purpose of each operation is
+ * recorded, so that a failure can be interpreted.
+ */
 final class CellTransaction {
   private static final byte[] NOTHING = {};
 
@@ -24,7 +27,7 @@ final class CellTransaction {
    */
   private static final int MAX_BYTES = 1_000_000;
 
-  /** An upper bound of an operation's size without path and data. */
+  /** An upper bound on the size of an operation, not counting its path and data. */
   private static final int OVERHEAD = 128;
 
   private final Handle handle;
@@ -35,14 +38,14 @@ final class CellTransaction {
   private final List<String> dropped = new ArrayList<>();
   private final Map<String, String> boundByMarker = new HashMap<>();
   private Optional<String> newMarker = Optional.empty();
-  private boolean tellsZxid;
+  private boolean returnsZxid;
   private long bytes;
 
   /** The purpose of an operation. */
   enum Step {
-    /** Requires the entry that guards the write. */
+    /** Checks that the entry that guards the write exists. */
     GUARD,
-    /** Requires or deletes the marker of the incarnation that was read. */
+    /** Checks or deletes the marker node of the incarnation that was read. */
     MARKER,
     /** Writes or deletes the cell, if it is unchanged. */
     CELL,
@@ -52,7 +55,7 @@ final class CellTransaction {
 
   private record Part(Step step, String incarnation) {}
 
-  /** Why the server refused: the operation, and its error. */
+  /** The operation that made the server reject the transaction, and its error code. */
   record Failure(Step step, Code code, String path, String incarnation) {}
 
   CellTransaction(Handle handle, Cells cells, SessionNodes sessionNodes) {
@@ -65,7 +68,7 @@ final class CellTransaction {
     add(Step.GUARD, "", Op.check(entryPath, -1), NOTHING);
   }
 
-  /** Adds the operations that change the content that was read to the new one. */
+  /** Adds the operations that apply a mutation, given the content that was read from the cell. */
   void add(Mutation write, Optional<CellContent> content) {
     String path = cells.path(write.key());
     Optional<byte[]> next = write.next();
@@ -99,7 +102,7 @@ final class CellTransaction {
 
   private void setData(String path, CellContent content, byte[] data) {
     add(Step.CELL, "", Op.setData(path, data, content.dataVersion()), data);
-    tellsZxid = true;
+    returnsZxid = true;
   }
 
   private void delete(String path, CellContent content) {
@@ -138,9 +141,9 @@ final class CellTransaction {
   }
 
   CompletableFuture<List<OpResult>> send() {
-    if (!tellsZxid) {
-      // Creating a node does not return the transaction's id, but writing to it in the same one
-      // does.
+    if (!returnsZxid) {
+      // Creating a node does not return the transaction's id. Writing to the node in the same
+      // transaction does.
       newMarker.ifPresent(marker -> add(Step.CREATE, "", Op.setData(marker, NOTHING, 0), NOTHING));
     }
     if (bytes > MAX_BYTES) {
@@ -184,7 +187,10 @@ final class CellTransaction {
     return results.stream().anyMatch(OpResult.ErrorResult.class::isInstance);
   }
 
-  /** In a refused transaction every operation has an error; it is 0 before the failed one. */
+  /**
+   * Returns the result code of an operation. In a rejected transaction every operation has an error
+   * result, whose code is 0 (OK) for the operations before the operation that failed.
+   */
   static Code code(OpResult result) {
     if (result instanceof OpResult.ErrorResult error) {
       Code code = Code.get(error.getErr());

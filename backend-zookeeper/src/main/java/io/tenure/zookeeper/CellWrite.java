@@ -19,14 +19,17 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 
 /**
- * One atomic write of cells: reads and compares them, and writes on the condition that they are
- * unchanged.
+ * One atomic write of cells. It reads the cells, compares them with the expectations, and writes on
+ * the condition that they are unchanged.
  *
- * <p>A cell that is expected to be absent is not read first, since its creation fails if it exists.
- * Used by one request, sequentially.
+ * <p>A cell that is expected to be absent is not read first, because its creation fails if it
+ * exists. An instance serves one request, whose steps run one after another.
  */
 final class CellWrite {
-  /** How often concurrent writes may come between the read and the write. */
+  /**
+   * The write fails after this many attempts if concurrent writes keep changing a cell between the
+   * read and the write.
+   */
   private static final int ATTEMPTS = 4;
 
   private final Handle handle;
@@ -158,10 +161,11 @@ final class CellWrite {
     }
     if (missing && failure.step() == Step.CREATE) {
       cells.forgetParent(failure.path());
-      Parents.demandRetry("the parent of " + failure.path(), parentRefusal, attempt);
+      Parents.requireRetryable("the parent of " + failure.path(), parentRefusal, attempt);
     }
     if (missing && failure.step() == Step.MARKER) {
-      // If the cell still has this incarnation, its marker was deleted externally.
+      // If the next read finds the same incarnation, someone else deleted its marker, and the next
+      // attempt creates a new marker.
       missingMarkers.add(failure.incarnation());
     }
     if (missing || failure.code() == Code.NODEEXISTS || failure.code() == Code.BADVERSION) {

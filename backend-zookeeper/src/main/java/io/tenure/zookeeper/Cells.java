@@ -14,17 +14,17 @@ import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.data.ACL;
 
 /**
- * Versioned cells.
+ * Reads and writes versioned cells.
  *
- * <p>A cell is a node. Its version is the transaction id of its last write, since the node's own
- * count of writes restarts when the cell is deleted and created again. ZooKeeper can only compare
- * that count, so each incarnation of a cell has a <em>marker</em>, an empty node with a unique
- * name, which is created and deleted with it. A write that also requires the marker cannot change a
- * later incarnation with the same count.
+ * <p>Each cell is a node. Its version is the transaction id of its last write, because the node's
+ * own write count restarts when the cell is deleted and created again. ZooKeeper can only make a
+ * write conditional on that count. Each incarnation of a cell therefore has a <em>marker</em>: an
+ * empty node with a unique name, which is created and deleted together with the cell. A write also
+ * checks the marker, so it cannot change a later incarnation that happens to have the same count.
  */
 final class Cells {
-  /** How many bound cells are checked for each new node. */
-  private static final int LOOKS = 4;
+  /** The number of ephemeral cells that are checked for external deletion for each new node. */
+  private static final int CHECKS_PER_NEW_NODE = 4;
 
   private final Paths paths;
   private final Parents parents;
@@ -51,7 +51,12 @@ final class Cells {
   /** Writes persistent cells, without a session. */
   CompletableFuture<WriteOutcome> write(Handle handle, List<Mutation> writes) {
     return new CellWrite(
-            handle, this, Optional.empty(), writes, new SessionNodes(""), ErrorMapper.Request.LOOK)
+            handle,
+            this,
+            Optional.empty(),
+            writes,
+            new SessionNodes(""),
+            ErrorMapper.Request.SESSIONLESS_READ)
         .run();
   }
 
@@ -66,7 +71,7 @@ final class Cells {
     return new CellWrite(handle, this, guard, writes, sessionNodes, ErrorMapper.Request.READ).run();
   }
 
-  /** Deletes an ephemeral cell, if it still is the incarnation of the marker. */
+  /** Deletes an ephemeral cell, provided that it is still the incarnation that the marker names. */
   static CompletableFuture<?> drop(Handle handle, String marker, String cell) {
     return handle
         .multi(List.of(Op.delete(marker, -1), Op.delete(cell, -1)))
@@ -74,17 +79,18 @@ final class Cells {
   }
 
   /**
-   * Removes ephemeral cells that were deleted externally from the session's list. If the check of a
-   * cell fails, it stays on the list.
+   * Checks some of the session's ephemeral cells, and removes those that someone else has deleted
+   * from the session's list. A cell whose check fails stays on the list.
    *
-   * @param making how many nodes are about to be created
+   * @param newNodes how many nodes are about to be created
    */
-  static void lookAfterBound(Handle handle, SessionNodes sessionNodes, int making) {
-    List<String> markers = sessionNodes.doubtfulCells(LOOKS * making);
+  static void pruneDeletedCells(Handle handle, SessionNodes sessionNodes, int newNodes) {
+    List<String> markers = sessionNodes.nextCellsToCheck(CHECKS_PER_NEW_NODE * newNodes);
     if (markers.isEmpty()) {
       return;
     }
-    // Sent in order, so that the checks come after the creation of the cells.
+    // ZooKeeper processes a session's requests in order, so the checks run after the creation of
+    // the cells.
     CompletableFuture<?> caughtUp = sessionNodes.unlessClosed(() -> handle.sync(Paths.anywhere()));
     for (String marker : markers) {
       ErrorMapper.unlessMissing(handle.stat(marker, null))

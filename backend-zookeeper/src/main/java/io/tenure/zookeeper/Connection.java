@@ -27,16 +27,16 @@ import org.apache.zookeeper.client.ZKClientConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to ZooKeeper: provides the handle of Curator's current session.
+ * A connection to ZooKeeper, which provides the handle of Curator's current session.
  *
- * <p>Thread-safe. Curator is started by the first request, on a separate thread, since it looks up
- * the name of this host.
+ * <p>This class is thread-safe. The first request starts Curator, on a separate thread, because
+ * Curator looks up the name of this host and so may block.
  */
 final class Connection {
   private static final ClientLog log = ClientLog.of(Connection.class);
 
-  /** How long to wait for a connection before looking for what prevents it. */
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  /** How long a request waits for a connection before the client diagnoses why there is none. */
+  private static final Duration DIAGNOSIS_DELAY = Duration.ofSeconds(1);
 
   private final OwnFramework source;
   private final Duration timeout;
@@ -60,14 +60,14 @@ final class Connection {
     this.timeouts = new RequestTimeouts(timeout);
   }
 
-  /** Returns the handle as soon as it is connected; times out like a request. */
+  /** Returns the handle as soon as it is connected. The future fails after the request timeout. */
   CompletableFuture<Handle> handle() {
     return timeouts
         .limit(framework().copy())
         .exceptionally(
             error -> {
               throw ErrorMapper.explain(
-                  ErrorMapper.Request.LOOK,
+                  ErrorMapper.Request.SESSIONLESS_READ,
                   "start the ZooKeeper client, which waits for credentials and DNS",
                   error);
             })
@@ -76,8 +76,8 @@ final class Connection {
   }
 
   /**
-   * Refuses a chroot that does not exist. ZooKeeper itself would answer each read as if there were
-   * no locks, and only refuse to create some.
+   * Fails if the chroot does not exist. Without this check, ZooKeeper would answer every read as if
+   * there were no locks, and would report an error only when a lock is created.
    */
   private CompletableFuture<Handle> withChroot(Handle connected) {
     if (chrootSeen || chroot().isEmpty()) {
@@ -89,7 +89,7 @@ final class Connection {
         .exceptionally(
             error -> {
               throw ErrorMapper.explain(
-                  ErrorMapper.Request.LOOK, "look for the chroot " + chroot(), error);
+                  ErrorMapper.Request.SESSIONLESS_READ, "look for the chroot " + chroot(), error);
             })
         .thenApply(
             stat -> {
@@ -105,12 +105,15 @@ final class Connection {
             });
   }
 
-  /** A moment after which the leader has certainly extended a handle's session, if known. */
+  /**
+   * Returns a time at or after which ZooKeeper's leader is known to have extended the handle's
+   * session, or empty if no such time is known.
+   */
   OptionalLong provedAt(Handle handle) {
     return source.provedAt(handle.zooKeeper());
   }
 
-  /** What the servers have in front of each path; may be empty. */
+  /** Returns the chroot, which the servers prepend to each path. It may be empty. */
   String chroot() {
     return source.chroot();
   }
@@ -120,20 +123,22 @@ final class Connection {
     return interruptions.get();
   }
 
-  /** The handle's server does not answer: connects to another one, if possible. */
-  void leaveServer(Handle handle) {
-    source.leaveServer(handle.zooKeeper());
+  /**
+   * Moves the handle to another server, if possible, because its current server does not answer.
+   */
+  void switchServer(Handle handle) {
+    source.switchServer(handle.zooKeeper());
   }
 
   /**
-   * Completes when the client knows that a handle's session has ended, or will end because the
-   * connection is being closed. Complete it to stop waiting.
+   * Returns a future that completes when the client learns that the handle's session has ended, or
+   * will end because the connection is closing. The caller can complete the future to unsubscribe.
    */
   CompletableFuture<StoreException> ended(Handle handle) {
     CompletableFuture<StoreException> ended = new CompletableFuture<>();
     sessions.put(ended, handle);
     ended.thenRun(() -> sessions.remove(ended));
-    // It may have ended just before the listener was added.
+    // The session may have ended just before the future was registered.
     endSessions("its ZooKeeper client is closed", on -> !on.isAlive());
     return ended;
   }
@@ -180,11 +185,12 @@ final class Connection {
     }
     CompletableFuture<Handle> waiter = new CompletableFuture<>();
     waiting.add(waiter);
-    // It may have connected just before the listener was added.
+    // The client may have connected just before the waiter was registered.
     connectedNow(curator).ifPresent(waiter::complete);
     String servers = curator.getZookeeperClient().getCurrentConnectionString();
-    CompletableFuture.delayedExecutor(PATIENCE.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
-        .execute(() -> explainWaiting(servers));
+    CompletableFuture.delayedExecutor(
+            DIAGNOSIS_DELAY.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+        .execute(() -> failWaitersIfUnreachable(servers));
     return timeouts
         .limit(waiter)
         .whenComplete((handle, error) -> waiting.remove(waiter))
@@ -195,12 +201,12 @@ final class Connection {
                     Outcome.NOT_DONE,
                     "no ZooKeeper server of " + servers + " could be reached within " + timeout);
               }
-              throw ErrorMapper.explain(ErrorMapper.Request.LOOK, "connect", error);
+              throw ErrorMapper.explain(ErrorMapper.Request.SESSIONLESS_READ, "connect", error);
             });
   }
 
-  /** Fails those that wait for a connection if no server can give them one now. */
-  private void explainWaiting(String servers) {
+  /** Probes the servers, and fails the waiting requests if no server accepts a connection now. */
+  private void failWaitersIfUnreachable(String servers) {
     if (!waiting.isEmpty() && checking.compareAndSet(false, true)) {
       ServerCheck.of(servers)
           .thenAccept(
@@ -227,10 +233,10 @@ final class Connection {
       throw new StoreException(
           Outcome.REFUSED,
           ZKClientConfig.DISABLE_AUTO_WATCH_RESET
-              + " must be off: watches that end with a connection miss what happens meanwhile");
+              + " must be off: otherwise watches end at a disconnect and miss changes");
     }
     if (zk.getState() == ZooKeeper.States.AUTH_FAILED) {
-      source.renew();
+      source.replaceClient();
       throw new StoreException(Outcome.REFUSED, "ZooKeeper refused the client's credentials");
     }
     return zk.getState() == ZooKeeper.States.CONNECTED

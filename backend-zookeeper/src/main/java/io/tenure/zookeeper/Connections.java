@@ -15,10 +15,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of one client. There is one, except while an earlier session is being closed.
+ * The connections of one client. A client has a single connection, except while an earlier session
+ * is being closed.
  *
- * <p>Each session of Tenure has its own ZooKeeper session. A new one is valid from its start, and
- * its end deletes all of its nodes, regardless of the client's permissions. Thread-safe.
+ * <p>Each Tenure session has its own ZooKeeper session, for two reasons. A new ZooKeeper session is
+ * known to be valid from its start, and ending it deletes all of its nodes regardless of the
+ * client's permissions. This class is thread-safe.
  */
 final class Connections implements AutoCloseable {
   private final Credentials credentials;
@@ -26,18 +28,18 @@ final class Connections implements AutoCloseable {
   private final Set<Connection> open = new HashSet<>();
   private final Set<Connection> withSession = new HashSet<>();
 
-  /** The number of pending requests without a session on each connection. */
+  /** For each connection, the number of pending requests that do not belong to a session. */
   private final Map<Connection, Integer> requests = new HashMap<>();
 
   private Connection newest;
   private boolean newestHadSession;
 
   /** Whether a request of this client was ever answered. */
-  private boolean served;
+  private boolean everAnswered;
 
   private boolean closed;
 
-  /** Starts with one, which connects on demand. */
+  /** Creates the first connection, which connects on demand. */
   Connections(Credentials credentials, Supplier<Connection> factory) {
     this.credentials = credentials;
     this.factory = factory;
@@ -60,7 +62,8 @@ final class Connections implements AutoCloseable {
   }
 
   /**
-   * Opens a session on a connection that has not had one, and keeps the connection open meanwhile.
+   * Opens a session on a connection that has never had a session, and keeps the connection open
+   * until the attempt ends.
    */
   <T> CompletableFuture<T> forSession(Function<Connection, CompletableFuture<T>> opening) {
     return on(begin(true), opening);
@@ -80,17 +83,18 @@ final class Connections implements AutoCloseable {
         .whenComplete((answer, error) -> answered(connection, error == null))
         .exceptionally(
             error -> {
-              throw refusedIfNew(connection, ErrorMapper.unwrap(error));
+              throw giveUpIfNeverConnected(connection, ErrorMapper.unwrap(error));
             });
   }
 
   /**
-   * A server that has too many connections from this address refuses a new client. The client then
-   * stops trying, since it would take the place of the next one that has to reconnect, with its
-   * leases. A client that has been connected goes on.
+   * Makes a rejected connection a permanent failure if this client has never been connected. A
+   * server rejects connections when it has too many from one address. If a new client kept trying,
+   * it could take the slot of another client that has to reconnect in order to keep its leases. A
+   * client that has been connected before keeps trying.
    */
-  private CompletionException refusedIfNew(Connection connection, Throwable error) {
-    if (!(error instanceof ServerCheck.TurnedAway) || served()) {
+  private CompletionException giveUpIfNeverConnected(Connection connection, Throwable error) {
+    if (!(error instanceof ServerCheck.TurnedAway) || everAnswered()) {
       return new CompletionException(error);
     }
     replace(connection);
@@ -98,13 +102,13 @@ final class Connections implements AutoCloseable {
         new StoreException(Outcome.REFUSED, String.valueOf(error.getMessage()), error));
   }
 
-  private synchronized boolean served() {
-    return served;
+  private synchronized boolean everAnswered() {
+    return everAnswered;
   }
 
   private void answered(Connection connection, boolean worked) {
     synchronized (this) {
-      served |= worked;
+      everAnswered |= worked;
       requests.computeIfPresent(connection, (on, count) -> count == 1 ? null : count - 1);
     }
     closeUnneeded();
@@ -113,7 +117,7 @@ final class Connections implements AutoCloseable {
   /**
    * Reserves a connection for a session.
    *
-   * @return false if it already had one, or was replaced
+   * @return false if the connection has already had a session, or was replaced
    */
   synchronized boolean beginSession(Connection connection) {
     if (closed || newest != connection || newestHadSession) {
@@ -123,7 +127,7 @@ final class Connections implements AutoCloseable {
     return withSession.add(connection);
   }
 
-  /** Handles the end of a session. Its connection still serves reads if it is needed. */
+  /** Records the end of a session. Its connection stays open if it is still needed for reads. */
   void sessionEnded(Connection connection) {
     synchronized (this) {
       withSession.remove(connection);
@@ -131,7 +135,7 @@ final class Connections implements AutoCloseable {
     closeUnneeded();
   }
 
-  /** Uses another connection for all further requests. */
+  /** Replaces a connection, so that all further requests use a new connection. */
   void replace(Connection old) {
     synchronized (this) {
       if (newest == old) {
@@ -169,9 +173,10 @@ final class Connections implements AutoCloseable {
   }
 
   /**
-   * Ends a session and its ZooKeeper session with it.
+   * Ends a Tenure session together with its ZooKeeper session.
    *
-   * @return completes when the connection is closed, or fails after the request timeout
+   * @return a future that completes when the connection is closed, or fails after the request
+   *     timeout
    */
   CompletableFuture<@Nullable Void> end(Connection connection) {
     synchronized (this) {
@@ -198,7 +203,7 @@ final class Connections implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException e) {
-      // The failure was logged, and the session ends after its timeout.
+      // The connection has logged the failure, and the session will expire after its timeout.
     }
   }
 }

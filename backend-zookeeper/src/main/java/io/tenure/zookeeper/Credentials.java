@@ -17,12 +17,12 @@ import java.util.function.Supplier;
 import org.apache.zookeeper.ZooKeeper;
 
 /**
- * Authenticates the ZooKeeper clients of one Tenure client, and adds changed credentials to running
- * ones.
+ * Authenticates the ZooKeeper clients of one Tenure client, and passes changed credentials on to
+ * the clients that are running.
  *
- * <p>Old credentials stay valid for running clients, since ZooKeeper cannot remove credentials from
- * a session. Sources are user code and may block or fail, so after its first answer a source is
- * only called by a separate thread. Thread-safe.
+ * <p>Running clients keep their old credentials, because ZooKeeper cannot remove credentials from a
+ * session. A source is user code and may block or fail, so after its first answer only a separate
+ * thread calls it. This class is thread-safe.
  */
 final class Credentials implements AutoCloseable {
   private static final ClientLog log = ClientLog.of(Credentials.class);
@@ -30,17 +30,20 @@ final class Credentials implements AutoCloseable {
 
   private final List<Source> sources;
 
-  /** The previous and the newest credentials, since nodes may still require the previous ones. */
-  private final Map<Source, List<byte[]>> shown = new ConcurrentHashMap<>();
+  /**
+   * The previous and the current credentials of each source. The ACLs of existing nodes may still
+   * require the previous credentials.
+   */
+  private final Map<Source, List<byte[]>> recent = new ConcurrentHashMap<>();
 
   private final Set<ZooKeeper> clients = ConcurrentHashMap.newKeySet();
-  private final AtomicBoolean following = new AtomicBoolean();
+  private final AtomicBoolean polling = new AtomicBoolean();
   private final CountDownLatch closed = new CountDownLatch(1);
 
   /**
    * A source of credentials.
    *
-   * @param changes whether to call the supplier again
+   * @param changes whether the credentials can change, so that the supplier has to be polled
    */
   record Source(String scheme, Supplier<byte[]> auth, boolean changes) {}
 
@@ -51,30 +54,30 @@ final class Credentials implements AutoCloseable {
   /** Calls every source that has not answered yet, on the caller's thread. */
   void load() {
     try {
-      sources.stream().filter(source -> !shown.containsKey(source)).forEach(this::ask);
+      sources.stream().filter(source -> !recent.containsKey(source)).forEach(this::refresh);
     } catch (RuntimeException e) {
       throw new StoreException(
           Outcome.NOT_DONE, "the supplier of the ZooKeeper credentials failed", e);
     }
-    if (sources.stream().anyMatch(Source::changes) && following.compareAndSet(false, true)) {
-      DaemonThread.of("tenure-zookeeper-credentials", this::follow).start();
+    if (sources.stream().anyMatch(Source::changes) && polling.compareAndSet(false, true)) {
+      DaemonThread.of("tenure-zookeeper-credentials", this::poll).start();
     }
   }
 
-  private void follow() {
+  private void poll() {
     Set<Source> failing = new HashSet<>();
     try {
       while (!closed.await(PAUSE_SECONDS, TimeUnit.SECONDS)) {
-        sources.stream().filter(Source::changes).forEach(source -> askAgain(source, failing));
+        sources.stream().filter(Source::changes).forEach(source -> refreshOrWarn(source, failing));
       }
     } catch (InterruptedException e) {
       log.warn("stopped replacing the ZooKeeper credentials: interrupted");
     }
   }
 
-  private void askAgain(Source source, Set<Source> failing) {
+  private void refreshOrWarn(Source source, Set<Source> failing) {
     try {
-      ask(source);
+      refresh(source);
       failing.remove(source);
     } catch (RuntimeException | Error e) {
       if (failing.add(source)) {
@@ -83,15 +86,15 @@ final class Credentials implements AutoCloseable {
     }
   }
 
-  private void ask(Source source) {
+  private void refresh(Source source) {
     byte[] auth = source.auth().get().clone();
-    List<byte[]> before = shown.getOrDefault(source, List.of());
-    if (!shown.merge(source, List.of(auth), Credentials::followed).equals(before)) {
+    List<byte[]> before = recent.getOrDefault(source, List.of());
+    if (!recent.merge(source, List.of(auth), Credentials::withLatest).equals(before)) {
       clients.forEach(client -> client.addAuthInfo(source.scheme(), auth));
     }
   }
 
-  private static List<byte[]> followed(List<byte[]> known, List<byte[]> answer) {
+  private static List<byte[]> withLatest(List<byte[]> known, List<byte[]> answer) {
     byte[] newest = known.get(known.size() - 1);
     byte[] auth = answer.get(0);
     return Arrays.equals(newest, auth) ? known : List.of(newest, auth);
@@ -103,7 +106,8 @@ final class Credentials implements AutoCloseable {
   void authenticate(ZooKeeper created) {
     clients.removeIf(client -> !client.getState().isAlive());
     clients.add(created);
-    shown.forEach((source, all) -> all.forEach(auth -> created.addAuthInfo(source.scheme(), auth)));
+    recent.forEach(
+        (source, all) -> all.forEach(auth -> created.addAuthInfo(source.scheme(), auth)));
   }
 
   @Override

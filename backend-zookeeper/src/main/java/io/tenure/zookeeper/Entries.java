@@ -28,10 +28,12 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * Creates the entries of one session, and removes those whose creation was not answered.
+ * Creates and removes the entries of one session, including entries whose creation was never
+ * answered.
  *
- * <p>The creation of the node and the list of the queue are sent together. The server processes a
- * session's requests in order, so the list contains the node and all entries ahead of it.
+ * <p>The request that creates the node and the request that lists the queue are sent together. The
+ * server processes a session's requests in order, so the listing contains the new node and all
+ * entries ahead of it.
  */
 final class Entries {
   private static final ClientLog log = ClientLog.of(Entries.class);
@@ -67,7 +69,7 @@ final class Entries {
         .thenApply(enqueued -> enqueued.get(0));
   }
 
-  /** Creates all entries with one transaction, whose id they share. */
+  /** Creates all entries in one transaction, so that they have the same transaction id. */
   CompletableFuture<List<Enqueued>> enqueueAll(Map<QueueName, EntrySpec> specs) {
     return enqueue(specs, groups::createAll);
   }
@@ -75,7 +77,7 @@ final class Entries {
   private CompletableFuture<List<Enqueued>> enqueue(
       Map<QueueName, EntrySpec> specs,
       Function<List<Creation>, CompletableFuture<List<NewEntry>>> send) {
-    Object asking = new Object();
+    Object requestId = new Object();
     // The ACL may be rejected before anything is sent.
     return Futures.attempt(
             () -> {
@@ -86,8 +88,8 @@ final class Entries {
                 EntrySpec spec = each.getValue();
                 String path = paths.queue(queue);
                 String prefix = Paths.entryPrefix(path, spec);
-                isNew &= sessionNodes.sending(new EntryId(queue, spec.id()), prefix, asking);
-                creations.add(new Creation(queue, path, spec, acls.apply(prefix), asking));
+                isNew &= sessionNodes.sending(new EntryId(queue, spec.id()), prefix, requestId);
+                creations.add(new Creation(queue, path, spec, acls.apply(prefix), requestId));
               }
               return isNew
                   ? create(creations, send, 1)
@@ -102,7 +104,8 @@ final class Entries {
                                 : removeAll(
                                     found,
                                     new StoreException(
-                                        Outcome.NOT_DONE, "a part of the entries was deleted"));
+                                        Outcome.NOT_DONE,
+                                        "only some of the entries existed, so all were deleted"));
                           });
             })
         .thenCompose(this::leaveTooLongQueues)
@@ -112,7 +115,8 @@ final class Entries {
                   ErrorMapper.explain(Request.ENTRY, "enqueue " + specs.values(), error);
               if (known.outcome() == Outcome.REFUSED || known.outcome() == Outcome.NOT_DONE) {
                 specs.forEach(
-                    (queue, spec) -> sessionNodes.notMade(new EntryId(queue, spec.id()), asking));
+                    (queue, spec) ->
+                        sessionNodes.notCreated(new EntryId(queue, spec.id()), requestId));
               }
               throw known;
             });
@@ -138,7 +142,7 @@ final class Entries {
                 return Futures.all(made)
                     .thenCompose(
                         refusals -> {
-                          Parents.demandRetry(
+                          Parents.requireRetryable(
                               "the queue " + creations.get(0).queue(),
                               refusals.stream().flatMap(Optional::stream).findFirst(),
                               attempt);
@@ -159,15 +163,15 @@ final class Entries {
         .thenCompose(all -> enqueued(creation.queue(), spec, node.path(), node.stat(), all))
         .exceptionally(
             unlisted -> {
-              throw undecided(spec, unlisted);
+              throw unknownOutcome(spec, unlisted);
             });
   }
 
   /**
-   * Looks for entries that were sent before, which are sent again only if they certainly do not
-   * exist. The check is definite: on the same connection it is processed after the lost request,
-   * and pending requests of an earlier connection are dropped by its server, or refused by the
-   * leader because the session has moved.
+   * Looks for entries whose creation was requested earlier. They are created again only if they
+   * certainly do not exist. The result is conclusive: on the same connection, the server processes
+   * the lookup after the lost request. A pending request on an earlier connection is either dropped
+   * by its server, or refused by the leader because the session has moved.
    */
   private CompletableFuture<List<Enqueued>> find(List<Creation> sent) {
     return Futures.all(
@@ -178,29 +182,30 @@ final class Entries {
                             .thenCompose(listed -> adopt(it.queue(), it.spec(), listed))
                             .exceptionally(
                                 error -> {
-                                  throw undecided(it.spec(), error);
+                                  throw unknownOutcome(it.spec(), error);
                                 }))
                 .toList())
         .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
   }
 
-  /** Removes entries that were created, and fails with the reason. */
+  /** Removes entries that were already created, and then fails with the given reason. */
   private CompletableFuture<List<Enqueued>> removeAll(List<Enqueued> found, StoreException reason) {
     return Futures.all(found.stream().map(it -> remove(it.self())).toList())
         .handle(
             (removed, error) -> {
-              throw error == null ? reason : undecided(found.get(0).self(), error);
+              throw error == null ? reason : unknownOutcome(found.get(0).self(), error);
             });
   }
 
   /**
-   * A queue must not grow until its list exceeds what clients accept as an answer: they would close
-   * their connection, on which all their leases depend.
+   * Removes the new entries and fails if one of their queues is full. If a queue's listing grew
+   * beyond what clients accept as an answer, those clients would close their connections, on which
+   * all their leases depend.
    */
   private CompletableFuture<List<Enqueued>> leaveTooLongQueues(List<Enqueued> joined) {
-    int most = handle.longestQueue();
+    int maxLength = handle.maxQueueLength();
     return joined.stream()
-        .filter(it -> it.ahead().size() >= most)
+        .filter(it -> it.ahead().size() >= maxLength)
         .findFirst()
         .map(
             it ->
@@ -211,7 +216,7 @@ final class Entries {
                         "the queue "
                             + it.self().queue()
                             + " is full: the list of more than "
-                            + most
+                            + maxLength
                             + " entries does not fit into an answer of ZooKeeper"
                             + " (jute.maxbuffer)")))
         .orElseGet(() -> CompletableFuture.completedFuture(joined));
@@ -235,12 +240,12 @@ final class Entries {
             });
   }
 
-  /** The entry may exist, since a failed read proves nothing. */
-  private static StoreException undecided(Object spec, Throwable error) {
-    StoreException known = ErrorMapper.explain(Request.ENTRY, "see the entry " + spec, error);
+  /** Reports an unknown outcome after a failed read, because the entry may still exist. */
+  private static StoreException unknownOutcome(Object spec, Throwable error) {
+    StoreException known = ErrorMapper.explain(Request.ENTRY, "look up the entry " + spec, error);
     return known.outcome() == Outcome.SESSION_GONE
         ? known
-        : new StoreException(Outcome.UNKNOWN, "it is unknown whether " + spec + " is there", error);
+        : new StoreException(Outcome.UNKNOWN, "it is unknown whether " + spec + " exists", error);
   }
 
   private CompletableFuture<Enqueued> enqueued(
@@ -253,7 +258,7 @@ final class Entries {
     List<EntryName> names = new ArrayList<>(place.entries(listed));
     EntryName own = Paths.entryName(Paths.nodeOf(node)).orElseThrow();
     if (!names.contains(own)) {
-      // It was just deleted externally; the next step detects that.
+      // Someone else has just deleted the node. The core notices that in its next step.
       names.add(own);
     }
     return place
@@ -262,7 +267,7 @@ final class Entries {
             entries -> {
               boolean inOrder = names.stream().allMatch(EntryName::isInOrder);
               Entry self = place.own(spec, node, inOrder ? own.sequence() : stat.getCzxid(), stat);
-              removeGhosts(self, entries);
+              removeDuplicates(self, entries);
               List<Entry> ahead =
                   entries.stream()
                       .filter(other -> !other.id().equals(self.id()))
@@ -281,8 +286,11 @@ final class Entries {
             });
   }
 
-  /** Removes a second node with the same id, since this client would otherwise wait for itself. */
-  private void removeGhosts(Entry self, List<Entry> entries) {
+  /**
+   * Removes any second node with the same entry id, because this client would otherwise wait for
+   * itself.
+   */
+  private void removeDuplicates(Entry self, List<Entry> entries) {
     for (Entry entry : entries) {
       if (entry.id().equals(self.id()) && !entry.locator().equals(self.locator())) {
         handle
@@ -312,7 +320,8 @@ final class Entries {
   /**
    * Removes an entry, even if its enqueue was not answered.
    *
-   * @param via the session that sends the request, which need not be the entry's own
+   * @param via the session that sends the request, which may differ from the session that owns the
+   *     entry
    */
   CompletableFuture<Boolean> withdraw(Handle via, EntryId id) {
     sessionNodes.withdrawing(id);

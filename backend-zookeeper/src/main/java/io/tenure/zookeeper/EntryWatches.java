@@ -24,10 +24,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The watches of one session on entries.
  *
- * <p>Each node has one watch for all its listeners. It is set by reading the node's data, which,
- * unlike {@code exists}, sets no watch if the node does not exist. The watch fires once for any
- * change and is set again until the node is gone. After a reconnect the client sets it again, and
- * the server then reports a deletion that happened meanwhile. Thread-safe.
+ * <p>Each node has one watch for all its listeners. The watch is set by reading the node's data,
+ * which, unlike {@code exists}, leaves no watch behind if the node does not exist. The watch fires
+ * once on any change, and is set again until the node is gone. After a reconnect, ZooKeeper's
+ * client restores the watch, and the server then reports a deletion that happened in between. This
+ * class is thread-safe.
  */
 final class EntryWatches {
   private static final ClientLog log = ClientLog.of("io.tenure.zookeeper.Departures");
@@ -90,7 +91,7 @@ final class EntryWatches {
     return listener;
   }
 
-  /** Fails all present and future watches with a reason. */
+  /** Fails all current and future watches with the given reason. */
   void close(StoreException reason) {
     List<WatchedNode> all;
     lock.lock();
@@ -128,7 +129,7 @@ final class EntryWatches {
     idle.unwatch();
   }
 
-  /** The deletion of one node, with all its listeners. */
+  /** The watch on one node, with all the listeners that wait for its deletion. */
   private final class WatchedNode implements Watcher {
     private final String path;
     private List<EntryListener> listeners = List.of();
@@ -146,8 +147,9 @@ final class EntryWatches {
               (content, error) -> {
                 if (error != null) {
                   failed(error);
-                } else if (!ownerless.isOwned(path, content.stat())) {
-                  // The node would never be deleted, but it is ignored from now on.
+                } else if (!ownerless.recordAndCheckOwner(path, content.stat())) {
+                  // A node without a session would never be deleted. It is treated as gone, and
+                  // later listings ignore it.
                   end(null);
                   unwatch();
                 } else if (EntrySpec.isRevoked(content.data())) {
@@ -196,7 +198,8 @@ final class EntryWatches {
     public void process(WatchedEvent event) {
       switch (event.getType()) {
         case NodeDeleted -> end(null);
-        // Another user of the same client has removed this watch together with its own.
+        // DataWatchRemoved means that another user of the same client has removed this watch
+        // together with its own.
         case NodeDataChanged, NodeCreated, DataWatchRemoved -> {
           if (isWanted()) {
             watch();
@@ -233,7 +236,12 @@ final class EntryWatches {
       }
     }
 
-    /** Ends the watch: the node is gone, or its deletion may be missed for a reason. */
+    /**
+     * Ends the watch and notifies the listeners.
+     *
+     * @param reason null if the node is gone, or otherwise the failure because of which a deletion
+     *     might be missed
+     */
     void end(@Nullable StoreException reason) {
       List<EntryListener> notified;
       lock.lock();

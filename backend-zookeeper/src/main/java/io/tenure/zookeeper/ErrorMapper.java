@@ -13,10 +13,13 @@ import org.apache.zookeeper.KeeperException.Code;
 final class ErrorMapper {
   private ErrorMapper() {}
 
-  /** The kinds of request, by what is known of one whose answer was lost. */
+  /**
+   * The kinds of request, which differ in their outcome when the answer is lost or the session has
+   * expired.
+   */
   enum Request {
-    /** Reads without a session: a retry may use another handle. */
-    LOOK(Outcome.NOT_DONE, Outcome.NOT_DONE),
+    /** Reads that belong to no session, so a retry may use another handle. */
+    SESSIONLESS_READ(Outcome.NOT_DONE, Outcome.NOT_DONE),
     /** Reads that a session depends on. */
     READ(Outcome.NOT_DONE, Outcome.SESSION_GONE),
     /** Writes to nodes of the session, which are deleted with it. */
@@ -82,7 +85,8 @@ final class ErrorMapper {
   private static Outcome outcome(Request request, Code code) {
     return switch (code) {
       case SESSIONEXPIRED -> request.expired;
-      // The client reports this for all pending requests when the server refuses its credentials.
+      // The client reports AUTHFAILED for all pending requests when the server refuses its
+      // credentials, so a pending write may have been applied.
       case AUTHFAILED -> request.lost == Outcome.UNKNOWN ? Outcome.UNKNOWN : Outcome.REFUSED;
       case NOAUTH,
           INVALIDACL,

@@ -11,8 +11,8 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.proto.CreateRequest;
 
 /**
- * The settings that are copied from the application's framework. They do not include credentials,
- * since Curator does not reveal them.
+ * The settings that are copied from the application's {@code CuratorFramework}. They do not include
+ * credentials, because Curator does not reveal them.
  */
 final class FrameworkSettings {
   private static final byte[] NOTHING = {};
@@ -27,7 +27,8 @@ final class FrameworkSettings {
   /** Copies the framework's current servers, and the configuration of its client. */
   void copyTo(CuratorFrameworkFactory.Builder builder) {
     if (config.isEmpty()) {
-      // Read once, since it never changes, and a framework that is disconnected does not return it.
+      // The configuration is read only once, because it never changes and a disconnected framework
+      // does not return it.
       config = Optional.of(readConfig());
     }
     builder
@@ -47,8 +48,8 @@ final class FrameworkSettings {
   /**
    * Returns the ACL that the framework's own requests would give to a new node.
    *
-   * <p>Curator does not expose its ACL provider, but the operations of a transaction can be read
-   * before it is sent.
+   * <p>Curator does not expose its ACL provider, so this method builds a create operation without
+   * sending it, and reads the ACL from the operation.
    */
   List<ACL> acl(String path) {
     try {

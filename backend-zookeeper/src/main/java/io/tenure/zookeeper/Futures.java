@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 final class Futures {
   private Futures() {}
 
-  /** Sends a request. If its preparation throws, the future fails. */
+  /** Sends a request, and returns a failed future if the supplier throws. */
   static <T> CompletableFuture<T> attempt(Supplier<CompletableFuture<T>> send) {
     try {
       return send.get();
@@ -17,7 +17,7 @@ final class Futures {
     }
   }
 
-  /** All values in order, or the first failure once every future is done. */
+  /** Waits for all futures, and returns their values in order or the first failure. */
   static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
     return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
         .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());

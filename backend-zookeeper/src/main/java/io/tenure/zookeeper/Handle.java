@@ -20,12 +20,12 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One fixed ZooKeeper session: its asynchronous calls as futures with a timeout.
+ * Wraps the asynchronous calls of one ZooKeeper session as futures with a timeout.
  *
- * <p>A handle never changes its session, so its requests are answered in that session or not at
- * all, in the order of sending. A future fails with the client's {@link KeeperException}, or with a
- * {@link java.util.concurrent.TimeoutException}; {@link ErrorMapper} maps these. Futures are
- * completed on the client's event thread, which must not be blocked.
+ * <p>A handle never changes its session, so its requests are answered in that session, in the order
+ * in which they were sent, or not at all. A future fails with the client's {@link KeeperException}
+ * or with a {@link java.util.concurrent.TimeoutException}, both of which {@link ErrorMapper} maps.
+ * Futures are completed on the client's event thread, which must not be blocked.
  */
 final class Handle {
   private static final byte[] NOTHING = {};
@@ -36,7 +36,7 @@ final class Handle {
   /** A node that was created. */
   record Created(String path, Stat stat) {}
 
-  /** A node's children; the stat is the parent's. */
+  /** The names of a node's children, and the stat of the node itself. */
   record Children(List<String> names, Stat stat) {}
 
   /** A node's data. */
@@ -61,17 +61,17 @@ final class Handle {
   }
 
   /**
-   * False once the session has expired, the client was closed, or its credentials were refused.
-   * Each of these is final.
+   * Returns false once the session has expired, the client was closed, or its credentials were
+   * refused. All three states are permanent.
    */
   boolean isAlive() {
     return zk.getState().isAlive();
   }
 
-  /** How many entries a queue may have, so that every client can list it. */
-  int longestQueue() {
-    // The client was made by OwnFramework.
-    return ((LongAnswers) zk.getClientConfig()).longestQueue();
+  /** Returns the maximum number of entries with which every client can still list a queue. */
+  int maxQueueLength() {
+    // The cast is safe, because OwnFramework creates every client with this configuration.
+    return ((LongAnswers) zk.getClientConfig()).maxQueueLength();
   }
 
   CompletableFuture<?> sync(String path) {
@@ -145,8 +145,8 @@ final class Handle {
   /**
    * Sends a transaction.
    *
-   * @return one result for each operation, also if the transaction was refused: the first one with
-   *     its own error is the reason
+   * @return one result for each operation, even if the transaction was rejected. In that case, the
+   *     first result with a specific error code is the cause
    */
   CompletableFuture<List<OpResult>> multi(List<Op> ops) {
     return call(
@@ -161,8 +161,8 @@ final class Handle {
   }
 
   /**
-   * Removes all watchers of one kind from a path, in the client and in the server. The client
-   * cannot remove only one of several.
+   * Removes all watchers of one type from a path, in both the client and the server. ZooKeeper's
+   * client cannot remove just one of several watchers.
    */
   CompletableFuture<?> removeWatches(String path, WatcherType type) {
     return call(

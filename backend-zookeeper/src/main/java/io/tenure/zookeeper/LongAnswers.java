@@ -3,21 +3,25 @@ package io.tenure.zookeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 
 /**
- * A client's configuration, with room for answers that are longer than its {@code jute.maxbuffer}.
+ * A client configuration that accepts answers longer than the configured {@code jute.maxbuffer}.
  *
- * <p>Servers send answers of any length, but ZooKeeper's client closes its connection on a longer
- * one. Whoever asks again closes it again, and all leases of the client depend on it. With the room
- * a queue that is too long is noticed when it is listed, and only that request is refused.
+ * <p>Servers send answers of any length, but ZooKeeper's client closes its connection when an
+ * answer exceeds that limit. Every retry would close the connection again, and all of the client's
+ * leases depend on it. With the extra headroom, the client can list a queue that is too long, and
+ * refuses only the affected request.
  */
 final class LongAnswers extends ZKClientConfig {
-  /** Not more, since another protocol's first bytes must not pass for the length of an answer. */
-  private static final int ROOM = 15 * 1024 * 1024;
+  /**
+   * The headroom is limited, so that the first bytes of another protocol are not mistaken for the
+   * length of an answer.
+   */
+  private static final int HEADROOM_BYTES = 15 * 1024 * 1024;
 
-  /** What an exclusive entry takes in the list of its queue: the length of its name, and that. */
+  /** The bytes that an exclusive entry takes in a listing: a length prefix plus the name. */
   private static final int ENTRY_BYTES = 50;
 
-  /** For the header of the list, and for entries that are created at the same moment. */
-  private static final int RESERVED = 4 * 1024;
+  /** The bytes that are reserved for the listing's header and for concurrently created entries. */
+  private static final int RESERVED_BYTES = 4 * 1024;
 
   private final ZKClientConfig given;
 
@@ -26,19 +30,19 @@ final class LongAnswers extends ZKClientConfig {
   }
 
   /**
-   * How many entries a queue may have: as many as fit into an answer without the room, since other
-   * clients may not have it.
+   * Returns the maximum length of a queue. The listing must fit into an answer without the
+   * headroom, because other clients may not have it.
    */
-  int longestQueue() {
+  int maxQueueLength() {
     int limit = given.getInt(JUTE_MAXBUFFER, CLIENT_MAX_PACKET_LENGTH_DEFAULT);
-    return Math.max(0, limit - RESERVED) / ENTRY_BYTES;
+    return Math.max(0, limit - RESERVED_BYTES) / ENTRY_BYTES;
   }
 
   @Override
   public int getInt(String key, int defaultValue) {
     int value = given.getInt(key, defaultValue);
     return key.equals(JUTE_MAXBUFFER)
-        ? Math.toIntExact(Math.min(Integer.MAX_VALUE, (long) value + ROOM))
+        ? Math.toIntExact(Math.min(Integer.MAX_VALUE, (long) value + HEADROOM_BYTES))
         : value;
   }
 

@@ -12,11 +12,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes the nodes of a session that ended before its ZooKeeper session, with retries until the
- * store has confirmed it.
+ * Deletes the nodes of a Tenure session that ended before its ZooKeeper session did, and retries
+ * until the store has confirmed each deletion.
  *
- * <p>After a long disconnection the client has closed its ZooKeeper session, but restarted servers
- * keep it for another timeout. Then the nodes are deleted through the next session.
+ * <p>After a long disconnection, the client has closed its ZooKeeper session, but restarted servers
+ * keep that session for another timeout. In that case, the nodes are deleted through the next
+ * session.
  */
 final class NodeCleanup {
   private static final ClientLog log = ClientLog.of(NodeCleanup.class);
@@ -35,11 +36,13 @@ final class NodeCleanup {
   }
 
   /**
-   * Deletes all nodes.
+   * Deletes all the given nodes.
    *
-   * @param handle the session that has created them, used as long as it exists
-   * @return completes when all are deleted. Fails if the store refuses a deletion or the client is
-   *     closed: then the end of the ZooKeeper session deletes the rest
+   * @param handle the session that created the nodes, which sends the deletions as long as it is
+   *     alive
+   * @return a future that completes when all nodes are deleted. It fails if the store refuses a
+   *     deletion or the client is closed, and the end of the ZooKeeper session then deletes the
+   *     rest
    */
   static CompletableFuture<@Nullable Void> delete(
       Connection connection, Handle handle, List<Leftover> all) {
@@ -57,15 +60,15 @@ final class NodeCleanup {
         handle.isAlive() ? CompletableFuture.completedFuture(handle) : connection.handle();
     connected
         .thenCompose(
-            now -> Futures.all(left.stream().map(leftover -> undecided(leftover, now)).toList()))
+            now -> Futures.all(left.stream().map(leftover -> tryDelete(leftover, now)).toList()))
         .whenComplete(
             (all, error) -> {
               if (error == null) {
-                later(all.stream().flatMap(Optional::stream).toList());
+                retryLater(all.stream().flatMap(Optional::stream).toList());
               } else if (isRefused(error)) {
                 done.completeExceptionally(ErrorMapper.unwrap(error));
               } else {
-                later(left);
+                retryLater(left);
               }
             });
   }
@@ -75,8 +78,8 @@ final class NodeCleanup {
         && known.outcome() == Outcome.REFUSED;
   }
 
-  /** Deletes one node; returns it if it may still exist. */
-  private static CompletableFuture<Optional<Leftover>> undecided(
+  /** Tries to delete one node, and returns the node if it may still exist. */
+  private static CompletableFuture<Optional<Leftover>> tryDelete(
       Leftover leftover, Handle connected) {
     return leftover
         .deletion()
@@ -96,7 +99,7 @@ final class NodeCleanup {
             });
   }
 
-  private void later(List<Leftover> again) {
+  private void retryLater(List<Leftover> again) {
     if (again.isEmpty()) {
       done.complete(null);
       return;

@@ -23,7 +23,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.jspecify.annotations.Nullable;
 
-/** Opens a Curator framework for one session timeout, and closes it. */
+/** Opens and closes a Curator framework with a given session timeout. */
 final class OwnFramework {
   private static final ClientLog log = ClientLog.of(OwnFramework.class);
 
@@ -57,20 +57,21 @@ final class OwnFramework {
     CuratorFrameworkFactory.Builder builder = CuratorFrameworkFactory.builder();
     settings.accept(builder);
     return builder
-        // The servers' own list may contain addresses that only they can reach.
+        // Ensemble tracking is off, because the servers' own configuration may contain addresses
+        // that clients cannot reach.
         .ensembleTracker(false)
         .sessionTimeoutMs(sessionMillis)
         .connectionTimeoutMs(sessionMillis)
-        // Required by Curator, but not used by Tenure's requests.
+        // Curator requires a retry policy, but Tenure's requests do not use it.
         .retryPolicy(new RetryOneTime(1))
         .zookeeperFactory(new ClientFactory())
         .build();
   }
 
-  /** Opens it, without blocking the caller. */
+  /** Starts the framework without blocking the caller. */
   CompletableFuture<CuratorFramework> open() {
     CompletableFuture<CuratorFramework> open = new CompletableFuture<>();
-    // ZooKeeper's client derives its thread names from this one.
+    // ZooKeeper's client derives its thread names from the name of this thread.
     DaemonThread.of("tenure-zookeeper", () -> open(open)).start();
     return open;
   }
@@ -89,17 +90,22 @@ final class OwnFramework {
           e instanceof StoreException
               ? e
               : new StoreException(Outcome.REFUSED, "Curator could not be started", e));
-      // Close what was started, since the next request starts another one.
+      // The next request starts a new framework, so this framework must not stay open.
       begun.ifPresent(CuratorFramework::close);
     }
   }
 
-  /** The chroot of the connect string, which is the same for all clients; may be empty. */
+  /**
+   * Returns the chroot of the connect string, which is the same for all clients and may be empty.
+   */
   String chroot() {
     return newest.map(client -> client.servers().chroot()).orElse("");
   }
 
-  /** A moment after which the leader has certainly extended a client's session, if known. */
+  /**
+   * Returns a time at or after which ZooKeeper's leader is known to have extended the client's
+   * session, or empty if no such time is known.
+   */
   OptionalLong provedAt(ZooKeeper client) {
     return newest
         .filter(known -> known.zooKeeper() == client)
@@ -108,14 +114,14 @@ final class OwnFramework {
   }
 
   /** Connects a client to another server, if there is one. */
-  void leaveServer(ZooKeeper client) {
+  void switchServer(ZooKeeper client) {
     newest
         .filter(known -> known.zooKeeper() == client && client.getState().isConnected())
         .ifPresent(
-            known -> DaemonThread.of("tenure-zookeeper-leave", () -> leaveServer(known)).start());
+            known -> DaemonThread.of("tenure-zookeeper-leave", () -> switchServer(known)).start());
   }
 
-  private static void leaveServer(Client client) {
+  private static void switchServer(Client client) {
     try {
       log.info("the ZooKeeper server does not answer, trying another one: {}", client.zooKeeper());
       client.zooKeeper().updateServerList(client.connectString());
@@ -125,16 +131,16 @@ final class OwnFramework {
   }
 
   /**
-   * Replaces a client whose credentials were refused. Curator would keep it forever, although a KDC
-   * may recover.
+   * Replaces a client whose credentials were refused. Curator would keep that client forever, even
+   * if the cause was a Kerberos KDC that has since recovered.
    */
-  void renew() {
+  void replaceClient() {
     if (opened.isPresent() && renewing.compareAndSet(false, true)) {
-      DaemonThread.of("tenure-zookeeper-renew", () -> renew(opened.get())).start();
+      DaemonThread.of("tenure-zookeeper-renew", () -> replaceClient(opened.get())).start();
     }
   }
 
-  private void renew(CuratorFramework curator) {
+  private void replaceClient(CuratorFramework curator) {
     try {
       curator.getZookeeperClient().reset();
     } catch (Exception e) {
@@ -145,8 +151,8 @@ final class OwnFramework {
   }
 
   /**
-   * Closes it without blocking the caller. Curator sends the end of the session to the server, and
-   * waits for the answer without a timeout.
+   * Closes the framework on a separate thread, because Curator waits without a timeout for the
+   * server to confirm the end of the session.
    */
   void close(CompletableFuture<CuratorFramework> open, CompletableFuture<@Nullable Void> closed) {
     open.whenComplete(
@@ -171,8 +177,8 @@ final class OwnFramework {
   }
 
   /**
-   * Closes a client that Curator may have forgotten: it replaces an expired one also during and
-   * after its own close. Does nothing if the client is closed.
+   * Closes a client that Curator may have leaked: Curator replaces an expired client even while or
+   * after it is closed itself. Closing a client twice has no effect.
    */
   private static void close(Client client) {
     try {

@@ -10,11 +10,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * Persistent nodes that look like entries, such as a tool's copies. They have no session, so they
- * would block their queue forever.
+ * Tracks persistent nodes that look like entries, such as copies made by a tool. They belong to no
+ * session, so they would block their queue forever.
  *
- * <p>A list of names does not show the owner of a node, but reading the node does, and a waiter
- * reads its predecessor anyway. Known ownerless nodes are removed from later lists. Thread-safe.
+ * <p>A listing does not show the owner of a node. Reading the node does, and a waiter reads its
+ * predecessor anyway. Nodes that are known to be ownerless are left out of later listings. This
+ * class is thread-safe.
  */
 final class OwnerlessNodes {
   private static final ClientLog log = ClientLog.of(OwnerlessNodes.class);
@@ -27,8 +28,8 @@ final class OwnerlessNodes {
     return found.contains(path);
   }
 
-  /** Tells whether a node that was read belongs to a session, and records it if not. */
-  boolean isOwned(String path, Stat stat) {
+  /** Returns whether a node belongs to a session, and records the node if it does not. */
+  boolean recordAndCheckOwner(String path, Stat stat) {
     if (stat.getEphemeralOwner() != 0) {
       return true;
     }
@@ -39,11 +40,12 @@ final class OwnerlessNodes {
   }
 
   /**
-   * Counts the ownerless nodes at the front of a queue. An attempt without waiting does not read
-   * its predecessor, so the first node is read here when it appears for the second time.
+   * Counts the ownerless nodes at the front of a queue. An acquire that does not wait never reads
+   * its predecessor, so this method reads the first node when it sees that node for the second
+   * time.
    *
    * @param ahead the paths of the nodes ahead, in order
-   * @return how many of them to ignore
+   * @return how many of the nodes to ignore
    */
   CompletableFuture<Integer> countFirst(Handle handle, List<String> ahead) {
     if (ahead.isEmpty() || !isSecondSighting(ahead.get(0))) {
@@ -67,7 +69,7 @@ final class OwnerlessNodes {
     CompletableFuture<Optional<Stat>> read = ErrorMapper.unlessMissing(handle.stat(path, null));
     return read.thenCompose(
         stat ->
-            stat.isPresent() && isOwned(path, stat.get())
+            stat.isPresent() && recordAndCheckOwner(path, stat.get())
                 ? CompletableFuture.completedFuture(ownerless)
                 : count(handle, ahead, ownerless + 1));
   }

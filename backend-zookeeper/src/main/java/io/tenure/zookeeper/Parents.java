@@ -14,16 +14,19 @@ import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.data.ACL;
 
 /**
- * Creates the nodes above queues and cells: containers, which the server deletes some time after
- * their last child.
+ * Creates the parent nodes of queues and cells. They are container nodes, which the server deletes
+ * some time after their last child is gone.
  *
- * <p>Existing parents are cached, so that only the first use of a name needs further requests. If
- * the cache is outdated, the request itself fails and is retried.
+ * <p>Existing parents are cached, so that only the first use of a name needs extra requests. If the
+ * cache is outdated, the request that needs the parent fails and is retried.
  */
 final class Parents {
   private static final int LIMIT = 10_000;
 
-  /** How often a parent may be deleted between its creation and its use. */
+  /**
+   * The request fails after this many attempts if a parent keeps being deleted between its creation
+   * and its use.
+   */
   private static final int ATTEMPTS = 3;
 
   private static final byte[] NOTHING = {};
@@ -36,11 +39,11 @@ final class Parents {
   }
 
   /**
-   * Sends the creation of the parts of a path that are not known to exist, without waiting, so that
-   * the request that needs them can follow immediately.
+   * Sends a create request for each level of a path that is not known to exist. It does not wait
+   * for the answers, so the request that needs the path can follow immediately.
    *
-   * @return never fails; the reason if the path may not exist, which matters only if that request
-   *     then finds no parent
+   * @return a future that never fails. It holds the error if the path could not be created, which
+   *     matters only if the following request finds no parent
    */
   CompletableFuture<Optional<Throwable>> ensure(Handle handle, String path) {
     CompletableFuture<Optional<Throwable>> refusal =
@@ -57,8 +60,8 @@ final class Parents {
   }
 
   /**
-   * If a level has no parent, the parent's reason is the relevant one; an existing level has no
-   * reason.
+   * Chooses the error to report. If a level failed only because its parent is missing, the parent's
+   * error is the cause. If the level exists, errors of the levels above do not matter.
    */
   private static Optional<Throwable> reason(Optional<Throwable> above, Optional<Throwable> here) {
     return here.filter(error -> ErrorMapper.is(error, Code.NONODE)).isPresent() && above.isPresent()
@@ -67,15 +70,15 @@ final class Parents {
   }
 
   /**
-   * Decides whether to retry a request that found no parent. The server may have deleted empty
-   * containers that are cached, so only an attempt without the cache is conclusive.
+   * Throws unless a request that found no parent is worth retrying. The server may have deleted
+   * empty containers that are still cached, so only an attempt without the cache is conclusive.
    *
-   * @param what the parent
-   * @param refusal what {@link #ensure} answered
-   * @param attempt from 1
+   * @param what describes the parent, for messages
+   * @param refusal the result of {@link #ensure}
+   * @param attempt the number of the attempt, starting at 1
    * @throws StoreException if another attempt cannot help
    */
-  static void demandRetry(String what, Optional<Throwable> refusal, int attempt) {
+  static void requireRetryable(String what, Optional<Throwable> refusal, int attempt) {
     boolean nothingAbove = refusal.filter(error -> ErrorMapper.is(error, Code.NONODE)).isPresent();
     if (refusal.isPresent() && !nothingAbove) {
       throw ErrorMapper.explain(ErrorMapper.Request.READ, "create " + what, refusal.get());

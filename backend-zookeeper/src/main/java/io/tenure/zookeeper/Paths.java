@@ -11,9 +11,9 @@ import java.util.regex.Pattern;
 /**
  * The layout of the nodes.
  *
- * <p>A queue is a container node {@code <root>/<queue>} and its entries are {@code
- * <kind>.<id>-<sequence>} in it. A cell is a node {@code <root>/<key>} with a marker {@code
- * <key>~<incarnation>} beside it.
+ * <p>A queue is a container node {@code <root>/<queue>}, and its entries are its children, named
+ * {@code <kind>.<id>-<sequence>}. A cell is a node {@code <root>/<key>} with a sibling marker node
+ * {@code <key>~<incarnation>}.
  */
 final class Paths {
   private static final Pattern ENTRY =
@@ -26,15 +26,9 @@ final class Paths {
 
   /** The name of an entry's node. */
   record EntryName(String node, String kind, String id, int sequence) {
-    /*
-     * The sequence is a signed 32-bit count of the creations in the parent node. After its last
-     * value, which takes 25 days at a thousand entries a second in a queue that is never empty for
-     * long, it does not wrap around but gets stuck: DataTree.createNode keeps the larger of two
-     * counts. Then the same number is repeated, mixed with negative ones, so two entries could both
-     * seem to be the first one and be granted.
-     */
+    /* The sequence is a signed 32-bit count of the nodes created in the parent. It reaches its maximum after 25 days at a thousand entries per second, in a queue that is never empty for long. It then does not wrap around but gets stuck, because DataTree.createNode keeps the larger of two counts. From then on the same number repeats, mixed with negative numbers, so two entries could both appear to be first and both be granted. */
 
-    /** Tells whether the sequence is a valid order of the entries. */
+    /** Returns whether the sequence has not overflowed, so that it can be used to order entries. */
     boolean isInOrder() {
       return sequence >= 0 && sequence < Integer.MAX_VALUE;
     }
@@ -43,7 +37,8 @@ final class Paths {
   /**
    * Creates the layout below a root.
    *
-   * @param namespace Curator's namespace, which handles have to add themselves; may be empty
+   * @param namespace Curator's namespace, which may be empty. It is added here, because requests
+   *     bypass Curator
    * @param root an absolute path
    */
   Paths(String namespace, String root) {
@@ -56,7 +51,7 @@ final class Paths {
     return root.isEmpty() ? "/" : root;
   }
 
-  /** A path that always exists, for requests that need any path. */
+  /** Returns a path that always exists, for requests whose path does not matter. */
   static String anywhere() {
     return "/";
   }
@@ -95,8 +90,8 @@ final class Paths {
   }
 
   /**
-   * Tells whether a node was certainly created after a sequence number. A queue may have thousands
-   * of nodes, and taking a name apart costs much more.
+   * Returns whether a node's sequence number is certainly greater than the given number. It reads
+   * only the digits, because a queue may have thousands of nodes and full parsing costs much more.
    */
   static boolean isAfter(String node, long sequence) {
     int digits = node.length() - SEQUENCE_LENGTH;
@@ -122,7 +117,7 @@ final class Paths {
     return path.substring(0, path.lastIndexOf('/'));
   }
 
-  /** The path and everything above it, the outermost first. */
+  /** Returns all ancestors of a path, starting at the top, followed by the path itself. */
   static List<String> levels(String path) {
     List<String> levels = new ArrayList<>();
     for (int end = path.indexOf('/', 1); end >= 0; end = path.indexOf('/', end + 1)) {

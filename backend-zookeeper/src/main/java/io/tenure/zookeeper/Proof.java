@@ -11,11 +11,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Proves by syncs that the leader keeps a session; {@link TouchLedger} explains how.
+ * Uses sync requests to prove that ZooKeeper's leader keeps a session. {@link TouchLedger} explains
+ * how.
  *
- * <p>Each heartbeat is followed by a second sync, one ping period later, so that the next heartbeat
- * proves this one regardless of the pause between them. It costs a round trip to the leader, and no
- * write.
+ * <p>Each heartbeat is followed by a second sync one ping period later. The next heartbeat then
+ * completes the proof for this heartbeat, however long the pause between them is. The extra sync
+ * costs a round trip to the leader, but no write.
  */
 final class Proof {
   private static final ClientLog log = ClientLog.of(Proof.class);
@@ -50,10 +51,10 @@ final class Proof {
   }
 
   /**
-   * Throws if the server has shortened the session's timeout. It is negotiated at each connection,
-   * so the server may keep the session for less than was assumed.
+   * Throws if the server has shortened the session's timeout. The timeout is negotiated again on
+   * every connection, so the server may keep the session for less time than the client assumed.
    */
-  void demandTimeout() {
+  void requireUnchangedTimeout() {
     if (isShortened()) {
       throw new StoreException(
           Outcome.SESSION_GONE,
@@ -68,20 +69,21 @@ final class Proof {
   }
 
   /**
-   * Completes when the session's nodes may be deleted: after a local expiry or a shortened timeout
-   * the holders still need time to stop.
+   * Returns a future that completes when the session's nodes may be deleted. After a local expiry
+   * or a shortened timeout, it waits for the safety margin, so that lease holders have time to
+   * stop.
    */
-  CompletableFuture<?> reserveOver() {
+  CompletableFuture<?> safeToDelete() {
     return isShortened() || !handle.isAlive()
         ? CompletableFuture.runAsync(() -> {}, after(safetyMargin))
         : CompletableFuture.completedFuture(null);
   }
 
   /**
-   * Returns for how long after a moment the session is guaranteed. A new session is valid from its
-   * start.
+   * Returns how long a new session is guaranteed to last, counted from the given time. A new
+   * session is valid from its start.
    *
-   * @param askedAt the moment, before this call
+   * @param askedAt the time at which the session was requested
    */
   CompletableFuture<Duration> open(long askedAt) {
     return sync()
@@ -94,7 +96,7 @@ final class Proof {
 
   CompletableFuture<Duration> heartbeat() {
     long sentAt = clock.getAsLong();
-    leaveServerThatIsSilent(sentAt);
+    switchServerIfSilent(sentAt);
     CompletableFuture<?> answered = sync(sentAt);
     newestHeartbeat = answered;
     return answered.thenApply(
@@ -105,14 +107,14 @@ final class Proof {
   }
 
   /**
-   * Leaves a server that does not answer. ZooKeeper's client itself waits for two thirds of the
-   * timeout, which is too late for most leases. At most once per request timeout, since the store
-   * may only be slow.
+   * Switches to another server if the previous heartbeat is still unanswered. ZooKeeper's client
+   * itself would wait for two thirds of the session timeout, which is too late for most leases. The
+   * switch happens at most once per request timeout, because the store may merely be slow.
    */
-  private void leaveServerThatIsSilent(long now) {
+  private void switchServerIfSilent(long now) {
     if (!newestHeartbeat.isDone() && now - leftAt > requestTimeout.toNanos()) {
       leftAt = now;
-      connection.leaveServer(handle);
+      connection.switchServer(handle);
     }
   }
 
@@ -121,7 +123,7 @@ final class Proof {
   }
 
   private Duration validity(long from) {
-    demandTimeout();
+    requireUnchangedTimeout();
     connection.provedAt(handle).ifPresent(ledger::witnessed);
     return Duration.ofNanos(ledger.validityNanos(from));
   }

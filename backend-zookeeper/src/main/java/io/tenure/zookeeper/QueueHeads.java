@@ -16,12 +16,15 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * Keeps a release cheap while very many wait for it: to find out what is ahead, a waiter has to
- * list the whole queue. In a long queue the transaction that deletes the head writes the head's
- * order to the queue's node, and the next waiter reads that.
+ * Keeps a release cheap in a queue with many waiters. Normally a waiter has to list the whole queue
+ * to find out what is ahead of it. In a long queue, the transaction that deletes the head also
+ * writes the head's order to the queue's node, and the next waiter reads that record instead.
  */
 final class QueueHeads {
-  /** Listing shorter queues costs no more. */
+  /**
+   * A queue counts as long from this length on. Listing a shorter queue is as cheap as reading the
+   * record.
+   */
   static final int LONG = 32;
 
   private static final int LIMIT = 10_000;
@@ -57,10 +60,11 @@ final class QueueHeads {
   }
 
   /**
-   * Deletes the head of a long queue, and records that.
+   * Deletes the head of a long queue, and records the deletion in the queue's node.
    *
-   * @return false if it still has to be deleted: the queue is short, or the server has not
-   *     confirmed the transaction, for which the client may lack the right
+   * @return false if the caller still has to delete the entry, because the queue is short or the
+   *     server has not confirmed the transaction. The client may lack the permission to write the
+   *     queue's node
    */
   CompletableFuture<Boolean> remove(Entry own) {
     if (!isLong(own.queue())) {
@@ -81,7 +85,10 @@ final class QueueHeads {
             });
   }
 
-  /** Reads an own entry and what is ahead of it, which is nothing if its predecessor was first. */
+  /**
+   * Reads this session's entry and the entries ahead of it. If the record shows that the
+   * predecessor was the head, nothing is ahead and the queue is not listed.
+   */
   CompletableFuture<QueueView> readAgain(Entry own, Entry predecessor) {
     return isLong(own.queue())
         ? readRecord(own, predecessor)
@@ -106,8 +113,9 @@ final class QueueHeads {
   }
 
   /**
-   * The order is unique as long as the queue's node exists, and the record is deleted with it. It
-   * may be a number of creations or a transaction's id, which is never smaller.
+   * Encodes the record of a deleted head. An order is unique as long as the queue's node exists,
+   * and the record is deleted with that node. The order is either a sequence number or a
+   * transaction id, which is never smaller than the sequence number.
    */
   private static byte[] record(Entry head) {
     return Long.toString(head.order()).getBytes(StandardCharsets.US_ASCII);

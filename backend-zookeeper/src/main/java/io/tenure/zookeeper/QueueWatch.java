@@ -25,11 +25,12 @@ import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.WatcherType;
 
 /**
- * Follows one queue: lists it and sets a watch in the same step, and lists it again whenever a
- * watch fires.
+ * Follows one queue. It lists the queue and sets a watch in the same request, and lists the queue
+ * again whenever a watch fires.
  *
- * <p>All changes during a read cause one more read. With payloads each entry's node is read once,
- * and again when it changes. A failed request ends the watch, and the core starts another one.
+ * <p>Any number of changes during a read cause one more read. If payloads are wanted, each entry's
+ * node is read once, and again when it changes. A failed request ends the watch, and the core then
+ * starts a new watch.
  */
 final class QueueWatch implements Subscription, Watcher {
   private static final ClientLog log = ClientLog.of(QueueWatch.class);
@@ -46,7 +47,7 @@ final class QueueWatch implements Subscription, Watcher {
   private final AtomicInteger changes = new AtomicInteger();
   private final Map<String, CompletableFuture<Optional<Content>>> contents =
       new ConcurrentHashMap<>();
-  // Written by sequential rounds.
+  // Only the read rounds write this field, and they never overlap.
   private volatile Optional<QueueView> last = Optional.empty();
 
   QueueWatch(
@@ -87,13 +88,13 @@ final class QueueWatch implements Subscription, Watcher {
   private void round() {
     int answered = changes.get();
     view()
-        .thenAccept(this::show)
+        .thenAccept(this::deliver)
         .whenComplete(
             (shown, error) -> {
               if (error != null) {
                 end(error);
               } else if (ended.get()) {
-                // It was closed while pending requests were setting watches.
+                // The watch was closed while pending requests were still setting ZooKeeper watches.
                 unwatch();
               } else if (changes.addAndGet(-answered) > 0) {
                 round();
@@ -103,11 +104,14 @@ final class QueueWatch implements Subscription, Watcher {
 
   private CompletableFuture<QueueView> view() {
     return ErrorMapper.unlessMissing(handle.children(path, this))
-        .thenCompose(listed -> listed.isPresent() ? view(listed.get()) : viewOfNothing());
+        .thenCompose(listed -> listed.isPresent() ? view(listed.get()) : viewOfMissingQueue());
   }
 
-  /** Waits until the queue is created, unless it exists now. */
-  private CompletableFuture<QueueView> viewOfNothing() {
+  /**
+   * Returns an empty view and watches for the queue's creation, or reads the queue if it has been
+   * created in the meantime.
+   */
+  private CompletableFuture<QueueView> viewOfMissingQueue() {
     return ErrorMapper.unlessMissing(handle.stat(path, this))
         .thenCompose(
             stat -> stat.isPresent() ? view() : CompletableFuture.completedFuture(Queues.empty()));
@@ -129,7 +133,7 @@ final class QueueWatch implements Subscription, Watcher {
     return place.read(node, this);
   }
 
-  private void show(QueueView view) {
+  private void deliver(QueueView view) {
     if (!ended.get() && !last.equals(Optional.of(view))) {
       last = Optional.of(view);
       onView.accept(view);
@@ -156,13 +160,15 @@ final class QueueWatch implements Subscription, Watcher {
         event.getType() == Event.EventType.NodeDeleted && !path.equals(event.getPath());
     if (!entryGone) {
       changed();
-    } // else the queue's own watch fires too
+      // The deletion of an entry needs no read here, because the queue's own watch fires too.
+    }
   }
 
   private void end(Throwable error) {
     if (ended.compareAndSet(false, true)) {
       unwatch();
-      onEnd.accept(ErrorMapper.explain(ErrorMapper.Request.LOOK, "watch " + queue, error));
+      onEnd.accept(
+          ErrorMapper.explain(ErrorMapper.Request.SESSIONLESS_READ, "watch " + queue, error));
     }
   }
 

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /** Reads queues and orders their entries. */
 final class Queues {
   /**
-   * The greatest size of an entry's content. Larger ones are not Tenure's and are not kept in
-   * memory.
+   * The maximum size of an entry's content. Tenure never writes more, so larger content is
+   * discarded instead of being kept in memory.
    */
   private static final int MAX_PAYLOAD_BYTES = 17 * 1024;
 
@@ -39,8 +39,8 @@ final class Queues {
   }
 
   /**
-   * Lists a queue's children linearizably: after a sync of the server with the leader, which is
-   * sent together with the list request.
+   * Lists a queue's children linearizably. A sync, which makes the server catch up with the leader,
+   * is sent right before the list request.
    *
    * @return the children, or empty if the queue does not exist
    */
@@ -54,7 +54,10 @@ final class Queues {
     return view(handle, queue, detail, list(handle, paths.queue(queue)));
   }
 
-  /** Lists the queues that have children; the server deletes empty ones later. */
+  /**
+   * Lists the queues that have children. Empty queues are skipped, because the server deletes them
+   * only after a delay.
+   */
   CompletableFuture<List<String>> names(Handle handle, String directory) {
     String path = paths.cell(directory);
     return list(handle, path)
@@ -81,13 +84,14 @@ final class Queues {
   }
 
   /**
-   * Reads an entry and those ahead of it as the session's server knows them, without catching up
-   * with the leader. A session never sees an older state than one that it has seen, whichever
-   * server it is connected to. So the view has its own entry, and whatever is still ahead of it:
-   * entries only join at the end.
+   * Reads an entry and the entries ahead of it from the session's server, without a sync with the
+   * leader. This is safe because a session never sees an older state than it has seen before,
+   * whichever server it is connected to, and because entries join a queue only at its end. The view
+   * therefore contains the session's own entry and everything that is still ahead of it.
    *
-   * <p>A server that is behind may show an entry that was deleted meanwhile. One ahead only delays
-   * the grant. If it is the session's own, its deletion is noticed as late as after any grant.
+   * <p>A lagging server may show an entry that has already been deleted. If that entry is ahead,
+   * the grant is merely delayed. If it is the session's own entry, the client notices the deletion
+   * just as it would notice a deletion right after the grant.
    */
   CompletableFuture<QueueView> readUpTo(Handle handle, Entry own) {
     return view(
@@ -132,7 +136,7 @@ final class Queues {
     return new QueueView(List.of(), 0);
   }
 
-  /** Creates a view of unordered entries. */
+  /** Sorts entries and creates a view of them. */
   static QueueView view(List<Entry> entries, long version) {
     return new QueueView(
         entries.stream().sorted(Comparator.comparingLong(Entry::order)).toList(), version);
@@ -141,8 +145,8 @@ final class Queues {
   /**
    * Reads the entries of one queue.
    *
-   * <p>An entry's order is its sequence as long as those of a view are in order, and its {@code
-   * czxid} when they are not; see {@link EntryName#isInOrder()}.
+   * <p>An entry's order is its sequence number, unless a sequence number in the view has
+   * overflowed. In that case the order is its {@code czxid}. See {@link EntryName#isInOrder()}.
    */
   record Place(Handle handle, QueueName queue, String path, OwnerlessNodes ownerless) {
     List<EntryName> entries(Children listed) {
@@ -157,7 +161,7 @@ final class Queues {
           .thenApply(
               found ->
                   found
-                      .filter(content -> ownerless.isOwned(node, content.stat()))
+                      .filter(content -> ownerless.recordAndCheckOwner(node, content.stat()))
                       .map(
                           content ->
                               content.data().length > MAX_PAYLOAD_BYTES
@@ -169,7 +173,10 @@ final class Queues {
       return path + "/" + name.node();
     }
 
-    /** Entries without payloads, which usually needs no further request. */
+    /**
+     * Returns the entries without payloads. This needs no request unless the sequence has
+     * overflowed.
+     */
     CompletableFuture<List<Entry>> names(List<EntryName> names) {
       if (names.stream().allMatch(EntryName::isInOrder)) {
         return CompletableFuture.completedFuture(
@@ -179,11 +186,14 @@ final class Queues {
           names,
           node ->
               ErrorMapper.unlessMissing(handle.stat(node, null))
-                  .thenApply(found -> found.filter(stat -> ownerless.isOwned(node, stat))),
+                  .thenApply(
+                      found -> found.filter(stat -> ownerless.recordAndCheckOwner(node, stat))),
           (name, stat) -> entry(name, stat.getCzxid(), stat.getCzxid(), Optional.empty()));
     }
 
-    /** Entries with payloads, without those that were deleted meanwhile. */
+    /**
+     * Reads the entries with their payloads, and omits those that were deleted since the listing.
+     */
     CompletableFuture<List<Entry>> payloads(
         List<EntryName> names, Function<String, CompletableFuture<Optional<Content>>> read) {
       boolean inOrder = names.stream().allMatch(EntryName::isInOrder);
@@ -197,7 +207,10 @@ final class Queues {
           });
     }
 
-    /** The session's own entry. A held lock keeps it, so it shares the strings that exist. */
+    /**
+     * Creates the session's own entry. It reuses existing strings to save memory, because the entry
+     * is retained for as long as the lock is held.
+     */
     Entry own(EntrySpec spec, String node, long order, Stat stat) {
       return new Entry(
           queue, spec.id(), spec.kind(), order, stat.getCzxid(), node, Optional.empty());

@@ -11,17 +11,17 @@ import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import org.apache.zookeeper.client.ConnectStringParser;
 
-/** Looks whether servers accept connections at all. */
+/** Checks whether any server accepts TCP connections. */
 final class Reachability {
   private static final int TIMEOUT_MILLIS = 1_500;
 
   private Reachability() {}
 
   /**
-   * Connects to all servers at once. Blocks for a short time.
+   * Connects to all servers in parallel, and blocks for a short time.
    *
    * @param connectString the servers
-   * @return why none can be reached, or empty if one can
+   * @return the reason why no server can be reached, or empty if at least one can
    */
   static Optional<String> problem(String connectString) {
     Executor threads = task -> DaemonThread.of("tenure-zookeeper-look", task).start();

@@ -10,13 +10,14 @@ import org.apache.zookeeper.KeeperException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes a session's released entries that a restored backup has brought back. They would block
- * their names for as long as the session lives.
+ * Deletes a session's released entries when a restored backup has brought them back. They would
+ * otherwise block their names for as long as the session lives.
  *
- * <p>A restore always interrupts the connection, so the session compares its nodes with the
- * server's list after each interruption. ZooKeeper 3.5 cannot list them, and closes the connection
- * when it is asked. Therefore the session asks only when it has time for another reconnection, and
- * it stops asking such a server. Thread-safe.
+ * <p>A restore always interrupts the connection, so after each interruption the session compares
+ * the nodes that it knows with the server's list of its ephemeral nodes. ZooKeeper 3.5 does not
+ * support that request, and closes the connection when it receives it. The session therefore sends
+ * the request only when it has time for another reconnection, and stops sending it to such a
+ * server. This class is thread-safe.
  */
 final class RestoredEntries {
   private static final ClientLog log = ClientLog.of(RestoredEntries.class);
@@ -37,7 +38,7 @@ final class RestoredEntries {
     this.checkedInterruptions = connection.interruptions();
   }
 
-  /** Starts a check if one is due, after a heartbeat that has proved this validity. */
+  /** Starts a check if one is due and the validity from the heartbeat leaves time to reconnect. */
   void afterHeartbeat(Duration validity) {
     if (validity.compareTo(TIME_TO_RECONNECT) >= 0 && beginCheck()) {
       handle
@@ -72,7 +73,8 @@ final class RestoredEntries {
   }
 
   /**
-   * An entry is known from before its creation until it is gone, so nobody relies on the others.
+   * Deletes the entries that the session does not know. The session knows each entry from before
+   * its creation until its removal, so no lease can depend on an unknown entry.
    */
   private void deleteUnknown(List<String> paths) {
     Set<String> known =
@@ -103,7 +105,10 @@ final class RestoredEntries {
     return Paths.entryName(Paths.nodeOf(path)).filter(it -> !known.contains(it.id())).isPresent();
   }
 
-  /** ZooKeeper's client does not remove the chroot from this answer, as it does from others. */
+  /**
+   * Removes the chroot from a path. ZooKeeper's client does that for other answers, but not for the
+   * list of ephemeral nodes.
+   */
   private String withoutChroot(String path) {
     String chroot = connection.chroot();
     return path.startsWith(chroot + "/") ? path.substring(chroot.length()) : path;

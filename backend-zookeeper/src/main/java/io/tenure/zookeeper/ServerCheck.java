@@ -18,21 +18,26 @@ import java.util.stream.Collectors;
 import org.apache.zookeeper.client.ConnectStringParser;
 
 /**
- * Finds out why a client gets no connection, which ZooKeeper's client only logs: connects to each
- * server once, without sending anything.
+ * Finds out why a client cannot connect, which ZooKeeper's client only writes to its log. The check
+ * connects to each server once, without sending anything.
  */
 final class ServerCheck {
   private static final ClientLog log = ClientLog.of(ServerCheck.class);
 
-  /** For everything, the look-up of its name included. */
+  /** The time limit for checking one server, including the DNS lookup. */
   private static final int LIMIT_MILLIS = 1_500;
 
-  /** How long a server has to close the connection. It never speaks first. */
+  /**
+   * How long the check waits for the server to close the connection. A server that keeps the
+   * connection open stays silent, because the client speaks first.
+   */
   private static final int LISTEN_MILLIS = 300;
 
   private ServerCheck() {}
 
-  /** Every server that could be reached has closed the connection without having read anything. */
+  /**
+   * Signals that every reachable server closed the connection before the client had sent anything.
+   */
   static final class TurnedAway extends StoreException {
     private static final long serialVersionUID = 1L;
 
@@ -50,7 +55,10 @@ final class ServerCheck {
 
   private record Result(Finding finding, String server) {}
 
-  /** Checks all servers at once, on a thread for each. Empty if one of them may still answer. */
+  /**
+   * Checks all servers in parallel, each on its own thread. The result is empty if at least one
+   * server may still accept the client.
+   */
   static CompletableFuture<Optional<StoreException>> of(String connectString) {
     List<InetSocketAddress> servers = new ConnectStringParser(connectString).getServerAddresses();
     return Futures.all(servers.stream().map(ServerCheck::check).toList())
@@ -59,13 +67,13 @@ final class ServerCheck {
 
   private static CompletableFuture<Result> check(InetSocketAddress server) {
     String name = server.getHostString() + ":" + server.getPort();
-    // Like ZooKeeper's client, which does not use the JVM's SOCKS proxy.
+    // The check bypasses the JVM's SOCKS proxy, as ZooKeeper's client does.
     Socket socket = new Socket(Proxy.NO_PROXY);
     CompletableFuture<Result> result = new CompletableFuture<>();
     DaemonThread.of("tenure-zookeeper-check", () -> result.complete(check(server, name, socket)))
         .start();
-    // A timeout of its own would make the socket report a connection that was closed at once as one
-    // that failed.
+    // The timeout is on the future. With a connect timeout on the socket, a connection that the
+    // server closes at once would be reported as a failure to connect.
     return result
         .completeOnTimeout(
             new Result(Finding.UNREACHABLE, name + " (no answer)"), LIMIT_MILLIS, MILLISECONDS)
@@ -113,8 +121,9 @@ final class ServerCheck {
             : new TurnedAway(
                 "ZooKeeper closes each new connection at once: "
                     + closed
-                    + ". It does so when this address has as many as maxClientCnxns allows, 60 by"
-                    + " default; a proxy also does it when it has no server"));
+                    + ". It does so when this address already has as many connections as"
+                    + " maxClientCnxns allows, 60 by default. A proxy that cannot reach a server"
+                    + " behaves the same way"));
   }
 
   private static String servers(List<Result> results, Finding finding) {

@@ -17,18 +17,18 @@ import org.apache.zookeeper.client.HostProvider;
 /**
  * The servers that one ZooKeeper client may connect to, in random order.
  *
- * <p>Unlike ZooKeeper's own list it retries a failed server within {@link #PAUSE_MILLIS}, can leave
- * a server that does not answer, and never looks up the name of an address: with TLS, reverse DNS
- * would decide which certificate is accepted.
+ * <p>This list differs from ZooKeeper's own in three ways. It retries a failed server within {@link
+ * #PAUSE_MILLIS}. It can leave a server that does not answer. It never does a reverse DNS lookup,
+ * which with TLS would let DNS decide which certificate is accepted.
  */
 final class ServerList implements HostProvider {
   private static final long PAUSE_MILLIS = 200;
 
   /**
-   * A server that starts may accept a connection and never answer. The session must not end with
-   * that one attempt, although there is no other server.
+   * A server that is starting may accept a connection and never answer. That one attempt must not
+   * use up the whole session timeout, even if there is no other server.
    */
-  private static final int FEWEST_ATTEMPTS = 3;
+  private static final int MIN_ATTEMPTS = 3;
 
   private final int attemptsPerTimeout;
   private final LongSupplier clock;
@@ -40,12 +40,13 @@ final class ServerList implements HostProvider {
   private OptionalLong provedAt = OptionalLong.empty();
 
   /**
-   * Reads a connect string.
+   * Parses a connect string.
    *
-   * @param attemptsPerTimeout how many attempts to connect must at least fit into a session timeout
+   * @param attemptsPerTimeout the minimum number of connection attempts that must fit into a
+   *     session timeout
    */
   ServerList(String connectString, int attemptsPerTimeout, LongSupplier clock) {
-    this.attemptsPerTimeout = Math.max(FEWEST_ATTEMPTS, attemptsPerTimeout);
+    this.attemptsPerTimeout = Math.max(MIN_ATTEMPTS, attemptsPerTimeout);
     this.clock = clock;
     ConnectStringParser parsed = new ConnectStringParser(connectString);
     this.servers = new ArrayList<>(parsed.getServerAddresses());
@@ -53,20 +54,24 @@ final class ServerList implements HostProvider {
     Collections.shuffle(servers);
   }
 
-  /** What the servers have in front of each path of the client; may be empty. */
+  /** Returns the chroot, which the servers prepend to each path. It may be empty. */
   String chroot() {
     return chroot;
   }
 
   /**
-   * A moment before the client last connected. The leader has extended the session since then,
-   * since it confirms every session that begins or moves to another connection.
+   * Returns the time at which the last successful connection attempt began. The leader has extended
+   * the session since then, because it confirms every session that begins or moves to another
+   * connection.
    */
   synchronized OptionalLong provedAt() {
     return provedAt;
   }
 
-  /** The client uses its session timeout divided by this as the timeout of a connection attempt. */
+  /**
+   * May return more than the number of servers, because ZooKeeper's client divides its session
+   * timeout by this number to get the timeout of a connection attempt.
+   */
   @Override
   public int size() {
     return Math.max(servers.size(), attemptsPerTimeout);
@@ -94,7 +99,7 @@ final class ServerList implements HostProvider {
     return servers.get(tried++ % servers.size());
   }
 
-  /** Looks the name up; returns the same address if that fails. */
+  /** Resolves the server's host name, or returns the unresolved address if the lookup fails. */
   static InetSocketAddress resolve(InetSocketAddress server) {
     String host = server.getHostString();
     try {
@@ -104,7 +109,8 @@ final class ServerList implements HostProvider {
       InetAddress named = InetAddress.getByAddress(host, addresses.get(0).getAddress());
       return new InetSocketAddress(named, server.getPort());
     } catch (UnknownHostException e) {
-      // This attempt to connect fails with the host's name; DNS may resolve it at the next one.
+      // This connection attempt will fail with an error that names the host. The next attempt looks
+      // the name up again.
       return server;
     }
   }

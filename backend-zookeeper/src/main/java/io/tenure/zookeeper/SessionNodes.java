@@ -13,24 +13,25 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes that one session has, or may have, in the store: from the request until they are
- * certainly gone. Thread-safe.
+ * The list of nodes that one session has, or may have, in the store. A node is on the list from the
+ * request that creates it until it is certainly gone. This class is thread-safe.
  *
- * <p>There are two locks. ZooKeeper's client locks itself to send, and may deliver answers under
- * that lock. So answers only use this object's lock, which is never held while sending; {@link
- * #turn} is.
+ * <p>There are two locks, to avoid a deadlock. ZooKeeper's client takes its own lock to send, and
+ * may deliver answers while it holds that lock. Code that handles answers therefore takes only this
+ * object's monitor, which is never held while sending. Code that sends holds {@link #sendLock}.
  */
 final class SessionNodes {
   /**
-   * The greatest total size of the paths of a session's nodes, as the server writes them into one
-   * transaction when the session ends. Since 3.5.7 it reads one of 2,097,150 bytes at most, twice
-   * {@code jute.maxbuffer}, and cannot start again after a longer one (ZOOKEEPER-4306).
+   * The maximum total size of the paths of a session's nodes. The server writes all of these paths
+   * into one transaction when the session ends. Since version 3.5.7, it can read transactions of at
+   * most 2,097,150 bytes, twice {@code jute.maxbuffer}, and it cannot restart after it has written
+   * a longer transaction (ZOOKEEPER-4306).
    */
   static final int MAX_PATH_BYTES = 2_000_000;
 
-  private final Object turn = new Object();
+  private final Object sendLock = new Object();
 
-  /** What the server writes for each path besides the path that the client knows. */
+  /** The bytes that the server adds to each path: a length prefix and the chroot. */
   private final int bytesBeforePath;
 
   private final Map<EntryId, Sent> entries = new HashMap<>();
@@ -48,17 +49,17 @@ final class SessionNodes {
   }
 
   /**
-   * An entry that was sent.
+   * An entry whose creation has been requested.
    *
-   * @param node the path of its node, once the server has answered
-   * @param asking the newest request for it
+   * @param node the path of the entry's node, or null until the server has answered
+   * @param requestId identifies the latest request for the entry
    */
-  private record Sent(int size, @Nullable String node, Object asking) {}
+  private record Sent(int size, @Nullable String node, Object requestId) {}
 
   /**
    * Creates an empty list.
    *
-   * @param chroot the part of the connect string that is in front of each path on the server
+   * @param chroot the part of the connect string that the server prepends to each path
    */
   SessionNodes(String chroot) {
     this.bytesBeforePath = Integer.BYTES + utf8Length(chroot);
@@ -75,7 +76,7 @@ final class SessionNodes {
 
   /** Refuses further requests, so that the list is complete from now on. */
   void close() {
-    synchronized (turn) {
+    synchronized (sendLock) {
       closed = true;
     }
   }
@@ -87,7 +88,7 @@ final class SessionNodes {
    * @throws StoreException if the session was closed, since the node would not be removed
    */
   <T> T unlessClosed(Supplier<T> send) {
-    synchronized (turn) {
+    synchronized (sendLock) {
       if (closed) {
         throw new StoreException(Outcome.SESSION_GONE, "the session was closed");
       }
@@ -96,16 +97,17 @@ final class SessionNodes {
   }
 
   /**
-   * Sends the creation of an entry. A withdrawal or retry first checks whether the entry exists,
-   * and it must not be created after that check.
+   * Sends the creation of an entry, unless a later request has superseded it. A withdrawal or a
+   * retry first checks whether the entry exists, and the entry must not be created after that
+   * check.
    *
-   * @param asking the request that sends it
-   * @throws StoreException if that is not the newest one any more, or the session was closed
+   * @param requestId identifies the request that sends the creation
+   * @throws StoreException if the request has been superseded, or the session was closed
    */
-  <T> T unlessOvertaken(EntryId id, Object asking, Supplier<T> send) {
+  <T> T unlessSuperseded(EntryId id, Object requestId, Supplier<T> send) {
     return unlessClosed(
         () -> {
-          if (!isNewest(id, asking)) {
+          if (!isNewest(id, requestId)) {
             throw new StoreException(
                 Outcome.UNKNOWN, "the entry " + id + " was withdrawn or requested again meanwhile");
           }
@@ -113,48 +115,49 @@ final class SessionNodes {
         });
   }
 
-  synchronized boolean isNewest(EntryId id, Object asking) {
+  synchronized boolean isNewest(EntryId id, Object requestId) {
     Sent sent = entries.get(id);
-    return sent != null && sent.asking() == asking;
+    return sent != null && sent.requestId() == requestId;
   }
 
   /**
    * Puts an entry on the list.
    *
-   * @param prefix the path of its node without the sequence
-   * @param asking identifies the request, which supersedes earlier ones
-   * @return false if it was on the list before, so that it may already exist
+   * @param prefix the path of the entry's node without the sequence number
+   * @param requestId identifies the request, which supersedes earlier requests for the entry
+   * @return false if the entry was already on the list, which means that its node may exist
    * @throws StoreException if the session has too many nodes
    */
-  boolean sending(EntryId id, String prefix, Object asking) {
-    synchronized (turn) {
-      if (overtake(id, asking)) {
+  boolean sending(EntryId id, String prefix, Object requestId) {
+    synchronized (sendLock) {
+      if (supersede(id, requestId)) {
         return false;
       }
-      add(id, new Sent(size(prefix) + Paths.SEQUENCE_LENGTH, null, asking));
+      add(id, new Sent(size(prefix) + Paths.SEQUENCE_LENGTH, null, requestId));
       return true;
     }
   }
 
   /** Supersedes all requests for an entry. */
   void withdrawing(EntryId id) {
-    synchronized (turn) {
-      overtake(id, new Object());
+    synchronized (sendLock) {
+      supersede(id, new Object());
     }
   }
 
-  private synchronized boolean overtake(EntryId id, Object asking) {
-    return entries.computeIfPresent(id, (same, sent) -> new Sent(sent.size(), sent.node(), asking))
+  private synchronized boolean supersede(EntryId id, Object requestId) {
+    return entries.computeIfPresent(
+            id, (same, sent) -> new Sent(sent.size(), sent.node(), requestId))
         != null;
   }
 
   private synchronized void add(EntryId id, Sent sent) {
-    take(sent.size());
+    reserve(sent.size());
     entries.put(id, sent);
   }
 
   synchronized void created(EntryId id, String node) {
-    entries.computeIfPresent(id, (same, sent) -> new Sent(sent.size(), node, sent.asking()));
+    entries.computeIfPresent(id, (same, sent) -> new Sent(sent.size(), node, sent.requestId()));
   }
 
   /** The path of an entry's node, if the server has answered. */
@@ -175,9 +178,12 @@ final class SessionNodes {
     return hasReleased;
   }
 
-  /** Records that a request did not create its entry; a newer one still may. */
-  synchronized void notMade(EntryId id, Object asking) {
-    if (isNewest(id, asking)) {
+  /**
+   * Records that a request did not create its entry. The entry stays on the list if a newer request
+   * may still create it.
+   */
+  synchronized void notCreated(EntryId id, Object requestId) {
+    if (isNewest(id, requestId)) {
       gone(id);
     }
   }
@@ -187,12 +193,12 @@ final class SessionNodes {
   }
 
   /**
-   * Puts ephemeral cells on the list, each under the path of the marker of this incarnation.
+   * Puts ephemeral cells on the list, each keyed by the path of its marker node.
    *
-   * @throws StoreException if the session has too much already
+   * @throws StoreException if the session's paths would exceed the size limit
    */
   synchronized void sendingCells(Map<String, String> byMarker) {
-    take(byMarker.entrySet().stream().mapToInt(it -> size(it.getKey(), it.getValue())).sum());
+    reserve(byMarker.entrySet().stream().mapToInt(it -> size(it.getKey(), it.getValue())).sum());
     cellsByMarker.putAll(byMarker);
   }
 
@@ -212,33 +218,33 @@ final class SessionNodes {
   }
 
   /**
-   * The markers of some cells that may have been deleted externally: those that were checked
-   * longest ago, or none as long as the session has enough room.
+   * Returns the markers of the cells that should be checked next for external deletion, least
+   * recently checked first. It returns none while the session uses less than half of its limit.
    */
-  synchronized List<String> doubtfulCells(int most) {
+  synchronized List<String> nextCellsToCheck(int max) {
     if (pathBytes < MAX_PATH_BYTES / 2) {
       return List.of();
     }
     Map<String, String> oldest = new LinkedHashMap<>();
     cellsByMarker.entrySet().stream()
-        .limit(most)
+        .limit(max)
         .forEach(cell -> oldest.put(cell.getKey(), cell.getValue()));
-    // They become the most recently checked.
+    // Reinserting the cells moves them to the end of the order.
     cellsByMarker.keySet().removeAll(oldest.keySet());
     cellsByMarker.putAll(oldest);
     return List.copyOf(oldest.keySet());
   }
 
-  private void take(int size) {
+  private void reserve(int size) {
     if (pathBytes + size > MAX_PATH_BYTES) {
       throw new StoreException(
           Outcome.REFUSED,
           "the paths of one session's "
               + (entries.size() + 2 * cellsByMarker.size())
-              + " nodes may have "
+              + " nodes may have at most "
               + MAX_PATH_BYTES
-              + " bytes altogether, with the chroot, since a ZooKeeper server that ends a session"
-              + " with many more cannot start again");
+              + " bytes in total, including the chroot, because a ZooKeeper server cannot start"
+              + " again after it has ended a much larger session");
     }
     pathBytes += size;
   }

@@ -5,34 +5,35 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The requirements of a client's leases on its ZooKeeper session.
+ * What a client's leases require of its ZooKeeper session.
  *
  * @param spec the client's settings
- * @param tickTime the servers' tick
+ * @param tickTime the servers' {@code tickTime}
  */
 record SessionTerms(ClientSpec spec, Duration tickTime) {
-  /** The servers' default minimum. */
+  /** By default, the servers grant no session timeout shorter than this number of ticks. */
   private static final int MIN_TICKS = 2;
 
   private static final int DRIFT_DIVISOR = 200;
 
-  /** The shortest session that servers with this tick grant. */
-  static Duration shortest(Duration tickTime) {
+  /** Returns the minimum session timeout that servers with this tick grant. */
+  static Duration minTimeout(Duration tickTime) {
     return tickTime.multipliedBy(MIN_TICKS);
   }
 
   /**
-   * The longest time between two pings of the leader to each server: half a tick, and half as much
-   * for a late timer.
+   * Returns the longest time between two pings from the leader to a server. The leader pings every
+   * half tick, and another quarter tick allows for a late timer.
    */
   static Duration pingPeriod(Duration tickTime) {
     return tickTime.multipliedBy(3).dividedBy(4);
   }
 
   /**
-   * The terms for a session with the timeout that a server has granted. If that is more than was
-   * asked for, it is the server's shortest, two ticks by default. So it may show that the tick is
-   * longer than was assumed, which would be unsafe.
+   * Returns the terms for the timeout that a server has granted. If the server granted more than
+   * the client requested, the timeout is the server's minimum, two ticks by default. That may
+   * reveal that the real tick is longer than the configured tick. The terms then use the real tick,
+   * because assuming a shorter tick would be unsafe.
    */
   SessionTerms granted(Duration timeout) {
     Duration shown = timeout.dividedBy(MIN_TICKS);
@@ -41,9 +42,9 @@ record SessionTerms(ClientSpec spec, Duration tickTime) {
         : this;
   }
 
-  /** Returns why this session timeout is not sufficient, in a sentence. */
-  Optional<String> objection(Duration timeout) {
-    if (timeout.compareTo(shortest(tickTime)) < 0) {
+  /** Returns an error message if this session timeout is too short, and otherwise empty. */
+  Optional<String> rejection(Duration timeout) {
+    if (timeout.compareTo(minTimeout(tickTime)) < 0) {
       return Optional.of(
           String.format(
               "the session timeout is %s (requested: %s), but must be at least %d of the servers'"
@@ -66,8 +67,9 @@ record SessionTerms(ClientSpec spec, Duration tickTime) {
   }
 
   /**
-   * A heartbeat proves the session from an earlier one, up to a ping period and a renewal before
-   * it, and that must last until the next one is answered.
+   * Returns the validity that a session needs. A heartbeat proves the session only as of an earlier
+   * heartbeat, which may lie a ping period plus a renewal interval in the past. The proof must last
+   * until the next heartbeat is answered.
    */
   private Duration needed(Duration timeout) {
     ClientSpec granted = spec.withTtl(timeout);

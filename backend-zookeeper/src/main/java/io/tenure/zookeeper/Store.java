@@ -57,7 +57,7 @@ final class Store implements StoreConnection {
   @Override
   public CompletableFuture<StoreSession> openSession() {
     long askedAt = clock.getAsLong();
-    return explained(Request.LOOK, "open a session", () -> openSession(askedAt));
+    return explained(Request.SESSIONLESS_READ, "open a session", () -> openSession(askedAt));
   }
 
   private CompletableFuture<StoreSession> openSession(long askedAt) {
@@ -69,9 +69,9 @@ final class Store implements StoreConnection {
   private CompletableFuture<StoreSession> openSession(
       Connection connection, Handle handle, long askedAt) {
     SessionTerms granted = terms.granted(handle.sessionTimeout());
-    Optional<String> objection = granted.objection(handle.sessionTimeout());
-    if (objection.isPresent()) {
-      throw new StoreException(Outcome.REFUSED, objection.get());
+    Optional<String> rejection = granted.rejection(handle.sessionTimeout());
+    if (rejection.isPresent()) {
+      throw new StoreException(Outcome.REFUSED, rejection.get());
     }
     Proof proof = new Proof(connection, handle, granted, clock);
     return proof
@@ -83,8 +83,9 @@ final class Store implements StoreConnection {
                 return CompletableFuture.completedFuture(
                     session(connection, handle, proof, validity));
               }
-              // Proving an older ZooKeeper session, which has only served reads, would take three
-              // quarters of a tick.
+              // A ZooKeeper session that has so far only served reads may be too old to be valid
+              // from its start. Proving it would take three quarters of a tick, so a new connection
+              // is opened instead.
               proof.end();
               connections.replace(connection);
               return openSession(askedAt);
@@ -112,12 +113,14 @@ final class Store implements StoreConnection {
 
   @Override
   public CompletableFuture<QueueView> read(QueueName queue, Detail detail) {
-    return request(Request.LOOK, "read " + queue, handle -> queues.read(handle, queue, detail));
+    return request(
+        Request.SESSIONLESS_READ, "read " + queue, handle -> queues.read(handle, queue, detail));
   }
 
   @Override
   public CompletableFuture<List<String>> queues(String directory) {
-    return request(Request.LOOK, "list " + directory, handle -> queues.names(handle, directory));
+    return request(
+        Request.SESSIONLESS_READ, "list " + directory, handle -> queues.names(handle, directory));
   }
 
   @Override
@@ -134,7 +137,7 @@ final class Store implements StoreConnection {
 
   @Override
   public CompletableFuture<Optional<Versioned>> get(String key) {
-    return request(Request.LOOK, "read " + key, handle -> cells.get(handle, key));
+    return request(Request.SESSIONLESS_READ, "read " + key, handle -> cells.get(handle, key));
   }
 
   @Override

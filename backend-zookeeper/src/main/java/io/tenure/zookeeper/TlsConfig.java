@@ -12,9 +12,10 @@ import java.util.UUID;
 import org.apache.zookeeper.client.ZKClientConfig;
 
 /**
- * The TLS settings of ZooKeeper's client, which reads keys only from files, and of PEM files only
- * some. So they are copied to key stores that this user can read, encrypted with a password that
- * this process knows, and deleted when it ends.
+ * Builds the TLS settings for ZooKeeper's client, which reads keys only from files and supports
+ * only some PEM formats. The keys are therefore copied to temporary key stores. Only the current
+ * user can read these files, only this process knows their password, and they are deleted when the
+ * process exits.
  */
 final class TlsConfig {
   private static final String SSL = "zookeeper.ssl.";
@@ -23,9 +24,9 @@ final class TlsConfig {
   private TlsConfig() {}
 
   /**
-   * Reads the files.
+   * Reads the certificate and key files.
    *
-   * @throws IllegalArgumentException if one cannot be read or has invalid content
+   * @throws IllegalArgumentException if a file cannot be read or has invalid content
    */
   static ZKClientConfig of(StoreAccess access) {
     ZKClientConfig config = new ZKClientConfig();

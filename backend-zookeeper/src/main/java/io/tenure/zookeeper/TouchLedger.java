@@ -6,9 +6,10 @@ import java.util.Iterator;
 import java.util.function.LongSupplier;
 
 /**
- * Computes until when the leader certainly keeps a session, from the times of answered requests.
+ * Computes how long ZooKeeper's leader is certain to keep a session, from the times of answered
+ * requests.
  *
- * <p>Thread-safe.
+ * <p>This class is thread-safe.
  */
 final class TouchLedger {
   /*
@@ -31,7 +32,7 @@ final class TouchLedger {
    *
    * So k proves that the leader keeps the session until t(j) + timeout. This assumes only that the
    * connection between two servers preserves order, and that the leader pings in time. It does not
-   * depend on the latency of messages: a pause of the client makes k late and the proof shorter. A
+   * depend on the latency of messages: a pause of the client makes k late and the proved validity shorter. A
    * reconnect is confirmed by the leader itself, which proves a later touch.
    *
    * Not covered: a leader that was replaced without knowing it, or one that is reached through an
@@ -48,7 +49,10 @@ final class TouchLedger {
   private boolean proved;
   private long provedAt;
 
-  /** A touch, and the moment after which a further request can continue its proof. */
+  /**
+   * A touch at the time {@code at}. A request that is sent after {@code since} can take the proof
+   * of this touch one step further.
+   */
   private record Touch(long at, long since) {}
 
   /**
@@ -64,12 +68,12 @@ final class TouchLedger {
     this.clock = clock;
   }
 
-  /** Records that the leader itself extended the session at this moment or later. */
+  /** Records that the leader itself extended the session at or after the given time. */
   synchronized void witnessed(long at) {
     prove(at);
   }
 
-  /** Records that a sync that was sent at this moment has just been answered. */
+  /** Records the answer to a sync that was sent at the given time. */
   synchronized void answered(long sentAt) {
     long now = clock.getAsLong();
     while (!handedOver.isEmpty() && sentAt - handedOver.peek().since() >= 0) {
@@ -86,10 +90,10 @@ final class TouchLedger {
   }
 
   /**
-   * Returns for how long after a moment the session is guaranteed.
+   * Returns how long the session is guaranteed to last, counted from the given time.
    *
-   * @param from the moment, not later than now
-   * @return zero, if nothing is known, up to the session's timeout
+   * @param from a time that is not in the future
+   * @return at most the session's timeout, and zero if nothing has been proved
    */
   synchronized long validityNanos(long from) {
     if (!proved) {
@@ -106,7 +110,10 @@ final class TouchLedger {
     }
   }
 
-  /** Drops the newest touch if there are too many, since the oldest are proved first. */
+  /**
+   * Adds a touch unless the queue is full. Dropping the newest touch does least harm, because the
+   * oldest touches are proved first.
+   */
   private static void add(Deque<Touch> touches, Touch touch) {
     if (touches.size() < LIMIT) {
       touches.add(touch);

@@ -24,20 +24,24 @@ import org.apache.zookeeper.data.Stat;
 /**
  * Combines concurrent creations of a session's entries into one transaction, and concurrent
  * deletions into another. ZooKeeper applies a transaction completely or not at all. If one change
- * cannot be applied, each is sent again alone.
+ * cannot be applied, each change is sent again on its own.
  */
 final class TransactionGroups {
   private static final int MAX_SIZE = 64;
 
   /**
-   * Entries with more are created alone. A server closes the connection on a request of more than 1
-   * MiB by default ({@code jute.maxbuffer}); half of that is left for ACLs.
+   * Entries with more bytes than this are created on their own. By default, a server closes the
+   * connection on a request of more than 1 MiB ({@code jute.maxbuffer}). A full group uses half of
+   * that, which leaves the other half for ACLs.
    */
   private static final int MAX_LENGTH_EACH = 8 * 1024;
 
   private static final byte[] NOTHING = {};
 
-  /** The kind of entries that wait for all others, and so gain nothing from an early list. */
+  /**
+   * The kind of an exclusive entry. Such an entry waits for all entries ahead of it, so it gains
+   * nothing from an early listing.
+   */
   private static final String EXCLUSIVE = "w";
 
   private final Handle handle;
@@ -46,15 +50,19 @@ final class TransactionGroups {
   private final RequestGroups<Creation, NewEntry> creations;
   private final RequestGroups<String, Boolean> deletions;
 
-  /** False after a refusal: a client only needs the right to create and delete entries. */
+  /**
+   * Becomes false when the server refuses a write to a queue's node. A client is only required to
+   * have the permissions to create and delete entries.
+   */
   private volatile boolean mayWriteQueues = true;
 
   /**
-   * What an entry's node is made of.
+   * Everything that is needed to create an entry's node.
    *
-   * @param asking the request in whose name it is sent
+   * @param requestId identifies the request that sends the creation
    */
-  record Creation(QueueName queue, String queuePath, EntrySpec spec, List<ACL> acl, Object asking) {
+  record Creation(
+      QueueName queue, String queuePath, EntrySpec spec, List<ACL> acl, Object requestId) {
     EntryId id() {
       return new EntryId(queue, spec.id());
     }
@@ -68,7 +76,7 @@ final class TransactionGroups {
     }
   }
 
-  /** An entry's node, and the nodes in its queue at that time or later. */
+  /** A new entry's node, and a listing of its queue from the time of the creation or later. */
   record NewEntry(Created node, CompletableFuture<Children> listed) {}
 
   TransactionGroups(Handle handle, SessionNodes sessionNodes, QueueHeads heads) {
@@ -80,7 +88,8 @@ final class TransactionGroups {
   }
 
   CompletableFuture<NewEntry> create(Creation creation) {
-    // In a long queue the list is needed anyway, and a transaction would overwrite its record.
+    // A long queue has to be listed anyway, and a grouped creation would overwrite the record that
+    // QueueHeads keeps in the queue's node.
     return creation.length() > MAX_LENGTH_EACH || heads.isLong(creation.queue())
         ? createAlone(creation)
         : creations.send(creation.queue(), creation);
@@ -91,9 +100,10 @@ final class TransactionGroups {
   }
 
   /**
-   * Creates entries of different queues with one transaction.
+   * Creates entries in different queues with one transaction.
    *
-   * @return fails with the {@link KeeperException} of the first change that cannot be applied
+   * @return a future that fails with the {@link KeeperException} of the first change that cannot be
+   *     applied
    */
   CompletableFuture<List<NewEntry>> createAll(List<Creation> entries) {
     return createTogether(entries)
@@ -113,8 +123,8 @@ final class TransactionGroups {
   }
 
   /**
-   * Creates an entry that is probably the only one of its queue. The transaction tells if it is, so
-   * that no list is needed.
+   * Creates an entry that is probably alone in its queue. The transaction's result shows whether it
+   * is alone, which saves the listing.
    */
   private CompletableFuture<NewEntry> createOne(Creation creation) {
     if (!mayWriteQueues || !creation.spec().kind().equals(EXCLUSIVE)) {
@@ -133,12 +143,13 @@ final class TransactionGroups {
   }
 
   /**
-   * The client may report a failure with its own lock held, and the next request is sent from
-   * there. It must not wait for a thread that is sending.
+   * Fails early if the session has ended, to avoid a deadlock. ZooKeeper's client may report a
+   * failure while it holds its own lock, and the next group is sent from that callback. The
+   * callback must then not wait for another thread that is sending.
    */
   private void requireAlive() {
     if (!handle.isAlive()) {
-      throw new StoreException(Outcome.SESSION_GONE, "the session " + handle + " is over");
+      throw new StoreException(Outcome.SESSION_GONE, "the session " + handle + " has ended");
     }
   }
 
@@ -149,16 +160,17 @@ final class TransactionGroups {
       ops.add(
           Op.create(
               each.prefix(), each.spec().payload(), each.acl(), CreateMode.EPHEMERAL_SEQUENTIAL));
-      // Tells the transaction's id, and whether other nodes are in the queue. Op.create with
-      // CreateOptions would return the id too, but followers older than 3.9 cannot apply what a
-      // newer leader makes of it (ZOOKEEPER-4026), and would not have the entry.
+      // This write returns the transaction's id and the number of nodes in the queue. Op.create
+      // with CreateOptions would return the id too, but followers older than 3.9 cannot apply the
+      // transaction that a newer leader generates for it (ZOOKEEPER-4026), so they would miss the
+      // entry.
       ops.add(Op.setData(each.queuePath(), NOTHING, -1));
     }
     return sessionNodes
         .unlessClosed(
             () -> {
-              if (!group.stream().allMatch(it -> sessionNodes.isNewest(it.id(), it.asking()))) {
-                // The others of a group are sent again.
+              if (!group.stream().allMatch(it -> sessionNodes.isNewest(it.id(), it.requestId()))) {
+                // NOT_DONE makes the group send each of its entries again on its own.
                 throw new StoreException(
                     group.size() == 1 ? Outcome.UNKNOWN : Outcome.NOT_DONE,
                     "an entry was withdrawn or requested again meanwhile");
@@ -178,12 +190,12 @@ final class TransactionGroups {
                     .toList());
   }
 
-  /** Asks for the list in the same flight. */
+  /** Creates the node and requests the listing without waiting in between, in one round trip. */
   private CompletableFuture<NewEntry> createAlone(Creation creation) {
     CompletableFuture<Created> created =
-        sessionNodes.unlessOvertaken(
+        sessionNodes.unlessSuperseded(
             creation.id(),
-            creation.asking(),
+            creation.requestId(),
             () ->
                 handle.create(
                     creation.prefix(),

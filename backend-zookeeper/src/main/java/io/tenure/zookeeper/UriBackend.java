@@ -9,33 +9,34 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A backend for servers that were named by a URI.
+ * A backend for servers that are given by a URI.
  *
- * <p>If that does not tell their tick, it is taken for their default, unless a client asks for a
- * session that such servers do not grant: then the tick must be half of it.
+ * <p>If the URI does not state the servers' tick, this backend assumes ZooKeeper's default. If a
+ * client requests a TTL that is too short for that default, the backend assumes a tick of half the
+ * TTL, because only such servers grant the TTL.
  *
  * @param servers the connect string
  * @param tick the servers' tick, if it is known
- * @param withTick creates a backend
+ * @param withTick creates a backend for a given tick
  */
 record UriBackend(
     String servers, Optional<Duration> tick, Function<Duration, ZooKeeperBackend> withTick)
     implements Backend {
-  private static final Duration USUAL = Duration.ofSeconds(3);
+  private static final Duration DEFAULT_TICK = Duration.ofSeconds(3);
 
-  /** That of ZooKeeper's sample configuration. */
-  private static final Duration SHORTER = Duration.ofSeconds(2);
+  /** The tick in ZooKeeper's sample configuration. */
+  private static final Duration SAMPLE_CONFIG_TICK = Duration.ofSeconds(2);
 
-  private ZooKeeperBackend usual() {
-    return withTick.apply(tick.orElse(USUAL));
+  private ZooKeeperBackend defaultBackend() {
+    return withTick.apply(tick.orElse(DEFAULT_TICK));
   }
 
   @Override
   public Traits traits() {
-    Traits usual = usual().traits();
+    Traits usual = defaultBackend().traits();
     return new Traits(
         usual.store(),
-        SessionTerms.shortest(tick.orElse(SHORTER)),
+        SessionTerms.minTimeout(tick.orElse(SAMPLE_CONFIG_TICK)),
         usual.maxTtl(),
         usual.defaultTtl(),
         usual.expiryFactor(),
@@ -46,8 +47,9 @@ record UriBackend(
 
   @Override
   public StoreConnection open(ClientSpec spec) {
-    if (tick.isPresent() || spec.ttl().compareTo(SessionTerms.shortest(USUAL)) >= 0) {
-      return new UriConnection(usual().open(spec), servers, usual().traits().maxTtl());
+    if (tick.isPresent() || spec.ttl().compareTo(SessionTerms.minTimeout(DEFAULT_TICK)) >= 0) {
+      return new UriConnection(
+          defaultBackend().open(spec), servers, defaultBackend().traits().maxTtl());
     }
     ZooKeeperBackend shorter = withTick.apply(spec.ttl().dividedBy(2));
     return new UriConnection(shorter.open(spec), servers, spec.ttl());
@@ -55,6 +57,6 @@ record UriBackend(
 
   @Override
   public String toString() {
-    return usual().toString();
+    return defaultBackend().toString();
   }
 }

@@ -25,30 +25,30 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * The connection of a client whose store was named by a URI. It says soon what is wrong with that.
+ * The connection of a client whose store is given by a URI. It reports a wrong URI quickly.
  *
- * <p>ZooKeeper's client is silent while it cannot connect, so the first read fails if no server
- * accepts connections, instead of waiting for the request timeout.
+ * <p>ZooKeeper's client reports nothing while it cannot connect. If no server accepts connections,
+ * this class therefore fails the first read early, instead of waiting for the request timeout.
  */
 final class UriConnection implements StoreConnection {
   private static final long SILENCE_MILLIS = 500;
 
   private final StoreConnection store;
   private final String servers;
-  private final Duration longestTtl;
-  private final AtomicBoolean reads = new AtomicBoolean();
+  private final Duration maxTtl;
+  private final AtomicBoolean hasRead = new AtomicBoolean();
 
   /**
    * Wraps a connection.
    *
    * @param servers the connect string
-   * @param longestTtl of a session: if the servers grant a longer one than was asked for, their
-   *     tick is longer than was assumed
+   * @param maxTtl the longest acceptable session timeout. If the servers grant a longer timeout,
+   *     their tick is longer than the backend assumed
    */
-  UriConnection(StoreConnection store, String servers, Duration longestTtl) {
+  UriConnection(StoreConnection store, String servers, Duration maxTtl) {
     this.store = store;
     this.servers = servers;
-    this.longestTtl = longestTtl;
+    this.maxTtl = maxTtl;
   }
 
   @Override
@@ -57,7 +57,7 @@ final class UriConnection implements StoreConnection {
         .openSession()
         .thenCompose(
             session ->
-                session.ttl().compareTo(longestTtl) <= 0
+                session.ttl().compareTo(maxTtl) <= 0
                     ? CompletableFuture.completedFuture(session)
                     : session.close().handle((closed, error) -> refuse(session.ttl())));
   }
@@ -68,20 +68,23 @@ final class UriConnection implements StoreConnection {
         String.format(
             "the servers grant no session of %s, but one of %s: ask for that, or add their"
                 + " tickTime to the address, as in ?tick=2s",
-            longestTtl, granted));
+            maxTtl, granted));
   }
 
-  /** Not for writes: one that has not been answered may still be applied. */
+  /**
+   * Fails the first read early if no server is reachable. Writes must not use this method, because
+   * an unanswered write may still be applied.
+   */
   private <T> CompletionStage<T> explained(CompletionStage<T> read) {
-    if (!reads.compareAndSet(false, true)) {
+    if (!hasRead.compareAndSet(false, true)) {
       return read;
     }
     CompletableFuture<T> answer = read.toCompletableFuture().copy();
-    DaemonThread.of("tenure-zookeeper-look", () -> look(answer)).start();
+    DaemonThread.of("tenure-zookeeper-look", () -> failIfUnreachable(answer)).start();
     return answer;
   }
 
-  private void look(CompletableFuture<?> answer) {
+  private void failIfUnreachable(CompletableFuture<?> answer) {
     try {
       answer.get(SILENCE_MILLIS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
@@ -89,7 +92,7 @@ final class UriConnection implements StoreConnection {
           .ifPresent(
               why -> answer.completeExceptionally(new StoreException(Outcome.NOT_DONE, why)));
     } catch (ExecutionException | InterruptedException e) {
-      // Whoever sent the request handles its failure, and nobody interrupts this thread.
+      // The sender of the request handles its failure, and nothing interrupts this thread.
     }
   }
 

@@ -34,7 +34,8 @@ final class Watches implements AutoCloseable {
   }
 
   /**
-   * One watch, which may have to wait for a connection, and moves to the client's next connection.
+   * One watch on a queue. It waits for a connection if necessary, and moves to the new connection
+   * when the client replaces its connection.
    */
   private final class Watching implements Subscription {
     private final QueueName queue;
@@ -83,12 +84,14 @@ final class Watches implements AutoCloseable {
         return;
       }
       if (connections.newest() != connection) {
-        // The client closes a connection that it has replaced.
+        // The watch ended only because its connection was replaced, so it restarts on the new
+        // connection.
         begin();
         return;
       }
       open.remove(this);
-      onEnd.accept(ErrorMapper.explain(ErrorMapper.Request.LOOK, "watch " + queue, error));
+      onEnd.accept(
+          ErrorMapper.explain(ErrorMapper.Request.SESSIONLESS_READ, "watch " + queue, error));
     }
 
     private synchronized boolean isClosed() {

@@ -29,26 +29,37 @@ import org.apache.zookeeper.data.ACL;
 /**
  * A backend that keeps everything in Apache ZooKeeper.
  *
- * <p>A lock is a container node, and each contender an ephemeral, sequential node in it; the
- * fencing token is that node's {@code czxid}. The time to live is ZooKeeper's session timeout: the
- * server grants 2 to 20 of its ticks unless it is configured otherwise, and the granted one counts.
+ * <pre>{@code
+ * Backend backend =
+ *     ZooKeeperBackend.builder("zk1:2181,zk2:2181,zk3:2181")
+ *         .tickTime(Duration.ofSeconds(2)) // tickTime in the servers' zoo.cfg
+ *         .build();
+ * try (CoordinationClient client = CoordinationClient.create(backend)) {
+ *   // Use the client's locks and elections here.
+ * }
+ * }</pre>
  *
- * <p>By default the nodes are open to everyone who can reach ZooKeeper, as with Curator. In
- * production set an ACL, the same credentials for all contenders of a name, and TLS.
+ * <p>A lock is a container node, and each contender is an ephemeral sequential node in it. The
+ * fencing token is that node's {@code czxid}. The TTL is ZooKeeper's session timeout. By default,
+ * the server grants a timeout of 2 to 20 ticks, and the client uses the timeout that was granted.
  *
- * <p>{@linkplain Builder#tickTime The tick time} must fit the servers: it is used to compute the
- * validity of heartbeats, and with a value that is too short leases may outlive their session. The
- * servers must be of version 3.5.3 or later, for container nodes.
+ * <p>As with Curator, the nodes are by default open to everyone who can reach ZooKeeper. In
+ * production, set an ACL, use TLS, and give all contenders for a name the same credentials.
  *
- * <p>One session, and so one client, has some 20,000 entries at most, and fewer below a long
- * chroot: the full paths of its nodes may have 2,000,000 bytes altogether. One queue has some
- * 20,000 at most, since their names must fit into one answer, {@code jute.maxbuffer}.
+ * <p>{@linkplain Builder#tickTime The tick time} must match the servers. It is used to compute the
+ * validity of heartbeats, and if it is too short, leases may outlive their session. The servers
+ * must run version 3.5.3 or later, which supports container nodes.
+ *
+ * <p>One session, and so one client, can have at most about 20,000 entries, and fewer below a long
+ * chroot, because the full paths of its nodes are limited to 2,000,000 bytes in total. One queue
+ * can also have at most about 20,000 entries, because their names must fit into one answer ({@code
+ * jute.maxbuffer}).
  *
  * <p>Each client of a backend has its own connection and ZooKeeper session.
  */
 public final class ZooKeeperBackend implements Backend {
-  private static final Duration LONGEST_TTL = Duration.ofHours(1);
-  private static final Duration USUAL_TTL = Duration.ofSeconds(15);
+  private static final Duration MAX_TTL = Duration.ofHours(1);
+  private static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
   private static final int MAX_WRITES = 64;
 
   private final Consumer<CuratorFrameworkFactory.Builder> settings;
@@ -89,8 +100,8 @@ public final class ZooKeeperBackend implements Backend {
   }
 
   /**
-   * Creates a backend for the servers of an application's framework with default settings. See
-   * {@link #builder(CuratorFramework)}.
+   * Creates a backend with default settings for the servers of an application's Curator framework.
+   * See {@link #builder(CuratorFramework)}.
    *
    * @param framework a started framework
    * @return the backend
@@ -120,12 +131,12 @@ public final class ZooKeeperBackend implements Backend {
 
   @Override
   public Traits traits() {
-    Duration minTtl = SessionTerms.shortest(tickTime);
+    Duration minTtl = SessionTerms.minTimeout(tickTime);
     return new Traits(
         "ZooKeeper",
         minTtl,
-        LONGEST_TTL,
-        USUAL_TTL.compareTo(minTtl) < 0 ? minTtl : USUAL_TTL,
+        MAX_TTL,
+        DEFAULT_TTL.compareTo(minTtl) < 0 ? minTtl : DEFAULT_TTL,
         1.0,
         tickTime.plusSeconds(1),
         MAX_WRITES,
@@ -135,22 +146,23 @@ public final class ZooKeeperBackend implements Backend {
   @Override
   public StoreConnection open(ClientSpec spec) {
     SessionTerms terms = new SessionTerms(spec, tickTime);
-    Optional<String> objection = terms.objection(spec.ttl());
-    if (objection.isPresent()) {
-      throw new IllegalArgumentException(objection.get());
+    Optional<String> rejection = terms.rejection(spec.ttl());
+    if (rejection.isPresent()) {
+      throw new IllegalArgumentException(rejection.get());
     }
-    if (spec.ttl().compareTo(LONGEST_TTL) > 0) {
+    if (spec.ttl().compareTo(MAX_TTL) > 0) {
       throw new IllegalArgumentException(
-          "a TTL must be at most " + LONGEST_TTL + ", but is " + spec.ttl());
+          "a TTL must be at most " + MAX_TTL + ", but is " + spec.ttl());
     }
     Duration timeout = spec.requestTimeout();
-    Credentials shown = new Credentials(credentials);
+    Credentials clientCredentials = new Credentials(credentials);
     Connections connections =
         new Connections(
-            shown,
+            clientCredentials,
             () ->
                 new Connection(
-                    new OwnFramework(settings, shown, spec.ttl(), timeout, System::nanoTime),
+                    new OwnFramework(
+                        settings, clientCredentials, spec.ttl(), timeout, System::nanoTime),
                     timeout));
     return new Store(terms, connections, paths, acls, System::nanoTime);
   }
@@ -215,13 +227,14 @@ public final class ZooKeeperBackend implements Backend {
     }
 
     /**
-     * Sets the tick of the servers, {@code tickTime} in their configuration. Clients cannot read it
-     * from the servers. A longer value than theirs only makes leases shorter, a shorter one is
-     * unsafe. The default of 3 s is that of the servers; ZooKeeper's sample configuration has 2 s.
+     * Sets the servers' tick, which is {@code tickTime} in their configuration. Clients cannot read
+     * it from the servers. A value that is too long only shortens leases, but a value that is too
+     * short is unsafe. The default is 3 s, as on the servers. ZooKeeper's sample configuration sets
+     * 2 s.
      *
      * @param tick the longest tick of all servers
      * @return this builder
-     * @throws IllegalArgumentException if it is not positive
+     * @throws IllegalArgumentException if the tick is not positive
      */
     public Builder tickTime(Duration tick) {
       if (tick.isNegative() || tick.isZero()) {
@@ -245,13 +258,14 @@ public final class ZooKeeperBackend implements Backend {
     }
 
     /**
-     * Adds credentials that can be replaced while clients run. Sessions and leases are kept. A
-     * running client also sends the previous credentials when it reconnects, so a server must not
-     * refuse them, which holds for {@code digest}. Remove them from the ACLs of the nodes.
+     * Adds credentials that can be replaced while clients run, without losing sessions or leases.
+     * When a running client reconnects, it also sends the previous credentials, so the server must
+     * not reject them. The {@code digest} scheme never does. To revoke the previous credentials,
+     * remove them from the ACLs of the nodes.
      *
      * @param scheme the authentication scheme, such as {@code digest}
      * @param source called before a client first connects and then once a second, on threads of the
-     *     backend; while it fails or blocks, the previous credentials are used
+     *     backend. While it fails or blocks, the previous credentials are used
      * @return this builder
      */
     public Builder authorization(String scheme, Supplier<byte[]> source) {
@@ -289,8 +303,8 @@ public final class ZooKeeperBackend implements Backend {
     }
 
     /**
-     * Sets the configuration of ZooKeeper's client: TLS, SASL, and others. For TLS it needs {@code
-     * zookeeper.client.secure=true}, the stores of keys and of trusted certificates, and {@code
+     * Sets the configuration of ZooKeeper's client, for example for TLS or SASL. TLS needs {@code
+     * zookeeper.client.secure=true}, a key store and a trust store, and {@code
      * zookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty}.
      *
      * @param config the configuration

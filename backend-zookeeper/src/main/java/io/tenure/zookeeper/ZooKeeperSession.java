@@ -29,10 +29,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session on one handle, with its own ZooKeeper session.
+ * A Tenure session, which has its own ZooKeeper session on one handle.
  *
- * <p>Closing it deletes its nodes. If the server refuses that, or another session has followed, the
- * ZooKeeper session ends too.
+ * <p>Closing the session deletes its nodes. The ZooKeeper session ends too if the server refuses
+ * the deletions, or if a newer Tenure session has been opened.
  */
 final class ZooKeeperSession implements StoreSession {
   private static final ClientLog log = ClientLog.of(ZooKeeperSession.class);
@@ -113,7 +113,7 @@ final class ZooKeeperSession implements StoreSession {
         Request.ENTRY,
         "enqueue " + spec,
         () -> {
-          Cells.lookAfterBound(handle, sessionNodes, 1);
+          Cells.pruneDeletedCells(handle, sessionNodes, 1);
           return entries.enqueue(queue, spec).thenApply(heads::joined);
         });
   }
@@ -125,7 +125,7 @@ final class ZooKeeperSession implements StoreSession {
         Request.ENTRY,
         "enqueue " + copy,
         () -> {
-          Cells.lookAfterBound(handle, sessionNodes, copy.size());
+          Cells.pruneDeletedCells(handle, sessionNodes, copy.size());
           return entries.enqueueAll(copy);
         });
   }
@@ -180,7 +180,7 @@ final class ZooKeeperSession implements StoreSession {
         Request.CELL,
         "write " + writes.size() + " cells",
         () -> {
-          Cells.lookAfterBound(handle, sessionNodes, writes.size());
+          Cells.pruneDeletedCells(handle, sessionNodes, writes.size());
           return cells.write(handle, guard.map(Entry::locator), List.copyOf(writes), sessionNodes);
         });
   }
@@ -195,7 +195,7 @@ final class ZooKeeperSession implements StoreSession {
     }
     return Futures.attempt(
             () -> {
-              proof.demandTimeout();
+              proof.requireUnchangedTimeout();
               return send.get();
             })
         .exceptionally(
@@ -214,13 +214,14 @@ final class ZooKeeperSession implements StoreSession {
           new StoreException(Outcome.SESSION_GONE, "the session " + handle + " was closed");
       ended.complete(reason);
       List<Leftover> leftovers = leftovers();
-      CompletableFuture<?> reserveOver =
-          leftovers.isEmpty() ? CompletableFuture.completedFuture(true) : proof.reserveOver();
-      reserveOver
+      CompletableFuture<?> safeToDelete =
+          leftovers.isEmpty() ? CompletableFuture.completedFuture(true) : proof.safeToDelete();
+      safeToDelete
           .thenCompose(over -> NodeCleanup.delete(connection, handle, leftovers))
           .whenComplete(
               (deleted, refusal) -> {
-                // Now most watches have ended with their nodes, and need not be removed.
+                // The watches are closed last, because most of them have ended with their nodes and
+                // no longer have to be removed from the server.
                 entryWatches.close(reason);
                 if (refusal == null) {
                   connections.sessionEnded(connection);

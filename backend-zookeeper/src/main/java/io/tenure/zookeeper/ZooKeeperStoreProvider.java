@@ -16,12 +16,14 @@ import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.data.ACL;
 
 /**
- * Reads {@code zookeeper://host:2181,host:2181/chroot?tick=2s}. Without a port, a server has 2181.
- * The tick is the servers' {@code tickTime}, which clients cannot read. Found by {@link
- * io.tenure.spi.StoreAddress}; programs use {@link ZooKeeperBackend}.
+ * Creates a backend from an address of the form {@code
+ * zookeeper://host:2181,host:2181/chroot?tick=2s}. The default port is 2181. The tick is the
+ * servers' {@code tickTime}, which clients cannot read. {@link io.tenure.spi.StoreAddress} finds
+ * this provider through the service loader. Applications use {@link ZooKeeperBackend} instead.
  *
- * <p>A user is shown with the {@code digest} scheme. Its nodes can be read by everybody, since an
- * operator may have other credentials, and changed by that user only.
+ * <p>If a user is given, the client authenticates with the {@code digest} scheme. Only that user
+ * can change the client's nodes. Everybody can read them, because an operator may have different
+ * credentials.
  */
 public final class ZooKeeperStoreProvider implements StoreProvider {
   private static final int PORT = 2181;

@@ -15,14 +15,14 @@
  * </pre>
  *
  * <ul>
- *   <li>An entry is an ephemeral sequential node ({@code Paths}). Its sequence number is its place
- *       in the queue, and the id of its transaction its token.
- *   <li>A creation is not idempotent, so a repeated one first looks for the entry's id in the
- *       queue.
- *   <li>The requests of a session are applied in order, so a withdrawal needs no mark.
- *   <li>ZooKeeper's session may outlive ours, whose nodes then have to be deleted ({@code
- *       SessionNodes}, {@code NodeCleanup}).
- *   <li>An answer of a follower does not prove that the leader keeps the session ({@code Proof}).
+ *   <li>An entry is an ephemeral sequential node ({@code Paths}). Its sequence number is its
+ *       position in the queue, and the id of the transaction that created it is its fencing token.
+ *   <li>A creation is not idempotent, so a retry first looks for the entry's id in the queue.
+ *   <li>The requests of a session are applied in order, so a withdrawal cannot be overtaken by its
+ *       enqueue and needs no marker.
+ *   <li>ZooKeeper's session may outlive Tenure's session. In that case the nodes have to be deleted
+ *       ({@code SessionNodes}, {@code NodeCleanup}).
+ *   <li>An answer from a follower does not prove that the leader keeps the session ({@code Proof}).
  * </ul>
  */
 @NullMarked

@@ -27,7 +27,7 @@ class ErrorMapperTest {
     assertThat(outcome(Request.ENTRY, code)).isEqualTo(Outcome.UNKNOWN);
     assertThat(outcome(Request.CELL, code)).isEqualTo(Outcome.UNKNOWN);
     assertThat(outcome(Request.READ, code)).isEqualTo(Outcome.NOT_DONE);
-    assertThat(outcome(Request.LOOK, code)).isEqualTo(Outcome.NOT_DONE);
+    assertThat(outcome(Request.SESSIONLESS_READ, code)).isEqualTo(Outcome.NOT_DONE);
   }
 
   @ParameterizedTest

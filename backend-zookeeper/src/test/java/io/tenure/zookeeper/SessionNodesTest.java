@@ -17,9 +17,9 @@ class SessionNodesTest {
   @Test
   void anAnswerIsRecordedWhileAnotherThreadIsSending() throws Exception {
     SessionNodes sessionNodes = new SessionNodes("");
-    Object asking = new Object();
+    Object requestId = new Object();
     EntryId entry = new EntryId(new QueueName("queue"), "entry");
-    sessionNodes.sending(entry, "queue/w.", asking);
+    sessionNodes.sending(entry, "queue/w.", requestId);
     sessionNodes.sendingCells(Map.of("marker", "cell"));
 
     CompletableFuture<Void> answers =
@@ -30,7 +30,7 @@ class SessionNodesTest {
                       () -> {
                         sessionNodes.created(entry, "node");
                         sessionNodes.cellGone("marker");
-                        sessionNodes.notMade(entry, asking);
+                        sessionNodes.notCreated(entry, requestId);
                         sessionNodes.gone(entry);
                       });
               assertThat(StoreTest.isDone(reported)).isTrue();

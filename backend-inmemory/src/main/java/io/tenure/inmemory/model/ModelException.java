@@ -3,8 +3,9 @@ package io.tenure.inmemory.model;
 import io.tenure.spi.StoreException;
 
 /**
- * A failed request to a store in memory. It has no stack trace: that would show the store and not
- * the caller, and takes most of the time of a simulated request.
+ * Signals that a request to an in-memory store failed. It has no stack trace, because the trace
+ * would show the store rather than the caller, and filling it in would take most of the time of a
+ * simulated request.
  */
 public final class ModelException extends StoreException {
   private static final long serialVersionUID = 1L;

@@ -23,11 +23,11 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The content of a store, and the effect of each request: the sequential model that every other
- * backend is compared with.
+ * The content of a store and the effect of each request. Every other backend is compared with this
+ * sequential model.
  *
- * <p>Each method is one request at the moment of its arrival. It only changes maps: the subclass
- * has the clock, serializes the calls, and delivers the events.
+ * <p>Each method applies one request at the moment of its arrival, and only changes maps. The
+ * subclass owns the clock, serializes the calls, and delivers the events.
  */
 public abstract class StoreModel {
   /** The maximum number of cells in one atomic write. */
@@ -43,7 +43,7 @@ public abstract class StoreModel {
 
   // ---- For subclasses
 
-  /** Called for each write: returns its revision, which {@link #raise} gives. */
+  /** Returns the revision of a new write. An override must obtain it from {@link #raise}. */
   protected long nextRevision() {
     return raise(1);
   }
@@ -62,7 +62,7 @@ public abstract class StoreModel {
   /** Called when a session has ended, with everything that was bound to it. */
   protected void ended(StoredSession session) {}
 
-  /** Called when views of this detail, and those that show more, have changed. */
+  /** Called when a queue has changed in a way that is visible at this level of detail and above. */
   protected abstract void changed(QueueName queue, Detail detail);
 
   // ---- Content
@@ -89,7 +89,7 @@ public abstract class StoreModel {
     return Collections.unmodifiableSet(queues.keySet());
   }
 
-  /** The last segments of the queues in a directory that have entries. */
+  /** Returns the last path segment of each non-empty queue in a directory. */
   public final List<String> queues(String directory) {
     return queues.keySet().stream()
         .map(QueueName::path)
@@ -125,7 +125,10 @@ public abstract class StoreModel {
 
   // ---- Sessions
 
-  /** Opens a session that has expired unless it is {@linkplain StoredSession#extend extended}. */
+  /**
+   * Opens a session. It expires immediately unless the caller {@linkplain StoredSession#extend
+   * extends} it.
+   */
   public final StoredSession open(Object owner, String candidate, long ttlNanos, long nowNanos) {
     StoredSession session =
         new StoredSession(candidate + "#" + nextRevision(), owner, ttlNanos, nowNanos);
@@ -133,7 +136,10 @@ public abstract class StoreModel {
     return session;
   }
 
-  /** Ends a session with everything that is bound to it, in one write. Idempotent. */
+  /**
+   * Ends a session and deletes everything that is bound to it, in one write. A second call has no
+   * effect.
+   */
   public final void end(StoredSession session) {
     if (!session.isOpen()) {
       return;
@@ -143,7 +149,8 @@ public abstract class StoreModel {
     sessions.remove(session.id());
     cells.dropEphemeral(session);
     List.copyOf(session.entries()).forEach(this::drop);
-    // After the entries: a wait for an entry of its own session sees it depart.
+    // The waits end after the entries are dropped, so that a wait for an entry of the same session
+    // sees that entry depart.
     List.copyOf(session.waits()).forEach(wait -> wait.ended(session.gone()));
     session.waits().clear();
     ended(session);
@@ -155,7 +162,10 @@ public abstract class StoreModel {
     return enqueueAll(session, Map.of(queue, spec)).get(0);
   }
 
-  /** Creates one entry in each queue, all with the same revision, unless all of them are there. */
+  /**
+   * Creates one entry in each queue, all with the same revision. If all of the entries already
+   * exist, it returns them unchanged.
+   */
   public final List<Enqueued> enqueueAll(StoredSession session, Map<QueueName, EntrySpec> specs) {
     session.requireOpen();
     List<StoredEntry> present = new ArrayList<>();
@@ -204,7 +214,7 @@ public abstract class StoreModel {
     return delete(own(session, entry));
   }
 
-  /** Removes an entry, and refuses every later request for one with its id. */
+  /** Removes an entry, and refuses every later enqueue with the same id. */
   public final boolean withdraw(StoredSession session, QueueName queue, String id) {
     session.withdraw(queue, id);
     return delete(find(queue, id).filter(entry -> entry.session() == session));
@@ -250,8 +260,8 @@ public abstract class StoreModel {
   }
 
   /**
-   * Removes an entry. The waits for it stay with their sessions until they are notified, so that
-   * the end of a session still reaches one whose event is lost.
+   * Removes an entry. The waits for the entry stay registered with their sessions until they are
+   * notified, so that a wait whose event is lost still ends with its session.
    */
   private void drop(StoredEntry entry) {
     NavigableMap<Long, StoredEntry> entries = inOrder(entry.queue());
@@ -274,7 +284,7 @@ public abstract class StoreModel {
     return Optional.empty();
   }
 
-  /** Finds this very entry, and not a later one with its id. */
+  /** Finds exactly this entry, and never a later entry with the same id. */
   private Optional<StoredEntry> find(Entry entry) {
     return Optional.ofNullable(inOrder(entry.queue()).get(entry.order()));
   }
@@ -285,7 +295,7 @@ public abstract class StoreModel {
 
   // ---- Waits
 
-  /** Registers a wait; returns true instead if its entry has already departed. */
+  /** Registers a wait and returns false, or returns true if the entry has already departed. */
   public final boolean await(StoredWait wait) {
     Optional<StoredEntry> entry = find(wait.entry());
     if (entry.isEmpty()) {
@@ -310,7 +320,8 @@ public abstract class StoreModel {
   // ---- Cells
 
   /**
-   * Writes cells, with or without a session, and only if the guard, if any, is one of its entries.
+   * Writes cells, with or without a session. If there is a guard, the write is applied only if the
+   * guard is an existing entry of the session.
    */
   public final WriteOutcome write(
       Optional<StoredSession> session, Optional<Entry> guard, List<Mutation> writes) {

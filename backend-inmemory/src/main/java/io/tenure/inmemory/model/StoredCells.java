@@ -14,7 +14,7 @@ import java.util.TreeMap;
 public final class StoredCells {
   private final Map<String, Cell> cells = new TreeMap<>();
 
-  /** A cell's content, and the session with which it ends, if any. */
+  /** A cell's content and, if the cell is ephemeral, the session with which it ends. */
   private record Cell(Versioned content, Optional<StoredSession> lifetime) {}
 
   StoredCells() {}

@@ -39,12 +39,15 @@ public final class StoredEntry {
     return spec.kind();
   }
 
-  /** Its place in the queue. Not its revision: in some stores they differ. */
+  /**
+   * Returns the entry's position in the queue. It is kept apart from the revision, because the two
+   * differ in some stores.
+   */
   public long order() {
     return order;
   }
 
-  /** The revision of its creation, which is part of its owner's token. */
+  /** Returns the revision at which the entry was created, which is part of its owner's token. */
   public long revision() {
     return revision;
   }
@@ -70,7 +73,8 @@ public final class StoredEntry {
   }
 
   /**
-   * Returns the entry as a view of this detail shows it, without anything that some stores omit.
+   * Returns the entry as it appears in a view with this detail. Fields that some real stores omit
+   * are left out.
    */
   Entry show(Detail detail) {
     return detail == Detail.PAYLOADS
@@ -78,12 +82,14 @@ public final class StoredEntry {
         : entry(0, Optional.empty());
   }
 
-  /** Returns the entry as its owner gets it. */
+  /** Returns the entry as its owner sees it, which includes the revision. */
   Entry asOwn() {
     return entry(revision, Optional.empty());
   }
 
-  /** Cheap, unlike an identity hash, which the JVM has to create for each object. */
+  /**
+   * Hashes the order, which is cheaper than the identity hash that the JVM would have to generate.
+   */
   @Override
   public int hashCode() {
     return Long.hashCode(order);

@@ -16,7 +16,7 @@ public final class StoredSession {
   private final Set<StoredEntry> entries = new LinkedHashSet<>();
   private final Set<StoredWait> waits = new LinkedHashSet<>();
 
-  /** Entries whose enqueue was never answered: a request for them may still arrive. */
+  /** The entries that were withdrawn after an unanswered enqueue, which may still arrive late. */
   private final Set<EntryId> withdrawn = new HashSet<>();
 
   private long expiresAtNanos;
@@ -35,7 +35,7 @@ public final class StoredSession {
     return id;
   }
 
-  /** The client that opened it. */
+  /** Returns the client that opened this session. */
   public Object owner() {
     return owner;
   }
@@ -52,7 +52,7 @@ public final class StoredSession {
     return waits;
   }
 
-  /** Whether an entry was removed although its enqueue was not answered. */
+  /** Returns whether an entry was withdrawn after its enqueue went unanswered. */
   public boolean hasWithdrawn(QueueName queue, String entryId) {
     return withdrawn.contains(new EntryId(queue, entryId));
   }
@@ -65,7 +65,7 @@ public final class StoredSession {
     return open;
   }
 
-  /** Fails a request of a session that has ended. */
+  /** Throws if this session has ended. */
   public void requireOpen() {
     if (!open) {
       throw gone();
@@ -84,7 +84,9 @@ public final class StoredSession {
     return expiresAtNanos;
   }
 
-  /** Extends its life until then, if it would have ended before. */
+  /**
+   * Postpones the session's expiry to the given time. It never moves the expiry to an earlier time.
+   */
   public void extend(long untilNanos) {
     if (untilNanos - expiresAtNanos > 0) {
       expiresAtNanos = untilNanos;

@@ -3,23 +3,29 @@ package io.tenure.inmemory.model;
 import io.tenure.spi.Entry;
 import io.tenure.spi.StoreException;
 
-/** A wait for an entry's departure, as the store knows it. */
+/** The store's record of a session that waits for an entry to leave its queue. */
 public interface StoredWait {
-  /** The session that waits. */
+  /** Returns the session that waits. */
   StoredSession session();
 
-  /** The entry that it waits for. */
+  /** Returns the entry that the session waits for. */
   Entry entry();
 
-  /** Called when the entry is revoked, or was before. */
+  /** Called when the entry is revoked, or at the start of the wait if it was already revoked. */
   void entryRevoked();
 
-  /** Called when an operator has marked the entry, or had marked it before. */
+  /**
+   * Called when an operator sets a wake-up mark on the entry, or at the start of the wait if the
+   * mark was already set.
+   */
   void entryWoken(long mark);
 
-  /** Called when the entry has departed. */
+  /** Called when the entry has left its queue. */
   void entryDeparted();
 
-  /** Called when the wait ends without a departure. The entry may have departed before. */
+  /**
+   * Called when the wait ends for a reason other than the entry's departure. The entry may
+   * nevertheless have left earlier.
+   */
   void ended(StoreException why);
 }

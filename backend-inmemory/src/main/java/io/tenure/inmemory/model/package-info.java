@@ -1,8 +1,8 @@
 /**
- * The content of an in-memory store, without its clock and its clients: one model, on which {@link
- * io.tenure.inmemory.InMemoryStore} and the test kit's simulation are based.
+ * The content of an in-memory store, without its clock and its clients. Both {@link
+ * io.tenure.inmemory.InMemoryStore} and the test kit's simulation build on this model.
  *
- * <p>Internal to Tenure; it may change with every release.
+ * <p>This package is internal to Tenure, and may change with every release.
  */
 @NullMarked
 package io.tenure.inmemory.model;
