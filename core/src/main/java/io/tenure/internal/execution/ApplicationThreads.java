@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the threads that run the application's code. They find classes as the application does,
- * which matters in Quarkus' dev mode and with Spring Boot's devtools, where the application has
- * another class loader than its libraries.
+ * Creates the threads that run the application's code, with the application's context class loader.
+ * This matters in Quarkus' dev mode and with Spring Boot's devtools, where the application and its
+ * libraries have different class loaders.
  */
 public record ApplicationThreads(String candidate, @Nullable ClassLoader loader) {
   /** Uses the calling thread's context class loader, if that loader can see this library. */
@@ -18,7 +18,10 @@ public record ApplicationThreads(String candidate, @Nullable ClassLoader loader)
         candidate, seesThisLibrary(callers) ? callers : ApplicationThreads.class.getClassLoader());
   }
 
-  /** The threads of the common pool, for example, see only the system class path. */
+  /**
+   * Returns whether a loader can see Tenure. The loader of the common pool's threads, for example,
+   * sees only the system class path.
+   */
   private static boolean seesThisLibrary(@Nullable ClassLoader loader) {
     try {
       return Class.forName(DaemonThread.class.getName(), false, loader) == DaemonThread.class;

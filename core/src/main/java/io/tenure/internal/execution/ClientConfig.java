@@ -30,7 +30,7 @@ public record ClientConfig(
     Ticker ticker,
     InstantSource clock,
     Scheduler scheduler) {
-  /** The settings that were passed to the store. */
+  /** Returns the settings that the backend receives. */
   public ClientSpec spec() {
     return new ClientSpec(
         candidate,

@@ -7,14 +7,17 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A resource of a client, which is closed with it. Called in the lane. */
+/** A resource that is closed together with its client. The lane calls all methods. */
 public interface ClientResource {
-  /** Begins an orderly shutdown, if there is one; completes in the lane and never fails. */
+  /**
+   * Begins a graceful shutdown, if the resource has any. The future completes in the lane and never
+   * fails.
+   */
   default CompletableFuture<Void> drain() {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** How long the orderly shutdown may take. */
+  /** Returns how long the graceful shutdown may take. */
   default long drainBoundNanos() {
     return 0;
   }
@@ -22,16 +25,19 @@ public interface ClientResource {
   /** Closes the resource immediately. */
   void clientClosing();
 
-  /** An orderly shutdown in progress, and its time limit. */
+  /** A graceful shutdown in progress, and its time limit. */
   record Draining(CompletableFuture<Void> done, long boundNanos) {}
 
-  /** The open resources of one client. Belongs to the lane. */
+  /** The open resources of one client. This class is confined to the client's {@code Lane}. */
   final class Registry {
     private final Set<ClientResource> parts = new LinkedHashSet<>();
     private volatile boolean closed;
     private volatile @Nullable Thread closer;
 
-    /** Records the thread that closes the client: closing must not interrupt it. */
+    /**
+     * Records the thread that closes the client, so that the closing does not interrupt that
+     * thread.
+     */
     public void closedBy(Thread user) {
       closer = user;
     }
@@ -44,7 +50,7 @@ public interface ClientResource {
       return closed;
     }
 
-    /** Returns false if the client is closing, which allows no new resources. */
+    /** Adds a resource. Returns false if the client is closing and accepts no new resources. */
     public boolean add(ClientResource part) {
       return !closed && parts.add(part);
     }
@@ -60,7 +66,7 @@ public interface ClientResource {
           .toList();
     }
 
-    /** Refuses new resources, and begins the orderly shutdown of the open ones. */
+    /** Refuses new resources, and begins the graceful shutdown of the open resources. */
     public Draining beginShutdown() {
       closed = true;
       List<ClientResource> left = List.copyOf(parts);

@@ -11,12 +11,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 
 /**
- * What runs one client: its settings, its lane, its timers, its events and its callbacks. {@code
- * SessionContext} adds the store, and {@code QueueContext} the contenders.
+ * The runtime of one client: its settings, lane, timers, events and callbacks. {@code
+ * SessionContext} adds the store, and {@code QueueContext} adds the contenders.
  */
 public class Context {
-  /** Setting a timer may take this part of the safety margin. */
-  private static final int PROMPT = 10;
+  /** A timer is set again if setting it took more than the safety margin divided by this number. */
+  private static final int TIMER_DELAY_DIVISOR = 10;
 
   private static final long EXIT_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -45,7 +45,9 @@ public class Context {
     return new Backoff(scheduler, config.ttlNanos());
   }
 
-  /** A pause between attempts, reported as an event. */
+  /**
+   * Schedules another attempt after the backoff's next pause, and reports the retry as an event.
+   */
   public Scheduler.Cancellable retry(
       String what, Backoff backoff, Throwable cause, Runnable attempt) {
     long pauseNanos = backoff.nextNanos();
@@ -53,30 +55,32 @@ public class Context {
     return after(pauseNanos, attempt);
   }
 
-  /** Runs something in the lane, later. */
+  /** Runs a task in the lane after a delay. */
   public Scheduler.Cancellable after(long delayNanos, Runnable task) {
     return scheduler.schedule(() -> lane.execute(task), delayNanos);
   }
 
   /**
-   * Runs a task in the lane when a time has passed. If the process was paused between reading the
-   * clock and setting the timer, the timer would be late by that pause, so the clock is read again.
+   * Runs a task in the lane when a deadline has passed. If the process pauses between reading the
+   * clock and setting the timer, the timer would be late by that pause. This method therefore reads
+   * the clock again, and sets a new timer if necessary.
    *
-   * @param remainingNanos returns the remaining time at a reading of the ticker
+   * @param remainingNanos returns the remaining time for a given reading of the ticker
    */
   public Scheduler.Cancellable whenOver(LongUnaryOperator remainingNanos, Runnable task) {
     for (; ; ) {
       long nowNanos = ticker.read();
       long leftNanos = Math.max(0, remainingNanos.applyAsLong(nowNanos));
       Scheduler.Cancellable timer = after(leftNanos, task);
-      if (leftNanos == 0 || ticker.read() - nowNanos < config.safetyMarginNanos() / PROMPT) {
+      if (leftNanos == 0
+          || ticker.read() - nowNanos < config.safetyMarginNanos() / TIMER_DELAY_DIVISOR) {
         return timer;
       }
       timer.cancel();
     }
   }
 
-  /** Completes a user's future with the result of an internal one. */
+  /** Completes a user's future with the result of an internal future. */
   public <T> void deliver(String where, CompletableFuture<T> internal, CompletableFuture<T> users) {
     Stages.whenOver(
         internal,
@@ -95,9 +99,9 @@ public class Context {
   }
 
   /**
-   * Waits in a user's thread for a future that is completed in the lane.
+   * Blocks a user's thread until the lane has completed a future.
    *
-   * @throws CoordinationException as the future failed
+   * @throws CoordinationException if the future failed
    */
   public <T> T await(CompletableFuture<T> future) throws InterruptedException {
     try {
@@ -111,11 +115,11 @@ public class Context {
   }
 
   /**
-   * Waits for an orderly shutdown; returns false if the timeout passed first.
+   * Waits for a graceful shutdown. Returns false if the timeout passed first.
    *
-   * <p>A shutdown hook waits here while the JVM waits for the hook. A callback that has called
-   * {@link System#exit} waits for the JVM too, so the shutdown must not wait for that callback.
-   * There is no event for this, so its thread is checked periodically.
+   * <p>A shutdown hook may wait here while the JVM waits for the hook. A callback that has called
+   * {@link System#exit} waits for the JVM in turn, so waiting for that callback would deadlock. No
+   * event announces such a call, so this method checks the threads of callbacks periodically.
    */
   public boolean awaitEnd(CompletableFuture<?> end, long boundNanos) throws InterruptedException {
     long begunAtNanos = ticker.read();

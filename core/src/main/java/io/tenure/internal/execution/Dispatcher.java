@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs user code on the user's executor, never in the lane or on a store's thread.
  *
- * <p>The executor and the thread factory are user code as well, and may block. They are called in a
- * separate thread. If the executor rejects a callback, or runs it in the calling thread, the
- * callback runs on a fallback thread.
+ * <p>The executor and the thread factory are user code as well and may block, so a separate thread
+ * calls them. If the executor rejects a callback or runs it in the calling thread, the callback
+ * runs on a fallback thread.
  *
- * <p>Without a user's executor there are two pools. Users do their work in the callbacks of grants,
- * so {@linkplain #report reports} of losses and timeouts have threads of their own.
+ * <p>If the user has set no executor, the dispatcher has two pools. Users do their work in the
+ * callbacks of grants, so {@linkplain #report reports} of losses and timeouts get separate threads.
  */
 public final class Dispatcher implements AutoCloseable {
   private static final ClientLog log = ClientLog.of("io.tenure.Dispatcher");
@@ -36,7 +36,7 @@ public final class Dispatcher implements AutoCloseable {
   private final Executor results;
   private final Executor reports;
 
-  /** Empty if the user has set an executor. */
+  /** The dispatcher's own pools. The list is empty if the user has set an executor. */
   private final List<ThreadPoolExecutor> own;
 
   private final FallbackThread fallback;
@@ -46,12 +46,14 @@ public final class Dispatcher implements AutoCloseable {
   private static final ThreadLocal<@Nullable Dispatcher> CALLING = new ThreadLocal<>();
   private static final ThreadLocal<@Nullable Object> CALLING_FOR = new ThreadLocal<>();
 
-  /** Threads in calls that are waited for, and what to run if such a call never returns. */
+  /**
+   * Maps each thread whose call an owner waits for to the action to run if the call never returns.
+   */
   private final Map<Thread, Runnable> waitedFor = new ConcurrentHashMap<>();
 
   private volatile BiConsumer<String, Throwable> onFailure = (where, cause) -> {};
 
-  /** Uses the given executor, without closing it, or two small pools of its own. */
+  /** Uses the user's executor, which it never closes, or else creates two small pools. */
   Dispatcher(String candidate, Optional<Executor> users, Scheduler scheduler) {
     threads = ApplicationThreads.ofCaller(candidate);
     ThreadFactory callbacks = threads.named("callback");
@@ -63,7 +65,7 @@ public final class Dispatcher implements AutoCloseable {
     userCode = scheduler.userCode(submitter);
   }
 
-  /** Uses an executor, and the fallback thread for what that rejects. */
+  /** Uses an executor, and the fallback thread for the calls that the executor rejects. */
   Dispatcher(Executor users, FallbackThread fallback) {
     this.threads = ApplicationThreads.ofCaller("");
     this.own = List.of();
@@ -87,7 +89,7 @@ public final class Dispatcher implements AutoCloseable {
     return pool;
   }
 
-  /** Returns a factory of threads for other code of the user. */
+  /** Returns a factory for threads that run user code other than callbacks. */
   public ThreadFactory threads(String job) {
     return threads.named(job);
   }
@@ -115,7 +117,7 @@ public final class Dispatcher implements AutoCloseable {
     }
   }
 
-  /** Calls user code that is neither a callback nor work, such as a thread factory. */
+  /** Runs user code that is neither a callback nor a task's work, such as a thread factory. */
   public void callUserCode(Runnable call) {
     userCode.execute(call);
   }
@@ -141,10 +143,13 @@ public final class Dispatcher implements AutoCloseable {
   private final class HandOver implements Runnable {
     private final String where;
     private final Runnable work;
-    private final Thread giver = Thread.currentThread();
+    private final Thread submittingThread = Thread.currentThread();
     private final AtomicBoolean begun = new AtomicBoolean();
 
-    /** Whether the executor has returned; used only by the submitting thread. */
+    /**
+     * Whether the executor's {@code execute} has returned. Only the submitting thread uses this
+     * field.
+     */
     private boolean over;
 
     HandOver(String where, Runnable work) {
@@ -154,14 +159,17 @@ public final class Dispatcher implements AutoCloseable {
 
     @Override
     public void run() {
-      if (Thread.currentThread() == giver && !over) {
+      if (Thread.currentThread() == submittingThread && !over) {
         fallback.execute(this::callOnce);
       } else {
         callOnce();
       }
     }
 
-    /** An executor may accept a task and still throw, if it cannot start a thread. */
+    /**
+     * Runs the call at most once. An executor that cannot start a thread may throw and still run
+     * the task later.
+     */
     private void callOnce() {
       if (begun.compareAndSet(false, true)) {
         Dispatcher.this.call(where, work);
@@ -173,13 +181,17 @@ public final class Dispatcher implements AutoCloseable {
     try {
       callHere(call);
     } catch (Throwable e) {
-      // Checked exceptions too: Kotlin and others throw them from methods that declare none.
+      // Checked exceptions are caught too, because Kotlin code can throw them without declaring
+      // them.
       log.error("the callback {} threw", where, e);
       onFailure.accept(where, e);
     }
   }
 
-  /** Runs user code in the calling thread, which is the user's; exceptions are not caught. */
+  /**
+   * Runs user code in the calling thread, which must be a thread for user code. Exceptions are not
+   * caught.
+   */
   void callHere(Runnable call) {
     Dispatcher outer = CALLING.get();
     CALLING.set(this);
@@ -191,9 +203,10 @@ public final class Dispatcher implements AutoCloseable {
   }
 
   /**
-   * Like {@link #callHere}, for an owner that waits for the call.
+   * Like {@link #callHere}, but for an owner that waits for the call to return.
    *
-   * @param exits runs instead of the return if the call turns out to wait in {@link System#exit}
+   * @param exits runs if the call turns out to be blocked in {@link System#exit}, and so never
+   *     returns
    */
   public void callFor(Object owner, Runnable call, Runnable exits) {
     CALLING_FOR.set(owner);
@@ -207,8 +220,8 @@ public final class Dispatcher implements AutoCloseable {
   }
 
   /**
-   * Stops waiting for calls that have called {@link System#exit}, since they never return. Called
-   * during the shutdown of the JVM.
+   * Stops waiting for calls that are blocked in {@link System#exit}, because they never return.
+   * This method is called while the JVM shuts down.
    */
   void giveUpExiting() {
     waitedFor.forEach(
@@ -227,7 +240,7 @@ public final class Dispatcher implements AutoCloseable {
                     && frame.getMethodName().equals("exit"));
   }
 
-  /** Whether the calling thread is in one of this dispatcher's calls. */
+  /** Returns whether the current thread is running one of this dispatcher's calls. */
   public boolean isCalling() {
     return CALLING.get() == this;
   }
@@ -237,17 +250,17 @@ public final class Dispatcher implements AutoCloseable {
     return serial(owner, where, () -> {});
   }
 
-  /** Creates such a queue for an owner that waits for its calls; see {@link #callFor}. */
+  /** Creates a serial queue for an owner that waits for its calls, as in {@link #callFor}. */
   public Serial serial(Object owner, String where, Runnable exits) {
     return new Serial(owner, where, exits);
   }
 
-  /** Whether the calling thread is in a call of one of this owner's queues. */
+  /** Returns whether the current thread is running a call for this owner. */
   public boolean isCallingFor(Object owner) {
     return CALLING_FOR.get() == owner;
   }
 
-  /** Runs pending calls and refuses new ones. */
+  /** Shuts down the dispatcher's threads once the pending calls have run. */
   @Override
   public void close() {
     own.forEach(ThreadPoolExecutor::shutdown);
@@ -257,7 +270,7 @@ public final class Dispatcher implements AutoCloseable {
 
   private record Call(Executor executor, Runnable work) {}
 
-  /** Calls to one listener, in order and one at a time. */
+  /** Runs the calls to one listener in order and one at a time. */
   public final class Serial {
     private final Object owner;
     private final String where;
@@ -325,7 +338,7 @@ public final class Dispatcher implements AutoCloseable {
       }
     }
 
-    /** Refuses new calls, and removes and returns those that have not begun. */
+    /** Refuses new calls, and removes and returns the calls that have not started. */
     public List<Runnable> close() {
       synchronized (calls) {
         closed = true;

@@ -2,9 +2,9 @@ package io.tenure.internal.execution;
 
 import java.time.Duration;
 
-/** Conversions of durations. */
+/** Formats and converts durations. */
 public final class Durations {
-  private static final Duration LONGEST = Duration.ofNanos(Long.MAX_VALUE / 2);
+  private static final Duration MAX_DURATION = Duration.ofNanos(Long.MAX_VALUE / 2);
 
   private Durations() {}
 
@@ -18,11 +18,11 @@ public final class Durations {
     return format(nanos(duration));
   }
 
-  /** A duration's nanoseconds, at most 146 years, so that sums do not overflow. */
+  /** Converts a duration to nanoseconds, capped at 146 years so that sums do not overflow. */
   public static long nanos(Duration duration) {
-    if (duration.abs().compareTo(LONGEST) < 0) {
+    if (duration.abs().compareTo(MAX_DURATION) < 0) {
       return duration.toNanos();
     }
-    return duration.isNegative() ? -LONGEST.toNanos() : LONGEST.toNanos();
+    return duration.isNegative() ? -MAX_DURATION.toNanos() : MAX_DURATION.toNanos();
   }
 }

@@ -13,15 +13,15 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The log lines for a client's events: trouble as sentences, everything else at DEBUG. */
+/** Logs a client's events. Problems are logged as sentences, and all other events at DEBUG. */
 public final class EventLog {
   private static final Logger log = LoggerFactory.getLogger("io.tenure");
   private static final int MAX_REFUSALS = 1_000;
 
-  /** Failed requests since the store last answered. */
+  /** The number of requests that have failed since the store last answered. */
   private final AtomicInteger failures = new AtomicInteger();
 
-  /** What the store refused, as logged since the newest session began. */
+  /** The messages of the refusals that have been logged since the latest session was opened. */
   private final Set<String> refusals = ConcurrentHashMap.newKeySet();
 
   private final BooleanSupplier isAnyMissing;
@@ -31,14 +31,14 @@ public final class EventLog {
   }
 
   /**
-   * Logs an event, on the log's own thread.
+   * Logs an event on the log's own thread.
    *
-   * @param failed takes what the log throws: an appender may, and so may the exception that it
-   *     prints
+   * @param failed receives any exception from logging, which an appender or the logged exception
+   *     itself may throw
    */
   void log(CoordinationEvent event, Consumer<Throwable> failed) {
     boolean warns = isTrouble(event) && !isRepeated(event);
-    // Most DEBUG lines are not enabled, and should not wake the log's thread.
+    // DEBUG is usually disabled, and a disabled line should not wake the log's thread.
     if (log.isDebugEnabled() || (warns && log.isErrorEnabled())) {
       ClientLog.write(
           () -> {
@@ -56,7 +56,7 @@ public final class EventLog {
     if (event instanceof CoordinationEvent.SessionOpened) {
       refusals.clear();
     }
-    // A store without space refuses writes and still renews sessions.
+    // A full store refuses writes but still renews sessions, so a renewal alone proves no recovery.
     if (event instanceof CoordinationEvent.SessionOpened
         || (event instanceof CoordinationEvent.Renewed && !isAnyMissing.getAsBoolean())) {
       int before = failures.getAndSet(0);
@@ -67,14 +67,14 @@ public final class EventLog {
   }
 
   /**
-   * Whether a failure is one of many. While the store cannot be reached there is at least one each
-   * second; of these, the first, the second, the fourth and so on are logged above DEBUG. A refusal
-   * is logged once for each session.
+   * Returns whether a failure is a repetition that is logged only at DEBUG. While the store is
+   * unreachable, at least one request fails each second, and only the 1st, 2nd, 4th, 8th and so on
+   * are logged as warnings. Each refusal is logged once per session.
    */
   private boolean isRepeated(CoordinationEvent event) {
     if (event instanceof CoordinationEvent.Retrying retrying
         && retrying.cause() instanceof BackendRefusedException refused) {
-      // The store answers, and says the same until somebody has changed something.
+      // The store repeats the same refusal until an operator changes the setup.
       return refusals.size() >= MAX_REFUSALS || !refusals.add(String.valueOf(refused.getMessage()));
     }
     return (event instanceof CoordinationEvent.Retrying
@@ -83,7 +83,8 @@ public final class EventLog {
   }
 
   /**
-   * Whether it is logged above DEBUG. A loss because this process closed the client is expected.
+   * Returns whether an event is logged above DEBUG. A loss is expected if the application closed
+   * the client.
    */
   private static boolean isTrouble(CoordinationEvent event) {
     if (event instanceof CoordinationEvent.Lost lost) {

@@ -12,14 +12,15 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs user code that must not block other threads: one thread, started on demand and ended when it
- * is idle.
+ * Runs user code that must not block other threads. Its single thread starts on demand and ends
+ * when it is idle.
  *
- * <p>If no thread can be started, callbacks wait and starting it is retried. Thread-safe.
+ * <p>If the JVM cannot start a thread, the callbacks wait and the start is retried. This class is
+ * thread-safe.
  */
 public final class FallbackThread implements Executor, AutoCloseable {
   private static final ClientLog log = ClientLog.of("io.tenure.FallbackThread");
-  private static final long AGAIN_SECONDS = 1;
+  private static final long RETRY_SECONDS = 1;
 
   private final ThreadPoolExecutor pool;
   private final Scheduler scheduler;
@@ -33,34 +34,36 @@ public final class FallbackThread implements Executor, AutoCloseable {
     pool.allowCoreThreadTimeOut(true);
   }
 
-  /** Runs a call in another thread than the caller's. */
+  /** Runs a call asynchronously, never in the caller's thread. */
   @Override
   public void execute(Runnable call) {
     try {
       pool.execute(call);
     } catch (RejectedExecutionException e) {
       log.debug("a callback was submitted after the client was closed", e);
-      late(call);
+      runOnNewThread(call);
     } catch (OutOfMemoryError e) {
-      log.error("no thread can be started for a callback; retrying in {} s", AGAIN_SECONDS, e);
+      log.error("no thread can be started for a callback; retrying in {} s", RETRY_SECONDS, e);
       stranded.add(call);
-      scheduler.schedule(this::again, TimeUnit.SECONDS.toNanos(AGAIN_SECONDS));
+      scheduler.schedule(this::retryStranded, TimeUnit.SECONDS.toNanos(RETRY_SECONDS));
       if (pool.isShutdown()) {
-        // The timer may be closed.
+        // The scheduler may be closed too, in which case it never runs the retry.
         rescue();
       }
     }
   }
 
-  private void again() {
+  private void retryStranded() {
     Runnable call = stranded.poll();
     if (call != null) {
       execute(call);
     }
   }
 
-  /** Runs a call that comes after the client was closed, since its caller still needs an answer. */
-  private void late(Runnable call) {
+  /**
+   * Runs a call that arrives after the client was closed, because its caller still needs an answer.
+   */
+  private void runOnNewThread(Runnable call) {
     try {
       pool.getThreadFactory().newThread(call).start();
     } catch (OutOfMemoryError e) {
@@ -70,16 +73,16 @@ public final class FallbackThread implements Executor, AutoCloseable {
 
   private void rescue() {
     for (Runnable call = stranded.poll(); call != null; call = stranded.poll()) {
-      late(call);
+      runOnNewThread(call);
     }
   }
 
-  /** Interrupts the running call, and drops the pending ones. */
+  /** Interrupts the running call, and drops the pending calls. */
   public void stop() {
     pool.shutdownNow();
   }
 
-  /** Runs pending calls. */
+  /** Shuts down the thread once the pending calls have run. */
   @Override
   public void close() {
     pool.shutdown();

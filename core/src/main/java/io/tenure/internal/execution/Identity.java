@@ -16,24 +16,24 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The owner of an entry, as stored with it: lines of {@code key=value} in UTF-8, each part
- * URL-encoded, after a first line that names the format.
+ * The owner of an entry, as it is stored with the entry. The first line names the format. Each
+ * further line is {@code key=value} in UTF-8, with the key and the value URL-encoded.
  *
- * <p>The stored text is untrusted, so reading never throws: anything else is a candidate with the
- * id "?".
+ * <p>The stored text is untrusted, so reading never throws. Text in any other format yields a
+ * candidate with the id "?".
  */
 public record Identity(String id, String host, long pid, Map<String, String> metadata) {
   private static final String FORMAT = "tenure/1";
   private static final int MAX_BYTES = 16 * 1024;
 
-  /** For what entries and operators add. */
-  private static final int ROOM = 100;
+  /** The extra bytes that are allowed for the lines that entries and operators append. */
+  private static final int MAX_APPENDED_BYTES = 100;
 
   public static final String METADATA = "m.";
   public static final String CREATED = "at";
   public static final String TTL = "ttl";
 
-  /** The key with which a job's candidate says that it obeys the commands of operators. */
+  /** The key with which a job's candidate announces that it obeys the commands of operators. */
   public static final String COMMANDS = "commands";
 
   /** Copies metadata, and rejects text that could forge a line of a log. */
@@ -69,7 +69,7 @@ public record Identity(String id, String host, long pid, Map<String, String> met
     return bytes;
   }
 
-  /** A stored identity with other metadata. */
+  /** Returns a copy of a stored identity with its metadata replaced. */
   public static byte[] withMetadata(byte[] stored, Map<String, String> metadata) {
     Identity own = decode(stored);
     return new Identity(own.id, own.host, own.pid, metadata).encode();
@@ -82,17 +82,23 @@ public record Identity(String id, String host, long pid, Map<String, String> met
         .append('\n');
   }
 
-  /** The payload of a new entry: its client, and two numbers in milliseconds for operators. */
+  /**
+   * Returns the payload of a new entry: the client's identity, followed by the creation time and
+   * the TTL in milliseconds, which operators see.
+   */
   public static byte[] entry(byte[] identity, long createdMillis, Duration ttl) {
     return append(identity, number(CREATED, createdMillis) + number(TTL, ttl.toMillis()));
   }
 
-  /** A line with a number; metadata has the prefix {@link #METADATA}. */
+  /**
+   * Formats a line with a number. Its key cannot clash with metadata, whose keys have the prefix
+   * {@link #METADATA}.
+   */
   public static String number(String key, long value) {
     return key + "=" + value + "\n";
   }
 
-  /** Adds lines, which replace earlier ones with the same keys. */
+  /** Appends lines, which override earlier lines with the same keys. */
   public static byte[] append(byte[] identity, String lines) {
     byte[] more = lines.getBytes(StandardCharsets.UTF_8);
     byte[] bytes = Arrays.copyOf(identity, identity.length + more.length);
@@ -100,7 +106,7 @@ public record Identity(String id, String host, long pid, Map<String, String> met
     return bytes;
   }
 
-  /** Reads one of these numbers; empty if it is missing or malformed. */
+  /** Reads the number with the given key. Returns empty if it is missing or malformed. */
   public static Optional<Long> number(byte[] entry, String key) {
     try {
       return Optional.ofNullable(fields(entry).get(key)).map(Long::valueOf);
@@ -113,14 +119,14 @@ public record Identity(String id, String host, long pid, Map<String, String> met
     try {
       return of(fields(bytes));
     } catch (IllegalArgumentException e) {
-      // A malformed escape or number in a foreign entry must not hide the others.
+      // A malformed escape or number in one entry must not hide the other candidates.
       return of(Map.of());
     }
   }
 
   private static Map<String, String> fields(byte[] bytes) {
     Map<String, String> fields = new HashMap<>();
-    if (bytes.length > MAX_BYTES + ROOM) {
+    if (bytes.length > MAX_BYTES + MAX_APPENDED_BYTES) {
       return fields;
     }
     String[] lines = new String(bytes, StandardCharsets.UTF_8).split("\n", -1);
@@ -133,7 +139,9 @@ public record Identity(String id, String host, long pid, Map<String, String> met
     return fields;
   }
 
-  /** Escaped, since applications log it. */
+  /**
+   * Decodes a key or a value, and escapes control characters because applications log the result.
+   */
   private static String decode(String text) {
     return Printable.escape(URLDecoder.decode(text, StandardCharsets.UTF_8));
   }

@@ -15,11 +15,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serialises the state changes of one client, without a thread or a lock.
+ * The serial executor that runs all state changes of one client, without a dedicated thread or a
+ * lock.
  *
- * <p>All mutable state of sessions, entries, latches and removals belongs to the client's lane, so
- * that it is plain sequential code. A task that is added while another one runs is run by the same
- * thread. So tasks must be short, must not block, and must not call user code.
+ * <p>All mutable state of sessions, entries, latches and removals is confined to the client's lane,
+ * so the code that changes it is plain sequential code. If a task is added while another task is
+ * running, the running thread executes both. Tasks must therefore be short, must not block, and
+ * must not call user code.
  */
 public final class Lane implements Executor {
   private static final ClientLog log = ClientLog.of("io.tenure.Lane");
@@ -28,7 +30,7 @@ public final class Lane implements Executor {
   private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicReference<@Nullable Thread> runner = new AtomicReference<>();
 
-  /** Runs the tasks of virtual threads; its thread ends when it is idle. */
+  /** Runs the tasks that virtual threads submit. Its thread ends when it is idle. */
   private final ThreadPoolExecutor platform =
       new ThreadPoolExecutor(
           1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Lane::thread);
@@ -42,10 +44,10 @@ public final class Lane implements Executor {
   }
 
   /**
-   * Runs a task, or adds it to those of the thread that is running one.
+   * Runs a task in the calling thread, or queues it for the thread that is already running tasks.
    *
-   * <p>Virtual threads do not run tasks: after waiting for any lock they continue only when a
-   * carrier thread is free, which may be long after every lease has expired.
+   * <p>Virtual threads never run tasks. After waiting for any lock, a virtual thread continues only
+   * when a carrier thread is free, which may be long after every lease has expired.
    */
   @Override
   public void execute(Runnable task) {
@@ -63,16 +65,16 @@ public final class Lane implements Executor {
   }
 
   /**
-   * Whether the calling thread is running a task of this lane. What belongs to the lane asserts it,
-   * so the tests fail if another thread uses that.
+   * Returns whether the calling thread is running a task of this lane. Lane-confined classes assert
+   * this, so that tests catch access from other threads.
    */
   public boolean isCurrent() {
     return runner.get() == Thread.currentThread();
   }
 
   private void run() {
-    // Check the queue again after clearing the flag: a task that was added after the last check
-    // would otherwise wait for the next one.
+    // Check the queue again after clearing the runner. A task that was added after the last poll
+    // would otherwise wait until another task arrives.
     while (!tasks.isEmpty() && runner.compareAndSet(null, Thread.currentThread())) {
       try {
         drain();
@@ -108,7 +110,7 @@ public final class Lane implements Executor {
       }
     }
 
-    /** Whether the calling thread is a virtual one. */
+    /** Returns whether the calling thread is a virtual thread. */
     static boolean isCurrent() {
       try {
         return IS_VIRTUAL.isPresent()

@@ -12,17 +12,18 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Converts users' names to the store's keys: checked, then escaped without collisions.
+ * Validates the names that users choose, and escapes them into keys of the store without
+ * collisions.
  *
- * <p>Every byte of the UTF-8 form outside {@code A-Z a-z 0-9 _ -} becomes {@code %XX}, the dot and
- * the percent sign included. The result is a key segment that every store accepts and that no proxy
- * or client normalises. Names that look alike but differ in bytes stay different.
+ * <p>Every byte of the UTF-8 form outside {@code A-Z a-z 0-9 _ -} becomes {@code %XX}, including
+ * the dot and the percent sign. The result is a key segment that every store accepts and that no
+ * proxy or client normalises. Names that look alike but differ in their bytes stay different.
  */
 public final class Names {
   private static final int MAX_BYTES = 255;
   private static final String HEX = "0123456789ABCDEF";
 
-  /** The segments between a namespace and a user's name. */
+  /** The path segments that can stand between a namespace and a user's name. */
   private static final Set<String> KINDS = Set.of("lock", "election", "cell", "generation");
 
   public static final String LOCK = "lock/";
@@ -43,7 +44,7 @@ public final class Names {
         Stream.of(trimmed.split("/", -1))
             .map(segment -> segment(segment, "a namespace's segment"))
             .toList();
-    // "a/cell" would have its locks, and its generation, where "a" has cells.
+    // The namespace "a/cell" would keep its locks and its generation among the cells of "a".
     if (segments.stream().skip(1).anyMatch(KINDS::contains)) {
       throw new IllegalArgumentException(
           "only the first segment of a namespace may be 'lock', 'election', 'cell' or"
@@ -65,7 +66,8 @@ public final class Names {
   }
 
   /**
-   * The queue with an operator's name, which has the kind in front: {@code lock/accounts}.
+   * Returns the queue for a name as operators write it, with the kind in front: {@code
+   * lock/accounts}.
    *
    * @throws IllegalArgumentException if the kind is missing, or the name is not allowed
    */
@@ -80,12 +82,12 @@ public final class Names {
         "a name must begin with '" + LOCK + "' or '" + ELECTION + "', but is '" + name + "'");
   }
 
-  /** The path of all queues of a kind. */
+  /** Returns the path that contains all queues of a kind. */
   public String directory(String kind) {
     return namespace + "/" + kind.substring(0, kind.length() - 1);
   }
 
-  /** Tells what a queue of this class is for. */
+  /** Returns whether a queue belongs to a lock or to an election. */
   public static CoordinationEvent.Kind kind(QueueName queue) {
     return queue.directory().endsWith("/election")
         ? CoordinationEvent.Kind.ELECTION
@@ -96,7 +98,7 @@ public final class Names {
     return namespace + "/cell/" + segment(key, "a cell's key");
   }
 
-  /** The key of the generation, which users' cells cannot have. */
+  /** Returns the key of the generation, which cannot collide with a user's cell. */
   public String generation() {
     return namespace + "/generation";
   }
@@ -119,11 +121,13 @@ public final class Names {
       }
     }
     String escaped = escape(bytes);
-    // Usually they are equal, and each lock would keep both in memory.
+    // Most names need no escaping. Reusing the string keeps a lock from holding two equal copies.
     return escaped.equals(text) ? text : escaped;
   }
 
-  /** The name whose segment this is; empty for a foreign key. */
+  /**
+   * Decodes a key segment into the user's name. Returns empty for a key that Tenure did not write.
+   */
   public static Optional<String> name(String segment) {
     try {
       String name = URLDecoder.decode(segment, StandardCharsets.UTF_8);
@@ -135,7 +139,7 @@ public final class Names {
 
   private static byte[] utf8(String text, String what) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-    // A lone surrogate becomes a question mark.
+    // Encoding turns a lone surrogate into a question mark, so two names could collide.
     if (!new String(bytes, StandardCharsets.UTF_8).equals(text)) {
       throw new IllegalArgumentException(
           what + " must be well-formed Unicode, but has a lone surrogate");

@@ -10,30 +10,36 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What the client needs of the store and does not get. {@link Health} shows what has been missing
- * for longer than a request timeout, whatever it is, so that a store that answers some requests and
- * fails others does not look healthy. Thread-safe.
+ * Tracks the requests to the store that keep failing. {@link Health} lists each request that has
+ * been failing for longer than the request timeout, so a store that answers some requests and fails
+ * others does not look healthy. This class is thread-safe.
  *
- * <p>Whoever repeats a request reports each failure, and the end: the request was answered, or is
- * not needed any more.
+ * <p>Code that retries a request reports each failure here. It calls {@link #met} when the request
+ * has been answered or is no longer needed.
  */
 public final class Needs {
-  /** In an outage there may be one for each waiter. */
+  /**
+   * Limits the lines in the health report, because an outage can cause one line for each waiter.
+   */
   public static final int MAX_SENTENCES = 10;
 
-  /** Longer than each pause between two attempts. */
+  /**
+   * A request that is not vital is forgotten after this time without a failure. The time is longer
+   * than any pause between two attempts.
+   */
   private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final Context context;
 
-  /** By their owners, which are compared by identity. */
+  /** The failing requests by their owners, which are compared by identity. */
   private final Map<Object, Missing> missing = new ConcurrentHashMap<>();
 
   /**
-   * Something that is missing.
+   * A request that keeps failing.
    *
-   * @param newestNanos the newest failure
-   * @param vital whether the client cannot do without it, and repeats the request until it has it
+   * @param newestNanos the time of the latest failure
+   * @param vital whether the client cannot work without the answer, and retries until it has the
+   *     answer
    */
   private record Missing(
       String what, Throwable cause, long sinceNanos, long newestNanos, boolean vital) {}
@@ -43,20 +49,20 @@ public final class Needs {
   }
 
   /**
-   * A request has failed that will be repeated until it is answered.
+   * Records the failure of a request that will be retried until it is answered.
    *
-   * @param owner who repeats it, and calls {@link #met}
-   * @param what the request: "lock 'a': enqueue"
+   * @param owner the object that retries the request and later calls {@link #met}
+   * @param what describes the request, for example "lock 'a': enqueue"
    */
   public void missing(Object owner, String what, Throwable cause) {
     failed(owner, what, cause, true);
   }
 
   /**
-   * A request has failed whose success the client does not see, or does not wait for. It counts as
-   * missing while it fails again and again.
+   * Records the failure of a request whose success the client does not see or does not wait for.
+   * Such a request counts as failing only while new failures keep arriving.
    *
-   * @param owner the same for all requests of this kind
+   * @param owner an object that is the same for all requests of this kind
    */
   public void failing(Object owner, String what, Throwable cause) {
     failed(owner, what, cause, false);
@@ -73,7 +79,7 @@ public final class Needs {
         });
   }
 
-  /** The owner has what it needs, or does not need it any more. */
+  /** Records that the owner's request was answered or is no longer needed. */
   public void met(Object owner) {
     missing.remove(owner);
   }
@@ -83,24 +89,26 @@ public final class Needs {
   }
 
   private boolean isShown(Missing it, long nowNanos) {
-    // A single failure is nothing, unless the client still waits for the answer.
+    // A single failure is not reported unless the client is still waiting for the answer.
     long lastedNanos = (it.vital() ? nowNanos : it.newestNanos()) - it.sinceNanos();
     return !isOver(it, nowNanos) && lastedNanos >= context.config.requestTimeoutNanos();
   }
 
-  /** Whether a request fails at present, for however short a time. */
+  /** Returns whether any request is currently failing, even if it has only just begun to fail. */
   boolean isAnyMissing() {
     long nowNanos = context.ticker.read();
     return missing.values().stream().anyMatch(it -> !isOver(it, nowNanos));
   }
 
-  /** Whether something is missing without which the client cannot do its work. */
+  /**
+   * Returns whether a request without which the client cannot work has been failing for too long.
+   */
   public boolean isVitalMissing() {
     long nowNanos = context.ticker.read();
     return missing.values().stream().anyMatch(it -> it.vital() && isShown(it, nowNanos));
   }
 
-  /** A sentence for each, the oldest first. */
+  /** Returns a sentence for each failing request, beginning with the oldest. */
   public List<String> sentences() {
     long nowNanos = context.ticker.read();
     List<Missing> shown =

@@ -7,20 +7,22 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * The problems that {@link Health} reports, in sentences. Each part of a client reports its own
- * problem under a key, and clears it when it is solved. Thread-safe.
+ * Collects the problems that {@link Health} reports. Each part of a client reports its own problem
+ * under a key, and clears the key when the problem is solved. This class is thread-safe.
  */
 public final class Problems {
   private record Problem(String sentence, boolean refusal) {}
 
   private final Map<String, Problem> present = new ConcurrentSkipListMap<>();
 
-  /** Reports a problem with which the client still works. */
+  /** Reports a problem that does not stop the client from working. */
   public void report(String key, String sentence) {
     present.put(key, new Problem(sentence, false));
   }
 
-  /** Reports that the store refuses the client, so that it is {@link Health.Status#DOWN}. */
+  /**
+   * Reports that the store refuses the client, which makes its health {@link Health.Status#DOWN}.
+   */
   public void refused(String key, String sentence) {
     present.put(key, new Problem(sentence, true));
   }
@@ -29,7 +31,7 @@ public final class Problems {
     present.remove(key);
   }
 
-  /** Clears all problems whose key has a prefix. */
+  /** Clears all problems whose key starts with the prefix. */
   public void clearAll(String prefix) {
     present.keySet().removeIf(key -> key.startsWith(prefix));
   }

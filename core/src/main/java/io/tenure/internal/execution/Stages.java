@@ -4,17 +4,19 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Callbacks for the completion of stages. */
+/** Attaches callbacks to completion stages. */
 public final class Stages {
   private Stages() {}
 
   /**
-   * Calls back when a stage has completed, in the completing thread, or immediately in this one.
+   * Runs a callback when a stage completes. The callback runs in the completing thread, or
+   * immediately in the calling thread if the stage is already complete.
    *
-   * <p>Unlike {@link CompletionStage#whenComplete} it creates no dependent stage, which would cost
-   * a {@link java.util.concurrent.CompletionException} with a stack trace for each failed request.
+   * <p>Unlike {@link CompletionStage#whenComplete}, this method does not fail a dependent stage,
+   * which would cost a {@link java.util.concurrent.CompletionException} with a stack trace for each
+   * failed request.
    *
-   * @param then must not throw
+   * @param then the callback, which must not throw
    */
   public static <T extends @Nullable Object> void whenOver(
       CompletionStage<T> stage, BiConsumer<? super T, ? super @Nullable Throwable> then) {

@@ -1,5 +1,6 @@
 /**
- * What runs one client. It knows no store and no lock.
+ * Runs the tasks, timers, callbacks and events of one client. This package knows nothing about
+ * stores or locks.
  *
  * <pre>
  *   calls, answers, timers --&gt; Lane --&gt; Dispatcher --&gt; callbacks and futures of users
@@ -7,13 +8,15 @@
  *                               +----&gt; Events -----&gt; the log, and listeners
  * </pre>
  *
- * <p>All state of the packages above belongs to the client's {@link
- * io.tenure.internal.execution.Lane}, which runs one step at a time in the thread that brings it.
- * So that code is sequential, has no locks, and must never block. Users' code may block: only the
- * {@link io.tenure.internal.execution.Dispatcher} calls it, outside the lane. A {@link
- * io.tenure.internal.execution.Context} has both, with the clock, the timers and the settings.
+ * <p>All state of the packages {@code session}, {@code queue} and {@code recipe} is confined to the
+ * client's {@link io.tenure.internal.execution.Lane}, a serial executor that runs one task at a
+ * time in a submitting thread. The code of those packages is therefore sequential, needs no locks,
+ * and must never block. User code may block, so only the {@link
+ * io.tenure.internal.execution.Dispatcher} calls it, outside the lane. A {@link
+ * io.tenure.internal.execution.Context} holds the lane and the dispatcher, together with the clock,
+ * the timers and the settings.
  *
- * <p>Internal to Tenure; it may change with every release.
+ * <p>This package is internal to Tenure and may change with every release.
  */
 @NullMarked
 package io.tenure.internal.execution;

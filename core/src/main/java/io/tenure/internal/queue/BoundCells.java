@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The cells that one lease created, to be deleted when it ends. This is not retried, since the
- * session's end deletes them too. Belongs to the lane.
+ * Tracks the cells that a lease created, and deletes them when the lease ends. A failed deletion is
+ * not retried, because the store also deletes these cells when the session ends. This class is
+ * confined to the client's {@code Lane}.
  */
 public final class BoundCells {
   private static final ClientLog log = ClientLog.of("io.tenure.BoundCells");
@@ -20,25 +21,26 @@ public final class BoundCells {
   private final LiveSession session;
   private final List<Created> created = new ArrayList<>(0);
 
-  /** Whether the lease has ended. */
-  private boolean over;
+  private boolean leaseEnded;
 
   private record Created(String path, long version) {}
 
-  BoundCells(SessionContext context, LiveSession session, boolean over) {
+  BoundCells(SessionContext context, LiveSession session, boolean leaseEnded) {
     this.context = context;
     this.session = session;
-    this.over = over;
+    this.leaseEnded = leaseEnded;
   }
 
-  /** Records a write; a cell that existed before is not bound. */
+  /**
+   * Records a write. A cell that existed before the lease wrote to it is not bound to the lease.
+   */
   public void wrote(String path, long version, boolean creation) {
     boolean mine = created.removeIf(cell -> cell.path().equals(path));
     if (creation || mine) {
       created.add(new Created(path, version));
     }
-    if (over) {
-      // The answer to a write came after the lease's end.
+    if (leaseEnded) {
+      // The store answered this write after the lease had ended, so the cell is deleted now.
       delete(() -> {});
     }
   }
@@ -47,9 +49,12 @@ public final class BoundCells {
     created.removeIf(cell -> cell.path().equals(path));
   }
 
-  /** Deletes each cell that still has the version written here, then calls {@code then}. */
+  /**
+   * Deletes each cell that still has the version that this lease wrote, and then calls {@code
+   * then}.
+   */
   void delete(Runnable then) {
-    over = true;
+    leaseEnded = true;
     List<Created> cells = new ArrayList<>(created);
     created.clear();
     if (cells.isEmpty() || session.deadline.isOver(context.ticker.read())) {
@@ -57,7 +62,7 @@ public final class BoundCells {
       return;
     }
     int[] left = {cells.size()};
-    Runnable one =
+    Runnable countDown =
         () -> {
           if (--left[0] == 0) {
             then.run();
@@ -68,10 +73,13 @@ public final class BoundCells {
           new Mutation(cell.path(), Expected.version(cell.version()), Optional.empty(), false);
       context.calls.call(
           () -> session.store.write(Optional.empty(), List.of(deletion)),
-          outcome -> one.run(),
+          outcome -> countDown.run(),
           e -> {
-            log.warn("the bound cell {} was not deleted and ends with its session", cell.path(), e);
-            one.run();
+            log.warn(
+                "the bound cell {} was not deleted and remains until its session ends",
+                cell.path(),
+                e);
+            countDown.run();
           });
     }
   }

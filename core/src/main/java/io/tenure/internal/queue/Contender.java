@@ -25,52 +25,57 @@ import org.jspecify.annotations.Nullable;
 /*
  * The life of a lock, from the call to the removal of its entry
  *
- *  1. QueuedLock starts a LockCall: one contender, one timeout, one future. An election's Candidacy
- *     starts its contenders in the same way.
- *  2. LocalQueues lets the contender wait while others of this client are ahead of it (enter), and
- *     then admits it to the store's queue (passedLocalQueue).
- *  3. SessionKeeper provides the client's session, and opens it if there is none (live).
- *  4. QueueEntry creates the entry in the store (enqueue). RetryGate repeats that until the result
- *     is definite. For lockAll an EntryGroup has an entry for each name, and speaks for all of them.
- *  5. QueueEntry asks GrantRule whether its entry may hold with all those ahead, and passes that to
- *     EntryMachine. While it is blocked, Predecessors watches those ahead and reads the queue again.
- *  6. When the entry may hold (allowed), the contender grants the lock (grant). Nothing else does.
- *  7. The grant creates the HeldLease, which the caller gets if it is still held.
- *  8. The lease ends by a release, or by a loss: the session has ended, the entry was revoked, or a
- *     time limit has passed. From then on it is not held, whatever the store still has.
- *  9. Who removes the entry? After a release, a revocation or a time limit, QueueEntry itself
- *     (EntryRemoval). After the end of the session SessionKeeper, which closes that session at the
- *     store (SessionCloser) when the holders have had time to stop: that removes all its entries. If
- *     the client is dead or cut off, the store does so after the TTL. A session that the store has
- *     ended, or whose client closes, is closed without that wait.
- * 10. The contender leaves LocalQueues, which admits the next one of this client (removed).
+ *  1. QueuedLock starts a LockCall, which has one contender, one timeout and one future. The
+ *     Candidacy of an election starts its contenders in the same way.
+ *  2. LocalQueues holds the contender back while other contenders of this client are ahead of it
+ *     (enter), and then admits it to the store's queue (passedLocalQueue).
+ *  3. SessionKeeper provides the client's session, and opens a session if necessary (sessionReady).
+ *  4. QueueEntry creates the entry in the store (enqueue). RetryGate repeats the request until its
+ *     result is definite. For lockAll, an EntryGroup has an entry for each name and reports to the
+ *     contender for all of them.
+ *  5. QueueEntry asks GrantRule whether the entries ahead allow its entry to hold the lock, and
+ *     passes the answer to EntryMachine. While the entry is blocked, Predecessors watches the
+ *     entries ahead and reads the queue again when necessary.
+ *  6. When the entry may hold the lock (allowed), the contender grants the lock (grant). No other
+ *     code grants a lock.
+ *  7. The grant creates the HeldLease, which the caller receives if the lease is still held.
+ *  8. The lease ends when it is released or lost. It is lost when the session ends, the entry is
+ *     revoked, or a time limit passes. From then on the lease is not held, even if the store still
+ *     has the entry.
+ *  9. After a release, a revocation or a time limit, QueueEntry removes the entry (EntryRemoval).
+ *     After the session has ended, SessionKeeper gives the holders time to stop and then closes the
+ *     session in the store (SessionCloser), which removes all its entries. It does not wait if the
+ *     store ended the session or the client is closing. If the client is dead or cut off, the store
+ *     removes the entries after the TTL.
+ * 10. The contender leaves LocalQueues, which admits the next contender of this client (removed).
  *
- * One word for one event: an entry is removed, a contender leaves, a lease ends.
+ * The code uses one word for each event: an entry is removed, a contender leaves, a lease ends.
  */
 
 /**
  * A contender for a lock or an election, from its first request to the end of its lease.
  *
- * <p>It keeps an entry in the store's queue until that is granted: if the session ends or the entry
- * is deleted while it waits, it enqueues a new one. The grant creates one {@link HeldLease}, and
- * the contender ends with it. Belongs to the lane.
+ * <p>The contender keeps an entry in the store's queue until the entry is granted. If the session
+ * ends or the entry is deleted while the contender waits, it enqueues a new entry. The grant
+ * creates one {@link HeldLease}, and the contender ends with that lease. This class is confined to
+ * the client's {@code Lane}.
  */
 public final class Contender implements SessionKeeper.User, EntryOwner, LocalQueue.Member {
-  /** The queues, without duplicates, and the conditions of the grant. */
+  /** What a contender asks for: its queues, without duplicates, and the conditions of the grant. */
   public record Terms(
       List<QueueName> queues, String name, String kind, long limitNanos, LossPolicy policy) {
     /**
-     * Between several names. None can contain it, so no guard takes all of them for that of one
-     * resource.
+     * Separates the names in the lease of {@code lockAll}. No name can contain this character, so a
+     * guard cannot mistake the joined names for the name of a single resource.
      */
     public static final String SEPARATOR = "\t";
 
-    /** Whether this is a lock or an election. */
+    /** Returns whether these terms are for a lock or for an election. */
     CoordinationEvent.Kind recipe() {
       return Names.kind(queues.get(0));
     }
 
-    /** The contender in words, for messages: "lock 'a'". */
+    /** Describes the contender for messages, for example "lock 'a'". */
     public String what() {
       String recipe = recipe() == CoordinationEvent.Kind.ELECTION ? "election" : "lock";
       return (queues.size() == 1 ? recipe : "locks") + " '" + name.replace(SEPARATOR, "', '") + "'";
@@ -85,33 +90,37 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
     }
   }
 
-  /** The recipe that contends. Called in the lane. */
+  /**
+   * Receives the events of a contender, on behalf of a lock or a latch. The lane calls all methods.
+   */
   public interface Listener {
-    /** The lease is held; called once at most. */
+    /** Reports that the lease was granted. This method is called at most once. */
     default void granted(HeldLease lease) {}
 
-    /** Other entries are ahead. Returns whether to wait for them, or else to leave. */
+    /** Reports that other entries are ahead. Returns true to wait for them, or false to leave. */
     default boolean blocked() {
       return true;
     }
 
-    /** The store refuses the entry permanently; the contender has left. */
+    /** Reports that the store has permanently refused the entry, so the contender leaves. */
     default void refused(CoordinationException e) {}
 
-    /** The lease has ended; empty means that it was released. */
+    /** Reports that the lease has ended. An empty {@code loss} means that it was released. */
     default void ended(HeldLease lease, Optional<LossReason> loss) {}
 
-    /** The contender has no entry any more, or one that its ended session takes along. */
+    /**
+     * Reports that the contender's entry was removed, or will be removed with its ended session.
+     */
     default void left() {}
 
-    /** An operator may have a command for this contender. */
+    /** Reports that an operator may have stored a command for this contender. */
     default void woken() {}
 
-    /** The client is closing, and there is no lease yet. */
+    /** Reports that the client is closing before a lease was granted. */
     default void clientClosing() {}
   }
 
-  /** After the grant, when no entry is ahead any more. */
+  /** Replaces the listener after the grant, when no entry can be ahead any more. */
   private static final Listener NONE =
       new Listener() {
         @Override
@@ -126,14 +135,14 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
   private final long enteredAtNanos;
 
   /**
-   * For entries that are repeatedly deleted externally: no request fails then, so {@link RetryGate}
-   * does not pause.
+   * Slows down enqueuing when another client keeps deleting the entry. No request fails in that
+   * case, so {@link RetryGate} would not pause.
    */
   private @Nullable Backoff reentry;
 
   private byte[] payload;
 
-  /** One for each name; none before there is a session, and after their removal. */
+  /** Has one entry for each name. It is empty until there is a session, and after the removal. */
   private List<QueueEntry> entries = List.of();
 
   private @Nullable HeldLease lease;
@@ -152,12 +161,12 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
     this.payload = context.config.payload();
   }
 
-  /** Forgets the recipe, if the lease reports everything that follows. */
+  /** Drops the listener. A caller uses this when the lease itself reports all later events. */
   public void detach() {
     listener = NONE;
   }
 
-  /** What others can read about this contender. */
+  /** Returns the identity and metadata that other clients can read about this contender. */
   byte[] payload() {
     return payload;
   }
@@ -167,12 +176,12 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
     entries.forEach(QueueEntry::updatePayload);
   }
 
-  /** The revision of the entry, if it is in the store's queue. */
+  /** Returns the revision of the entry, or empty if the entry is not in the store's queue. */
   public OptionalLong revision() {
     return entries.isEmpty() ? OptionalLong.empty() : entries.get(0).revision();
   }
 
-  /** Joins the contenders of this client, and then the store's queue. */
+  /** Joins this client's local queue, which later admits the contender to the store's queue. */
   public void enter() {
     assert context.lane.isCurrent();
     context.localQueues.enter(this);
@@ -197,8 +206,8 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
   }
 
   private void enterStore() {
-    // A contender that is leaving must not enqueue again when its session ends. Nor must the next
-    // ones when the client closes.
+    // A contender that is leaving must not enqueue again when its session ends. No contender may
+    // enqueue while the client is closing.
     if (!left && !context.resources.isClosed()) {
       entered = true;
       context.sessions.request(this);
@@ -247,7 +256,7 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
     }
   }
 
-  /** <b>Here a lock is granted</b>, and nowhere else. */
+  /** Grants the lock. This is the only place where a lock is granted. */
   private void grant(QueueEntry granted) {
     FencingToken token;
     try {
@@ -268,13 +277,16 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
     context.localQueues.granted(this, held.grantedAtNanos);
   }
 
-  /** The lease has ended; empty means that it was released. Called once, in the lane. */
+  /**
+   * Handles the end of the lease. An empty {@code loss} means that it was released. The lane calls
+   * this method once.
+   */
   void ended(HeldLease ended, Optional<LossReason> loss) {
     context.held.decrementAndGet();
     listener.ended(ended, loss);
   }
 
-  /** The entry was lost: a lease ends, and a waiting contender enqueues again. */
+  /** Handles a lost entry: a holder loses its lease, and a waiting contender enqueues again. */
   @Override
   public void lost(LossReason reason) {
     if (lease != null) {
@@ -298,7 +310,10 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
     listener.woken();
   }
 
-  /** An operator has revoked the entry: a lease ends, and a waiting contender enqueues again. */
+  /**
+   * Handles an operator's revocation: a holder loses its lease, and a waiting contender enqueues
+   * again.
+   */
   void revoked(QueueEntry revoked) {
     if (lease == null) {
       revoked.deleted();
@@ -308,8 +323,9 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
   }
 
   /**
-   * Stops waiting; does nothing after the grant, since the lease then removes the entries. The next
-   * contender of this client does not wait for the removal, since its entry is behind this one.
+   * Stops waiting. After the grant this method does nothing, because the lease then removes the
+   * entries. The next contender of this client need not wait for the removal, because its entry
+   * will be behind this contender's entry.
    */
   public void leave() {
     assert context.lane.isCurrent();
@@ -327,7 +343,10 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
     context.localQueues.leave(this);
   }
 
-  /** The client is closing: a lease is lost, and a recipe that waits for one decides itself. */
+  /**
+   * Handles the closing of the client: a holder loses its lease, and the listener of a waiting
+   * contender decides what to do.
+   */
   void clientClosing() {
     if (lease == null) {
       listener.clientClosing();
@@ -342,7 +361,7 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
 
   @Override
   public void removed(QueueEntry entry) {
-    // One that was lost may have been replaced already.
+    // A lost entry may already have been replaced by a new entry.
     if (!entries.contains(entry)) {
       return;
     }
@@ -375,7 +394,7 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
     return entered && !answered;
   }
 
-  /** The newest failure of a request that this contender waits for. */
+  /** Returns the latest failure of a request that this contender waits for, or null. */
   public @Nullable StoreException failure() {
     StoreException failure = entries.isEmpty() ? null : entries.get(0).failure();
     return failure == null ? context.sessions.newestFailure() : failure;

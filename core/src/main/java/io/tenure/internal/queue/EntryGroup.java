@@ -13,12 +13,12 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The entries of {@code lockAll}, one for each name, which look like a single one to their
- * contender. They are created by one atomic write, and allowed, lost and removed together. Belongs
- * to the lane.
+ * Presents the entries of {@code lockAll}, one for each name, as a single entry to their contender.
+ * One atomic write creates the entries, and they are allowed, lost and removed together. This class
+ * is confined to the client's {@code Lane}.
  *
- * <p>They share a revision, and each waits only for entries with smaller revisions. So contenders
- * cannot wait for each other in a cycle, whatever names they have in common.
+ * <p>The entries share a revision, and each waits only for entries with smaller revisions.
+ * Contenders therefore cannot deadlock, whatever names they have in common.
  */
 final class EntryGroup implements EntryOwner {
   private final QueueContext context;
@@ -26,7 +26,7 @@ final class EntryGroup implements EntryOwner {
   private final Contender contender;
   final List<QueueEntry> entries;
 
-  /** Whether one of the entries was blocked, so that the others have to be watched. */
+  /** Whether any entry was ever blocked, in which case the allowed entries must be watched. */
   private boolean waited;
 
   private boolean lost;
@@ -76,7 +76,7 @@ final class EntryGroup implements EntryOwner {
     }
   }
 
-  /** Whether all entries may hold, and none can have been deleted unnoticed. */
+  /** Returns whether all entries may hold their locks and none can have been deleted unnoticed. */
   private boolean areAllAllowedWith(QueueEntry allowed) {
     for (QueueEntry entry : entries) {
       if (!entry.isAllowed() || (waited && entry != allowed && !entry.isWatched())) {
@@ -104,7 +104,10 @@ final class EntryGroup implements EntryOwner {
     }
   }
 
-  /** With one entry the others are lost too. A lease has to end before they are removed. */
+  /**
+   * Treats the loss of one entry as the loss of all entries. If there is a lease, it must end
+   * before the entries are removed.
+   */
   @Override
   public void lost(LossReason reason) {
     if (!lost) {

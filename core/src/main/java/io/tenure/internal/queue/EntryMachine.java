@@ -3,22 +3,24 @@ package io.tenure.internal.queue;
 import java.util.List;
 
 /**
- * The states of one entry in a queue, from the request that creates it to its removal.
+ * The state machine of one queue entry, from the request that creates the entry to its removal.
  *
- * <p>A pure function, without I/O, clock, future or callback: {@link QueueEntry} keeps the state,
- * provides the inputs and performs the outputs. An input that is irrelevant in a state has no
- * output, so late answers and events need no special handling.
+ * <p>The machine is a pure function, without I/O, clock, future or callback. {@link QueueEntry}
+ * keeps the state, provides the inputs and performs the outputs. An input that is irrelevant in a
+ * state has no output, so late answers and events need no special handling.
  */
 final class EntryMachine {
   /** What has happened to the entry. */
   enum Input {
-    /** The store shows the entry, and the grant rule allows it to hold. */
+    /** The store shows the entry, and the grant rule allows it to hold the lock. */
     ALLOWED,
     /** The store shows the entry, and the grant rule blocks it. */
     BLOCKED,
-    /** The last view of the queue is outdated: an entry ahead was deleted, or a watch failed. */
+    /**
+     * The last view of the queue is outdated, because an entry ahead was deleted or a watch failed.
+     */
     OUTDATED,
-    /** The entry was deleted externally, while its session exists. */
+    /** Another client deleted the entry while its session still exists. */
     DELETED,
     /** The request that creates the entry failed permanently, and nothing was created. */
     ABSENT,
@@ -39,51 +41,54 @@ final class EntryMachine {
   /** The actions to perform, in this order. */
   enum Output {
     /**
-     * Report that this queue allows the entry to hold. The lock is granted by {@link Contender},
-     * when all its queues do.
+     * Report that this queue allows the entry to hold the lock. {@link Contender} grants the lock
+     * when all its queues allow that.
      */
     ALLOW,
     /**
-     * Watch the entry itself and, while it is blocked, those that block it. If none is left that
-     * blocks it, report that as {@link #ALLOW} does.
+     * Watch the entry itself and the entries that block it. If no entry blocks it any more, also
+     * report that it may hold the lock, as {@link #ALLOW} does.
      */
     WATCH,
     /** Read the queue. */
     READ,
-    /** Stop retrying the request that creates the entry, and wait for the pending one. */
+    /** Stop retrying the request that creates the entry, and wait for the pending attempt. */
     CANCEL,
-    /** Remove the entry until that is definite. */
+    /** Remove the entry, and retry until the result is definite. */
     REMOVE,
     /** Report that the store refuses the entry. */
     REFUSE,
     /** Report that the entry was lost, whether it was held or waiting. */
     LOSE,
-    /** Free its id, and report that it is removed. */
+    /** Free the entry's id, and report that the entry is removed. */
     FORGET
   }
 
   enum State {
     /** The request that creates the entry is pending. */
     ENQUEUING,
-    /** The same, but the entry is not wanted any more. */
+    /** The request that creates the entry is pending, but the entry is no longer wanted. */
     ABANDONED,
-    /** Entries ahead block it. */
+    /** The entry is blocked by entries ahead of it. */
     WAITING,
     /** The queue is being read to see who is ahead now. */
     READING,
-    /** This queue allows the entry to hold. Those of its other names may not yet. */
+    /**
+     * This queue allows the entry to hold the lock. The other queues of a {@code lockAll} may still
+     * block.
+     */
     ALLOWED,
     REMOVING,
-    /** The store does not have it any more, or it is left to the closing of its session. */
+    /** The entry is gone from the store, or will be removed when its session is closed. */
     REMOVED
   }
 
-  /** What follows from an input. */
+  /** The result of an input: the next state, and the actions to perform. */
   record Step(State next, List<Output> outputs) {}
 
   private EntryMachine() {}
 
-  /** Returns what follows from an input in a state. */
+  /** Returns the next state and the actions for an input in the given state. */
   static Step step(State state, Input input) {
     if (input == Input.SESSION_OVER) {
       return sessionOver(state);
@@ -117,8 +122,8 @@ final class EntryMachine {
           switch (input) {
             case RENEWED, ALLOWED -> to(State.ALLOWED, Output.WATCH);
             case OUTDATED -> to(State.ALLOWED, Output.READ);
-            // No entry can be inserted ahead of a holder: if the store shows one, it has lost its
-            // order. The lease ends first, and then has it removed.
+            // No entry can be inserted ahead of a holder, so a store that shows such an entry has
+            // lost its order. The lease ends first, and then asks for the removal of its entry.
             case DELETED, BLOCKED -> to(State.ALLOWED, Output.LOSE);
             case UNWANTED -> to(State.REMOVING, Output.REMOVE);
             default -> to(state);

@@ -4,14 +4,14 @@ import io.tenure.LossReason;
 import io.tenure.spi.StoreException;
 
 /**
- * To whom a {@link QueueEntry} reports: its {@link Contender}, or for {@code lockAll} the {@link
- * EntryGroup} between them. Called in the lane.
+ * Receives the reports of a {@link QueueEntry}. The owner is the entry's {@link Contender}, or an
+ * {@link EntryGroup} in the case of {@code lockAll}. The lane calls all methods.
  */
 interface EntryOwner {
-  /** Its queue allows the entry to hold. May be repeated. */
+  /** Reports that the entry's queue allows it to hold the lock. The report may be repeated. */
   void allowed(QueueEntry entry);
 
-  /** Entries ahead block it; returns whether to wait for them. */
+  /** Reports that entries ahead block the entry. Returns whether to wait for them. */
   boolean blocked();
 
   /** The store refuses the entry permanently. */
@@ -20,6 +20,6 @@ interface EntryOwner {
   /** The entry was deleted by another client, or its session has ended. */
   void lost(LossReason reason);
 
-  /** The entry was removed from the store, or is left to the closing of its session. */
+  /** The entry was removed from the store, or will be removed when its session is closed. */
   void removed(QueueEntry entry);
 }

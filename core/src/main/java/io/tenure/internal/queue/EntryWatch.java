@@ -10,8 +10,9 @@ import io.tenure.spi.StoreException.Outcome;
 import java.util.function.Function;
 
 /**
- * A watch on one entry: the client's own, or one that blocks it. Its end is reported once, and not
- * after it was closed. Belongs to the lane, except the listener's methods.
+ * A watch on one entry, which is either the client's own entry or an entry that blocks it. The end
+ * of the watch is reported once, and never after {@link #close}. Only the methods of {@link
+ * EntryListener} may be called outside the client's {@code Lane}.
  */
 final class EntryWatch implements EntryListener {
   /** Gets the events of a watch, in the lane. */
@@ -19,7 +20,7 @@ final class EntryWatch implements EntryListener {
     /** A watched entry was deleted. */
     void deleted(Entry entry);
 
-    /** That may be missed from now on. */
+    /** The watch has failed, so a deletion may be missed from now on. */
     void watchFailed(StoreException e);
 
     /** An operator has revoked the client's own entry. */
@@ -41,7 +42,7 @@ final class EntryWatch implements EntryListener {
     this.owner = owner;
   }
 
-  /** Watches an entry with the session's method for that. */
+  /** Starts watching an entry. The function {@code begin} calls the session's watch method. */
   static EntryWatch start(
       SessionContext context,
       Entry entry,
@@ -51,7 +52,7 @@ final class EntryWatch implements EntryListener {
     try {
       started.watch = begin.apply(started);
     } catch (RuntimeException | Error e) {
-      // Also errors, since a backend may be unable to start a thread.
+      // Errors are caught too, because a backend may be unable to start a thread.
       started.failed(
           new StoreException(
               Outcome.NOT_DONE, "the watch of " + entry + " could not be started", e));
@@ -83,13 +84,16 @@ final class EntryWatch implements EntryListener {
     report(
         () -> {
           over = true;
-          // Checks the clock: an entry of an expired session is not granted.
+          // Check the deadline first, so that an entry of an expired session is not granted.
           context.sessions.live();
           event.run();
         });
   }
 
-  /** Later, since a backend may report from within the call that begins or closes a watch. */
+  /**
+   * Queues the event in the lane, because a backend may report from within the call that starts or
+   * closes a watch.
+   */
   private void report(Runnable event) {
     context.lane.execute(
         () -> {

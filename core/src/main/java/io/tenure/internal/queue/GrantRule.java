@@ -8,36 +8,41 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * Decides which entries of a queue hold: one rule for all locks and elections.
+ * Decides which entries of a queue hold the lock. All locks and elections use this one rule.
  *
- * <p>An entry's kind says how many holders it tolerates, itself included: {@code w} one, {@code
- * s10} ten, {@code r} any number. The holders are always the front of the queue, and no later
- * arrival or departure revokes a grant. A waiting writer blocks later readers, so no entry starves.
+ * <p>An entry's kind sets its limit, which is the number of simultaneous holders that it allows,
+ * including itself: {@code w} allows one, {@code s10} allows ten, and {@code r} allows any number.
+ * The holders are always at the front of the queue, and no later arrival or departure revokes a
+ * grant. A waiting writer blocks later readers, so no entry starves.
  *
- * <p>It only answers. {@link QueueEntry} and {@link Predecessors} ask it for the store's queue, and
- * {@link Contender} grants; {@link LocalQueues} asks who may enter that queue, and an operator's
- * list who holds.
+ * <p>The rule has no side effects. {@link QueueEntry} and {@link Predecessors} apply it to the
+ * store's queue, and {@link Contender} then grants the lock. {@link LocalQueues} uses it to decide
+ * which contenders may enter the store's queue, and the listing for operators uses it to show the
+ * holders.
  */
 public final class GrantRule {
-  /** The kind of an entry that tolerates no other holder. */
+  /** The kind of an entry that allows no other holder. */
   public static final String EXCLUSIVE = "w";
 
-  /** The kind of an entry that tolerates any number of holders beside it. */
+  /** The kind of an entry that allows any number of other holders. */
   public static final String READER = "r";
 
-  /** The longest kind has eight characters. */
+  /** The largest limit that fits into a kind, which has at most eight characters. */
   public static final int MAX_HOLDERS = 9_999_999;
 
   private static final Pattern PERMITS = Pattern.compile("s[1-9][0-9]{0,6}");
 
   private GrantRule() {}
 
-  /** The kind of an entry that tolerates a number of holders, itself included. */
+  /** Returns the kind of an entry that allows this number of holders, including itself. */
   public static String sharedBy(int holders) {
     return holders == 1 ? EXCLUSIVE : "s" + holders;
   }
 
-  /** An entry is granted when fewer entries are ahead of it than it and each of them tolerates. */
+  /**
+   * Returns whether an entry is granted. That is the case when the number of entries ahead of it is
+   * below both its own limit and the limit of each of those entries.
+   */
   public static <T> boolean grants(String kind, Collection<T> ahead, Function<T, String> kindOf) {
     int limit = limit(kind);
     for (T other : ahead) {
@@ -47,11 +52,12 @@ public final class GrantRule {
   }
 
   /**
-   * The entries to watch while an entry is blocked: no grant becomes possible before one of them is
+   * Returns the entries that a blocked entry must watch. It cannot be granted before one of them is
    * deleted.
    *
-   * <p>The entry is blocked by the last exceeded limit ahead, or by its own. It watches as many
-   * entries as that limit allows, including the one with the limit.
+   * <p>The blocking limit is that of the last entry ahead whose limit is exceeded, or else the
+   * blocked entry's own limit. The result has as many entries as that limit allows, and includes
+   * the entry ahead that sets the limit.
    */
   static List<Entry> blockers(String kind, List<Entry> ahead) {
     int blocking = ahead.size() - 1;
@@ -67,7 +73,7 @@ public final class GrantRule {
     return blockers;
   }
 
-  /** How many holders an entry tolerates; one for an unknown kind. */
+  /** Returns how many holders an entry of this kind allows. An unknown kind counts as exclusive. */
   private static int limit(String kind) {
     if (kind.equals(EXCLUSIVE)) {
       return 1;

@@ -20,17 +20,19 @@ import org.jspecify.annotations.Nullable;
 /*
  * Overview
  *
- *   HELD --release, deadline ahead--> RELEASED     both final, entered once
- *     +----loss, or deadline passed--> LOST
+ *   HELD --released before the deadline--> RELEASED      Both states are final.
+ *     +----lost, or deadline passed------> LOST
  *
- * The state alone does not tell whether the lease is held: that also depends on the clock. Every
- * end runs in the lane, in this order: state, loss policy, report, owner, removal of the entry.
- * After the end of the session the last step does nothing: see Contender, step 9.
+ * The state alone does not tell whether the lease is held, because that also depends on the clock.
+ * When a lease ends, the state changes first. The lane then applies the loss policy, reports the
+ * end, notifies the contender, and removes the entry. The last step does nothing if the session has
+ * ended: see step 9 in Contender.
  */
 
 /**
- * The lease of a granted contender. After a release, a revocation or a time limit it has its
- * entries removed; after the end of the session they are left to the closing of the session.
+ * The lease of a contender that was granted its lock. After a release, a revocation or a time
+ * limit, the lease removes its entries. If the session has ended, closing the session removes them
+ * instead.
  */
 public final class HeldLease implements Lease {
   private enum State {
@@ -39,7 +41,9 @@ public final class HeldLease implements Lease {
     LOST
   }
 
-  /** All callers share one stage, since each new one would stay attached until the loss. */
+  /**
+   * Gives all callers the same stage, because each new stage would stay in memory until the loss.
+   */
   private static final class LossFuture {
     final CompletableFuture<LossReason> completed = new CompletableFuture<>();
     final CompletionStage<LossReason> shown = completed.minimalCompletionStage();
@@ -52,15 +56,15 @@ public final class HeldLease implements Lease {
   private final LiveSession session;
   private final Contender.Terms terms;
 
-  /** Its value only, since a client may hold many leases for a long time. */
+  /** The token is kept as a primitive to save memory, because a client may hold many leases. */
   private final long token;
 
   private final LossPolicyEnforcer scope;
   final long grantedAtNanos;
   private volatile State state = State.HELD;
 
-  // Created when first needed, for the same reason. The lock is one that users never see: they may
-  // synchronize on the lease.
+  // These futures are created on first use, to save memory. The entry serves as their lock because
+  // users may synchronize on the lease, but never see the entry.
   @GuardedBy("entry")
   private @Nullable LossFuture loss;
 
@@ -72,9 +76,7 @@ public final class HeldLease implements Lease {
   private Scheduler.Cancellable limitTimer = () -> {};
   private boolean removing;
 
-  /**
-   * Keeps the {@link LeakDetector}'s reference to the handle reachable for as long as the lease.
-   */
+  /** Keeps the {@link LeakDetector}'s phantom reference alive for as long as this lease exists. */
   @Nullable Object leakReference;
 
   HeldLease(QueueContext context, QueueEntry entry, FencingToken token) {
@@ -94,7 +96,10 @@ public final class HeldLease implements Lease {
     return terms.limitNanos() != Long.MAX_VALUE;
   }
 
-  /** What is left of the limit, without regard to the session; negative once it has passed. */
+  /**
+   * Returns the time until the lease's own time limit, which is negative once the limit has passed.
+   * The session's deadline is ignored.
+   */
   private long limitLeftNanos(long nowNanos) {
     return terms.limitNanos() - (nowNanos - grantedAtNanos);
   }
@@ -105,7 +110,7 @@ public final class HeldLease implements Lease {
             this::limitLeftNanos,
             () -> {
               limitPassed();
-              // The timer may fire early by the client's ticker.
+              // Measured with the client's ticker, the timer may have fired early.
               if (state == State.HELD) {
                 watchLimit();
               }
@@ -171,7 +176,7 @@ public final class HeldLease implements Lease {
             + " after the newest renewal that succeeded was sent");
   }
 
-  /** The loss reason for callers that notice the loss before the lane does. */
+  /** Returns the loss reason for a caller that notices the loss before the lane does. */
   private LossReason unnoticedLoss(long nowNanos) {
     return session.deadline.isOver(nowNanos) ? LossReason.EXPIRED : LossReason.AT_MOST_ELAPSED;
   }
@@ -213,7 +218,7 @@ public final class HeldLease implements Lease {
     }
   }
 
-  /** From now on, a loss interrupts this thread, if the policy says so. */
+  /** Registers the thread that a loss interrupts, if the loss policy asks for an interrupt. */
   public void enteredBy(Thread user) {
     scope.enter(user);
   }
@@ -242,8 +247,7 @@ public final class HeldLease implements Lease {
       context.sessions.live();
       limitPassed();
     }
-    // After a loss with grace the entry is kept for a grace period, unless the user closes the
-    // lease.
+    // After loseWithGrace the entry stays for a grace period. Closing the lease ends that period.
     if (state == State.LOST) {
       removeEntries();
     }
@@ -263,14 +267,17 @@ public final class HeldLease implements Lease {
   }
 
   /**
-   * How long a holder has to stop after its limit, or a revocation. This does not depend on the
-   * store's clock: it is a part of the limit, and at most the safety margin.
+   * Returns how long a holder has to stop after its time limit or a revocation. The store's clock
+   * plays no part here, so the period is a tenth of the limit, and at most the safety margin.
    */
   private long graceNanos() {
     return Math.min(context.config.safetyMarginNanos(), terms.limitNanos() / GRACE_DIVISOR);
   }
 
-  /** Ends the lease as lost, in the lane, and removes its entry if the session still exists. */
+  /**
+   * Ends the lease as lost, and removes its entry if the session still exists. Only the lane may
+   * call this method.
+   */
   public void lose(LossReason why) {
     if (endAsLost(why)) {
       removeEntries();
@@ -293,13 +300,13 @@ public final class HeldLease implements Lease {
     return true;
   }
 
-  /** Enters a final state; false if the lease has ended before. */
+  /** Enters a final state. Returns false if the lease had already ended. */
   private boolean end(State how, @Nullable LossReason why) {
     synchronized (entry) {
       if (state != State.HELD) {
         return false;
       }
-      // First, so that a thread that sees LOST also sees the reason.
+      // The reason is set first, so that a thread that sees LOST also sees the reason.
       reason = why;
       state = how;
       return true;
@@ -325,17 +332,19 @@ public final class HeldLease implements Lease {
     return session;
   }
 
-  /** The only entry, or the first one. */
+  /** Returns the lease's entry, or the first entry if the lease is from {@code lockAll}. */
   public QueueEntry entry() {
     return entry;
   }
 
-  /** Why it was lost; empty if it was not. */
+  /** Returns why the lease was lost, or empty if it was not lost. */
   public Optional<LossReason> lossReason() {
     return Optional.ofNullable(reason);
   }
 
-  /** The cells that end with this lease. Called in the lane. */
+  /**
+   * Returns the cells that are deleted when this lease ends. Only the lane may call this method.
+   */
   public BoundCells boundCells() {
     if (boundCells == null) {
       boundCells = new BoundCells(context, session, removing);
@@ -344,8 +353,9 @@ public final class HeldLease implements Lease {
   }
 
   /**
-   * Completes in the lane when the entry was removed, or at once when the session has ended, which
-   * takes it along later. Never fails.
+   * Returns a future that completes in the lane when the entries have been removed. If the session
+   * has ended, the future completes at once, and the entries go later with the session. It never
+   * fails.
    */
   public CompletableFuture<Void> entriesRemoved() {
     synchronized (entry) {

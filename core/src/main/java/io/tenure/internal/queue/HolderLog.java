@@ -10,12 +10,12 @@ import io.tenure.spi.Entry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says in one line for which holder an entry waits, so that a healthy standby does not look like
- * one that has never connected. Belongs to the lane.
+ * Logs which holder an entry is waiting for, so that a healthy standby does not look like a replica
+ * that never connected. This class is confined to the client's {@code Lane}.
  *
- * <p>There is a line for each holder, not for each attempt. A candidate has it at once, for one
- * read of the queue, since it may wait for months. Most callers of a lock wait for a moment, and
- * would fill the log: they have it after more than a TTL, when they read the queue anyway.
+ * <p>The log gets one line for each holder. A candidate in an election may wait for months, so it
+ * logs at once, at the cost of one read of the queue. Most callers of a lock wait only briefly and
+ * would flood the log. They log after more than a TTL, when they read the queue anyway.
  */
 final class HolderLog {
   private static final ClientLog log = ClientLog.of("io.tenure.HolderLog");
@@ -23,51 +23,51 @@ final class HolderLog {
   private final QueueContext context;
   private final QueueEntry entry;
   private @Nullable Entry holder;
-  private boolean named;
+  private boolean logged;
 
   HolderLog(QueueContext context, QueueEntry entry) {
     this.context = context;
     this.entry = entry;
   }
 
-  /** What the next read of the queue has to include. */
+  /** Returns the level of detail that the next read of the queue needs. */
   Detail detail() {
     boolean isLong = entry.contender.waitedNanos() > context.config.ttlNanos();
-    return !named && isLong ? Detail.PAYLOADS : Detail.NAMES;
+    return !logged && isLong ? Detail.PAYLOADS : Detail.NAMES;
   }
 
-  /** The store shows who is first in the queue. */
+  /** Takes the first entry of the queue, and logs it if it is a new holder. */
   void waitsFor(Entry first) {
     if (holder == null || !holder.id().equals(first.id()) || holder.order() != first.order()) {
       holder = first;
-      named = false;
+      logged = false;
     }
-    if (named) {
+    if (logged) {
       return;
     }
     if (first.payload().isPresent() && first.revision() != 0) {
-      name(QueueReader.candidate(first, entry.session.generation));
+      logHolder(QueueReader.candidate(first, entry.session.generation));
     } else if (entry.contender.terms.recipe() == CoordinationEvent.Kind.ELECTION) {
-      named = true;
+      logged = true;
       Stages.whenOver(
           context.queueReader.first(entry.queue()),
           (candidate, error) -> {
-            named = false;
-            // Otherwise the next view has it.
+            logged = false;
+            // If the read failed or is outdated, the next view of the queue leads to the line.
             if (error == null && holder == first) {
-              candidate.filter(this::isOther).ifPresent(this::name);
+              candidate.filter(this::isOther).ifPresent(this::logHolder);
             }
           });
     }
   }
 
-  /** Not this entry, whose grant may be under way. */
+  /** Returns false for this client's own entry, which may be about to be granted. */
   private boolean isOther(Candidate first) {
     return first.token().revision() != entry.revision().orElse(0);
   }
 
-  private void name(Candidate first) {
-    named = true;
+  private void logHolder(Candidate first) {
+    logged = true;
     log.info(
         "{}: waiting for {} on {} (token {})",
         entry.what(),

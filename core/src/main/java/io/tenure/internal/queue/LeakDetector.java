@@ -14,9 +14,10 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Reports leases that an application has dropped without closing them, and callers that may be
- * deadlocked. It never ends a lease: the code that the lease protects may still be running.
+ * deadlocked. The detector never ends a lease, because the code that the lease protects may still
+ * be running.
  *
- * <p>It has no thread, but checks with each renewal of a session.
+ * <p>The detector has no thread of its own. It runs with each renewal of a session.
  */
 public final class LeakDetector {
   private static final ClientLog log = ClientLog.of("io.tenure.LeakDetector");
@@ -29,7 +30,8 @@ public final class LeakDetector {
   }
 
   /**
-   * The thread that calls, and at DEBUG its line in the application.
+   * Returns the name of the calling thread and, if DEBUG is enabled, the application's calling
+   * line.
    *
    * @param called the class that the application has called
    */
@@ -57,7 +59,7 @@ public final class LeakDetector {
     return handle;
   }
 
-  /** Checks once. Called in the lane. */
+  /** Looks for leaks and deadlocks once. Only the lane may call this method. */
   void check() {
     for (Object dropped = unreachable.poll(); dropped != null; dropped = unreachable.poll()) {
       ((Tracker) dropped).handleDropped();
@@ -72,8 +74,8 @@ public final class LeakDetector {
   }
 
   /**
-   * Only reachable through its lease, so a handle that is dropped after the end of its lease is not
-   * reported.
+   * Detects a dropped handle. Only the lease refers to its tracker, so a handle that is dropped
+   * after the end of its lease is not reported.
    */
   private final class Tracker extends PhantomReference<LeaseHandle> {
     private final HeldLease lease;
@@ -109,7 +111,10 @@ public final class LeakDetector {
       this.lease = lease;
     }
 
-    /** Returns the underlying lease of a handle; latches return leases without handles. */
+    /**
+     * Returns the lease behind a handle. A lease from a latch has no handle and is returned as it
+     * is.
+     */
     public static Lease unwrap(Lease lease) {
       return lease instanceof LeaseHandle handle ? handle.lease : lease;
     }

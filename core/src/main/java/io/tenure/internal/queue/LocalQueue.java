@@ -6,20 +6,23 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The contenders of one client for one name, in the order of their arrival. Belongs to the lane.
+ * The contenders of one client for one name, in the order of their arrival. This class is confined
+ * to the client's {@code Lane}.
  */
 final class LocalQueue<C extends LocalQueue.Member> {
-  /** What a queue needs to know of a contender. */
+  /** The view that a local queue has of a contender. */
   interface Member {
     String kind();
 
-    /** The queue of one name does not block this contender any more. */
+    /** Reports that one of the contender's local queues no longer blocks it. */
     void passedLocalQueue();
 
-    /** Whether no contender of this client keeps this contender out of the store. */
+    /** Returns whether the contender has passed all its local queues and may enter the store. */
     boolean isAdmitted();
 
-    /** Whether its enqueue was sent but not answered. */
+    /**
+     * Returns whether the contender has sent its enqueue request and still waits for the answer.
+     */
     boolean isUnanswered();
 
     boolean isHolding();
@@ -28,17 +31,18 @@ final class LocalQueue<C extends LocalQueue.Member> {
   }
 
   /**
-   * How many contenders may be in the store without holding yet. Each answer lists all entries
-   * ahead, so thousands of readers at once would make the store too slow to renew the session.
+   * Limits the contenders that are in the store's queue but do not hold the lock yet. Each answer
+   * lists all entries ahead, so thousands of simultaneous readers would make the store too slow to
+   * renew the session.
    */
   static final int MAX_ENTERING = 32;
 
-  /** The contenders that could all hold together. Most queues never have a second contender. */
+  /** The contenders that could all hold the lock together. Most queues have only one contender. */
   private final Deque<C> front = new ArrayDeque<>(1);
 
   private final Deque<C> waiting = new ArrayDeque<>(0);
 
-  /** When a lease was last granted or ended. */
+  /** The time at which a lease on this name was last granted or ended. */
   private long movedAtNanos;
 
   private boolean reported;
@@ -66,7 +70,7 @@ final class LocalQueue<C extends LocalQueue.Member> {
     return front.remove(contender) || waiting.remove(contender);
   }
 
-  /** Lets waiting contenders pass as long as they can hold together with all those ahead. */
+  /** Lets waiting contenders pass as long as they can share the lock with all contenders ahead. */
   void advance() {
     while (!waiting.isEmpty()
         && GrantRule.grants(waiting.element().kind(), front, Member::kind)
@@ -93,8 +97,8 @@ final class LocalQueue<C extends LocalQueue.Member> {
   }
 
   /**
-   * Returns the first contender that waits for a lease of this client, if the queue has stood still
-   * for too long. Each standstill is returned once.
+   * Returns the first contender that waits for a lease of this client, if the queue has not moved
+   * for longer than the limit. Each stall is returned only once.
    */
   Optional<C> stalled(long nowNanos, long limitNanos) {
     if (reported
@@ -111,7 +115,10 @@ final class LocalQueue<C extends LocalQueue.Member> {
     return first;
   }
 
-  /** A reader that is blocked in the store waits for a writer, and that waits for our holder. */
+  /**
+   * Returns whether a contender waits for a holder in this client. This includes a reader that is
+   * blocked in the store: it waits for a writer, which in turn waits for this client's holder.
+   */
   private static boolean waitsForOwnClient(Member contender) {
     return !contender.isAdmitted()
         || (contender.kind().equals(GrantRule.READER)

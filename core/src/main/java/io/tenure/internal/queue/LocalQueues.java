@@ -13,8 +13,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The queues of contenders inside one client. A contender enters the store's queue only when the
- * {@link GrantRule} would allow it to hold together with this client's earlier ones, so no entry in
- * the store waits for its own client. Belongs to the lane, except the count.
+ * {@link GrantRule} would let it share the lock with this client's earlier contenders. An entry in
+ * the store therefore never waits for its own client. Only {@link #size} may be called outside the
+ * client's {@code Lane}.
  */
 public final class LocalQueues implements ClientResource {
   private final Map<QueueName, LocalQueue<Contender>> queues = new HashMap<>();
@@ -25,7 +26,7 @@ public final class LocalQueues implements ClientResource {
     this.ticker = ticker;
   }
 
-  /** How many contenders there are, those with a lease included. */
+  /** Returns the number of contenders, including those that hold a lease. */
   public int size() {
     return size.get();
   }
@@ -41,7 +42,7 @@ public final class LocalQueues implements ClientResource {
         .toList();
   }
 
-  /** Whether contenders of this client would block another one. */
+  /** Returns whether this client's contenders would block a new contender with these terms. */
   public boolean isBusy(Contender.Terms terms) {
     return terms.queues().stream()
         .map(queues::get)
@@ -56,7 +57,7 @@ public final class LocalQueues implements ClientResource {
     }
   }
 
-  /** A contender holds now, which makes room for the next reader. */
+  /** Records that a contender now holds its lock, which makes room for the next reader. */
   void granted(Contender contender, long nowNanos) {
     for (QueueName name : contender.terms.queues()) {
       LocalQueue<Contender> queue = queues.get(name);
@@ -67,7 +68,7 @@ public final class LocalQueues implements ClientResource {
     }
   }
 
-  /** Removes a contender; does nothing the second time. */
+  /** Removes a contender. A second call for the same contender does nothing. */
   void leave(Contender contender) {
     List<LocalQueue<Contender>> left = new ArrayList<>();
     for (QueueName name : contender.terms.queues()) {
@@ -88,8 +89,8 @@ public final class LocalQueues implements ClientResource {
   }
 
   /**
-   * Returns the contenders that wait for a holder of this client in a queue that has not moved for
-   * this time. Each standstill is reported once.
+   * Returns the contenders that wait for a holder in this client, in queues that have not moved for
+   * the given time. Each stall is returned only once.
    */
   public List<Contender> waitingLongerThan(long nanos) {
     long nowNanos = ticker.read();
@@ -99,7 +100,9 @@ public final class LocalQueues implements ClientResource {
         .toList();
   }
 
-  /** Nothing to drain, but a waiting call must not be granted a lease any more. */
+  /**
+   * Tells the waiting contenders that the client is closing, so that none is granted a lease now.
+   */
   @Override
   public CompletableFuture<Void> drain() {
     all().stream().filter(contender -> !contender.isHolding()).forEach(Contender::clientClosing);

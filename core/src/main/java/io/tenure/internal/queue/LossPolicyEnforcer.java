@@ -15,7 +15,7 @@ final class LossPolicyEnforcer {
 
   private static final long MAX_FLUSH_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** Without state, so that all leases can have the same one. */
+  /** The policy that only reports needs no state, so all its leases share this enforcer. */
   private static final LossPolicyEnforcer REPORT = new LossPolicyEnforcer(LossPolicy.report(), 0);
 
   private final LossPolicy policy;
@@ -29,7 +29,7 @@ final class LossPolicyEnforcer {
   private boolean lost;
 
   /**
-   * Returns the enforcer of one lease.
+   * Returns the enforcer for one lease.
    *
    * @param marginNanos how long before the store's expiry a loss is noticed
    */
@@ -39,11 +39,14 @@ final class LossPolicyEnforcer {
 
   private LossPolicyEnforcer(LossPolicy policy, long marginNanos) {
     this.policy = policy;
-    // A logger that blocks must not keep the process alive until the next grant.
+    // A blocked logger must not keep the process alive until another client gets the lock.
     this.flushNanos = Math.min(marginNanos / 2, MAX_FLUSH_NANOS);
   }
 
-  /** From now on a loss interrupts this thread; immediately if the lease is already lost. */
+  /**
+   * Registers the thread that a loss interrupts. If the lease is already lost, the thread is
+   * interrupted immediately.
+   */
   void enter(Thread user) {
     if (!interrupts()) {
       return;
@@ -59,7 +62,7 @@ final class LossPolicyEnforcer {
     }
   }
 
-  /** From now on the thread is not interrupted. */
+  /** Unregisters the thread, so that a later loss does not interrupt it. */
   void exit() {
     if (!interrupts()) {
       return;
@@ -72,7 +75,7 @@ final class LossPolicyEnforcer {
     }
   }
 
-  /** Like {@link #exit()}, if it is that thread's. */
+  /** Like {@link #exit()}, but only if the given thread is the registered thread. */
   void exit(@Nullable Thread user) {
     if (!interrupts()) {
       return;
@@ -90,7 +93,7 @@ final class LossPolicyEnforcer {
   void lost(String name, FencingToken token, LossReason why) {
     if (policy instanceof LossPolicy.HaltProcess halt) {
       if (why == LossReason.CLIENT_CLOSED) {
-        // This process has closed the client and shuts down by itself.
+        // The application closed the client itself, so it is already shutting down.
         return;
       }
       halt(halt, name, token, why);
@@ -103,7 +106,9 @@ final class LossPolicyEnforcer {
     return policy == LossPolicy.InterruptScope.INSTANCE;
   }
 
-  /** Interrupts under the lock, since the thread must not be interrupted once it has left. */
+  /**
+   * Interrupts under the lock, because the thread must not be interrupted after {@link #exit()}.
+   */
   private void interrupt() {
     lock.lock();
     try {
@@ -127,7 +132,7 @@ final class LossPolicyEnforcer {
     try {
       log.error("halting: the lease on '{}' (token {}) was lost: {}", name, token, why);
       ClientLog.write(() -> System.err.println(halt.message()));
-      // An earlier interrupt would end the waiting.
+      // Clear any earlier interrupt, which would cut short the wait for the log.
       Thread.interrupted();
       ClientLog.flush(flushNanos);
     } finally {

@@ -16,29 +16,31 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries ahead of one that is blocked. It watches those that block it, and reads the queue
- * when their departures do not show which ones are left. An entry that is granted immediately needs
- * none of this. Belongs to the lane.
+ * Tracks the entries ahead of a blocked entry. It watches the blocking entries, and reads the queue
+ * again when their deletions do not reveal which entries remain. An entry that is granted
+ * immediately needs no instance. This class is confined to the client's {@code Lane}.
  */
 final class Predecessors implements EntryWatch.Owner {
-  /** How long a blocked entry relies only on its watches. */
+  /**
+   * How long a blocked entry relies on its watches before it reads the queue again, plus jitter.
+   */
   private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final QueueContext context;
   private final QueueEntry entry;
 
-  /** The entries to watch; with {@code unwatched} more of them. */
+  /** The entries to watch. The field {@code unwatched} counts the other entries ahead. */
   private List<Entry> blockers = List.of();
 
   private int unwatched;
 
-  /** The entry directly ahead in the newest view. */
+  /** The entry directly ahead in the latest view of the queue. */
   private @Nullable Entry last;
 
   private List<EntryWatch> watches = List.of();
   private Scheduler.Cancellable recheck = () -> {};
 
-  /** Whether one of them has departed since the newest read. */
+  /** Whether a watched entry has been deleted since the latest read. */
   private boolean departed;
 
   private RetryGate.@Nullable Request<QueueView> read;
@@ -46,7 +48,7 @@ final class Predecessors implements EntryWatch.Owner {
 
   private final HolderLog holderLog;
 
-  /** For reads that the store refuses, which should not delay other requests. */
+  /** Paces the reads that the store refuses, so that they do not delay other requests. */
   private final Backoff refusals;
 
   Predecessors(QueueContext context, QueueEntry entry) {
@@ -56,7 +58,7 @@ final class Predecessors implements EntryWatch.Owner {
     this.holderLog = new HolderLog(context, entry);
   }
 
-  /** Replaces the newest view. */
+  /** Replaces the entries ahead with those of a newer view of the queue. */
   void set(List<Entry> ahead) {
     blockers = GrantRule.blockers(entry.kind(), ahead);
     unwatched = ahead.size() - blockers.size();
@@ -68,12 +70,15 @@ final class Predecessors implements EntryWatch.Owner {
     return blockers.isEmpty();
   }
 
-  /** Whether deletions alone show when the entry is granted, if it is watched too. */
+  /**
+   * Returns whether every entry ahead is watched. If the blocked entry is watched too, deletions
+   * alone then show when it is granted.
+   */
   boolean areAllWatched() {
     return unwatched == 0;
   }
 
-  /** Watches the blocking entries from the version of the newest view on. */
+  /** Watches the blocking entries for changes after the given version of the queue. */
   void watch(long version) {
     watches =
         blockers.stream()
@@ -106,19 +111,21 @@ final class Predecessors implements EntryWatch.Owner {
   }
 
   /**
-   * Reads the queue until that succeeds or the session has ended. Only the newest read is answered.
+   * Reads the queue, and retries until the read succeeds or the session ends. The answers to
+   * earlier reads are ignored.
    *
-   * @param cause the failure that makes it necessary, after a pause; null for none
+   * @param cause the failure that makes the read necessary, in which case it starts after a pause,
+   *     or null
    */
   void read(@Nullable StoreException cause) {
     unwatch();
     cancelRead();
-    // After a departure a cheaper read is enough.
+    // After a watched entry was deleted, the cheaper readAgain is enough.
     Entry predecessor = departed && cause == null ? last : null;
     departed = false;
     Supplier<String> what = () -> entry.what() + ": read";
     if (cause != null && Failures.isRefusal(cause)) {
-      // The permission may be restored, and until then the entry is kept.
+      // An operator may restore the permission, so the entry keeps its place meanwhile.
       context.needs.missing(this, what.get(), cause);
       recheck = context.retry(what.get(), refusals, cause, () -> entry.on(Input.OUTDATED));
       return;
@@ -162,7 +169,7 @@ final class Predecessors implements EntryWatch.Owner {
     watches = List.of();
   }
 
-  /** The entry is granted, or leaves the queue. */
+  /** Stops all watches and reads, because the entry was granted or is leaving the queue. */
   void end() {
     context.needs.met(this);
     unwatch();

@@ -29,16 +29,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /*
- * When may an entry hold? New entries only join at the end, so the first view contains everything
- * that can ever be ahead. If all of that is watched, deletions alone show when the grant rule is
- * met. This entry itself may be deleted too, so it is also watched, and such a grant requires that
- * this watch has not failed. Otherwise the queue is read again. The session's deadline is checked
- * before every grant.
+ * When may an entry hold the lock?
+ *
+ * New entries only join at the end of a queue, so the first view contains every entry that can ever
+ * be ahead. If all those entries are watched, their deletions alone show when the grant rule is met.
+ * The entry itself may be deleted too, so it is also watched, and a grant without a read requires
+ * that this watch has not failed. In all other cases the queue is read again. The session's deadline
+ * is checked before every grant.
  */
 
 /**
- * One entry of this client in a queue: sends the requests and starts the watches that {@link
- * EntryMachine} returns, and passes their results to it. Belongs to the lane.
+ * One entry of this client in a queue. It sends the requests and starts the watches that {@link
+ * EntryMachine} asks for, and passes their results back to the machine. This class is confined to
+ * the client's {@code Lane}.
  */
 public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner {
   private final QueueContext context;
@@ -49,31 +52,34 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   private final SessionEntries.Slot slot;
   private State state = State.ENQUEUING;
 
-  /** Present while outputs are performed. */
+  /** Collects the inputs that arrive while outputs are performed. It is null at all other times. */
   private @Nullable List<Input> queued;
 
   private final long createdMillis;
 
-  /** The contender's description at the creation; {@code updates} replace it. */
+  /**
+   * The contender's identity and metadata when the entry was created. See {@link EntryUpdates} for
+   * later changes.
+   */
   private final byte[] description;
 
-  /** The request that creates the entry, until it is answered: a lease may be held for long. */
+  /** The request that creates the entry. It is dropped once answered, to free its memory. */
   private RetryGate.@Nullable Request<?> enqueue;
 
-  private boolean enqueuedLate;
+  private boolean enqueueMayArriveLate;
   private boolean waited;
   private @Nullable EntryUpdates updates;
 
-  /** The entry as returned by the store, and the version of the newest view. */
+  /** The entry as the store returned it. The field {@code version} is that of the latest view. */
   private @Nullable Entry own;
 
   private long version;
   private @Nullable EntryWatch ownWatch;
 
-  /** Present while the entry is blocked, or the queue has to be read. */
+  /** This field is set only while the entry is blocked or the queue has to be read. */
   private @Nullable Predecessors predecessors;
 
-  /** The failure that made the newest view outdated, if there was one. */
+  /** The failure that made the latest view of the queue outdated, or null. */
   private @Nullable StoreException disruption;
 
   private LossReason lossReason = LossReason.REVOKED;
@@ -100,12 +106,15 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     return new EntrySpec(id(), kind(), payload(description));
   }
 
-  /** What others can read about this entry. */
+  /** Returns the payload that other clients can read about this entry. */
   private byte[] payload(byte[] client) {
     return Identity.entry(client, createdMillis, session.store.ttl());
   }
 
-  /** Creates the entry with a request of its own. */
+  /**
+   * Creates the entry in the store. An {@link EntryGroup} sends one request for all its entries
+   * instead.
+   */
   void enqueue() {
     enqueue =
         context.gate.send(
@@ -115,35 +124,37 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
             this::notEnqueued);
   }
 
-  /** The entry is being created together with others. */
+  /** Records the request with which an {@link EntryGroup} creates this entry. */
   void enqueuing(RetryGate.Request<?> request) {
     enqueue = request;
   }
 
-  /** Stops retrying; a pending attempt is still answered. */
+  /** Stops retrying the enqueue request. A pending attempt still reports its result. */
   private void cancelEnqueue() {
     if (enqueue != null) {
       enqueue.cancel();
     }
   }
 
-  /** Whether an attempt to create the entry was not answered, so that it may come late. */
+  /**
+   * Returns whether an attempt to create the entry went unanswered and may still reach the store.
+   */
   private boolean isEnqueueAmbiguous() {
-    return enqueue == null ? enqueuedLate : enqueue.isAmbiguous();
+    return enqueue == null ? enqueueMayArriveLate : enqueue.isAmbiguous();
   }
 
-  /** The newest failure of the request that creates the entry. */
+  /** Returns the latest failure of the request that creates the entry, or null. */
   @Nullable StoreException failure() {
     return enqueue == null ? null : enqueue.failure();
   }
 
   void enqueued(Enqueued answer) {
-    enqueuedLate = isEnqueueAmbiguous();
+    enqueueMayArriveLate = isEnqueueAmbiguous();
     enqueue = null;
     own = answer.self();
     session
         .released
-        .check(slot, answer, enqueuedLate)
+        .check(slot, answer, enqueueMayArriveLate)
         .ifPresent(evidence -> context.sessions.endedBy(session, evidence));
     seen(answer.ahead(), answer.version());
     updatePayload();
@@ -156,10 +167,10 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     }
   }
 
-  /** The store has returned this entry and everything ahead of it. */
+  /** Handles an answer in which the store shows this entry and all entries ahead of it. */
   private void seen(List<Entry> ahead, long seenVersion) {
     version = seenVersion;
-    // Checks the clock, which ends the session and this entry if the deadline has passed.
+    // If the deadline has passed, this call ends the session and with it this entry.
     context.sessions.live();
     if (GrantRule.grants(kind(), ahead, Entry::kind)) {
       on(Input.ALLOWED);
@@ -170,7 +181,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     }
   }
 
-  /** The queue was read again. */
+  /** Handles the answer to a new read of the queue. */
   void seen(QueueView view) {
     List<Entry> entries = view.entries();
     String id = id();
@@ -187,8 +198,9 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   }
 
   /**
-   * Something has happened to the entry. An output may cause another input, for example if a recipe
-   * does not wait and leaves: that is queued until all outputs of this one are performed.
+   * Passes an input to the state machine and performs the outputs. An output may cause another
+   * input, for example when a caller leaves instead of waiting. That input is queued until all
+   * outputs of the current input have been performed.
    */
   void on(Input input) {
     assert context.lane.isCurrent();
@@ -201,7 +213,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     try {
       perform(input);
     } finally {
-      // Also after a defect in an output, since the end of the session may be among them.
+      // Run the queued inputs even if an output threw, because one may be the session's end.
       queued = null;
       caused.forEach(this::on);
     }
@@ -227,7 +239,10 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     }
   }
 
-  /** Watches what the entry depends on; if nothing blocks it any more, that may be a grant. */
+  /**
+   * Watches the entries that this entry depends on. If none blocks it any more, this method tells
+   * the owner, which may grant the lock.
+   */
   private void watch() {
     Predecessors ahead = predecessors;
     if (ahead == null || ahead.isEmpty()) {
@@ -252,7 +267,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     return ownWatch != null && !ownWatch.isOver();
   }
 
-  /** Whether the entry may hold, as far as its own queue is concerned. */
+  /** Returns whether this entry's own queue allows it to hold the lock. */
   boolean isAllowed() {
     return state == State.ALLOWED;
   }
@@ -272,7 +287,10 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     contender.woken();
   }
 
-  /** The watch on this entry, or on one that blocks it, may have missed something. */
+  /**
+   * Handles a failed watch on this entry or on a blocking entry. The watch may have missed a
+   * deletion.
+   */
   @Override
   public void watchFailed(StoreException e) {
     if (!context.sessions.endedBy(session, e)) {
@@ -304,7 +322,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     }
   }
 
-  /** Stores the contender's description if that has changed. */
+  /** Writes the contender's identity and metadata to the store if they have changed. */
   void updatePayload() {
     if (own != null && (updates != null || contender.payload() != description)) {
       if (updates == null) {
@@ -315,10 +333,10 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   }
 
   private void beginRemoval() {
-    // Nothing is ahead of an exclusive entry that is not blocked any more.
+    // An exclusive entry that is no longer blocked is the first in its queue.
     boolean isHead = waited && predecessors == null && kind().equals(GrantRule.EXCLUSIVE);
-    stopLooking();
-    // At the end of a session this is not necessary, since its watches end with it.
+    stopUpdatesAndWatches();
+    // Only a removal has to close this watch. When a session ends, its watches end with it.
     if (ownWatch != null) {
       ownWatch.close();
     }
@@ -326,8 +344,8 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     removal =
         new EntryRemoval(
             () -> {
-              // An unanswered enqueue may still reach the store, and would create it again.
-              if (known == null || enqueuedLate) {
+              // An unanswered enqueue may still reach the store and would recreate the entry.
+              if (known == null || enqueueMayArriveLate) {
                 return session.store.withdraw(queue(), id());
               }
               return isHead ? session.store.removeHead(known) : session.store.remove(known);
@@ -336,9 +354,10 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   }
 
   private void forget() {
-    // Requests of an ended session are not retried, since closing it removes its entries.
+    // Requests of an ended session are not retried, because closing the session removes its
+    // entries.
     cancelEnqueue();
-    stopLooking();
+    stopUpdatesAndWatches();
     if (removal != null) {
       removal.end();
     }
@@ -346,14 +365,14 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     owner.removed(this);
   }
 
-  /** Whether a request that names this entry may still reach the store. */
+  /** Returns whether a request for this entry may still reach the store. */
   private boolean isAmbiguous() {
     return unansweredWrites > 0
         || isEnqueueAmbiguous()
         || (removal != null && removal.isAmbiguous());
   }
 
-  private void stopLooking() {
+  private void stopUpdatesAndWatches() {
     if (updates != null) {
       updates.end();
     }
@@ -361,8 +380,9 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   }
 
   /**
-   * Removes the entry, held or not. That of an ended session must not be removed early: closing the
-   * session at the store does that, when the holders have had time to stop.
+   * Removes the entry, whether or not it holds the lock. The entry of an ended session must not be
+   * removed early. Closing the session in the store removes it after the holders have had time to
+   * stop.
    */
   void remove() {
     if (context.sessions.isOpen(session)) {
@@ -370,17 +390,23 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     }
   }
 
-  /** A write that is guarded by this entry was sent. */
+  /** Records that a write that depends on this entry was sent. */
   public void writeSent() {
     unansweredWrites++;
   }
 
-  /** The store has answered such a write. Without an answer it may still be applied. */
+  /**
+   * Records that the store answered a write that depends on this entry. An unanswered write may
+   * still be applied later.
+   */
   public void writeAnswered() {
     unansweredWrites--;
   }
 
-  /** The entry is gone, as a guarded write has shown, or an operator has revoked it. */
+  /**
+   * Handles the news that the entry is gone: a guarded write found it missing, or an operator
+   * revoked it.
+   */
   public void deleted() {
     context.sessions.live();
     on(Input.DELETED);
@@ -388,7 +414,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
 
   @Override
   public void renewed() {
-    // Until the grant, a lost watch is only replaced after a read.
+    // Only a holder restarts its watch here. A waiting entry must read the queue first.
     if (contender.isHolding()) {
       on(Input.RENEWED);
     }
@@ -419,12 +445,12 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     return terms.kind();
   }
 
-  /** The contender in words, for messages: "lock 'a'". */
+  /** Describes the contender for messages, for example "lock 'a'". */
   String what() {
     return terms.what();
   }
 
-  /** The entry as returned by the store, which exists from the first view on. */
+  /** Returns the entry as the store returned it. The enqueue request must have been answered. */
   public Entry own() {
     if (own == null) {
       throw new IllegalStateException(what() + " has no entry");
@@ -439,15 +465,18 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   }
 
   /**
-   * Stores what others can read about the entry, whenever its client's description has changed. A
-   * change is sent until the store has it or the entry ends, one request at a time, so that an
-   * older one cannot overwrite it. Belongs to the lane.
+   * Updates the entry's payload whenever the client's metadata changes. An update is retried until
+   * the store has it or the entry ends. Only one request is pending at a time, so an older update
+   * cannot overwrite a newer update. This class is confined to the client's {@code Lane}.
    *
-   * <p>Not through the {@link RetryGate}: the update of an entry that was deleted unnoticed fails
-   * as not done, which the gate would take for an outage, and delay the client's other requests.
+   * <p>Updates bypass the {@link RetryGate}. The update of an entry that was deleted unnoticed
+   * fails with {@code NOT_DONE}, which the gate would mistake for an outage. It would then delay
+   * the client's other requests.
    */
   private final class EntryUpdates {
-    /** The description, as wanted and as the store has it. */
+    /**
+     * The description that the entry should have. The field {@code stored} is what the store has.
+     */
     private byte[] wanted;
 
     private byte[] stored;
@@ -462,7 +491,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
       this.stored = description;
     }
 
-    /** Stores a description if it is a new one; the entry must exist. */
+    /** Writes a description to the store if it has changed. The entry must exist. */
     void store(byte[] description) {
       wanted = description;
       send();
@@ -482,7 +511,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
             writeAnswered();
             sending = false;
             stored = next;
-            // The update may have overwritten an operator's mark before the watch saw it.
+            // The update may have overwritten an operator's wake-up mark before the watch saw it.
             contender.woken();
             context.needs.met(this);
             send();
@@ -510,10 +539,11 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   }
 
   /**
-   * Removes the entry from the store, with retries until that is definite or its session has ended.
+   * Removes the entry from the store, and retries until the result is definite or the session ends.
    *
-   * <p>An entry whose removal is refused blocks its queue for as long as its session is renewed. If
-   * the permission is not restored soon, the session is retired. Belongs to the lane.
+   * <p>If the store refuses the removal, the entry blocks its queue for as long as its session is
+   * renewed. The session is therefore retired unless the permission is restored soon. This class is
+   * confined to the client's {@code Lane}.
    */
   private final class EntryRemoval {
     private final Supplier<CompletionStage<Boolean>> attempt;
@@ -527,7 +557,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     /**
      * Prepares a removal.
      *
-     * @param attempt sends the request once; it is idempotent
+     * @param attempt sends the request once, and must be idempotent
      */
     EntryRemoval(Supplier<CompletionStage<Boolean>> attempt) {
       this.attempt = attempt;
@@ -578,14 +608,13 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     }
 
     /**
-     * The key of the problem, which is reported until the session is closed; see {@link
-     * SessionCloser}.
+     * Returns the key of the health problem, which {@link SessionCloser} clears with the session.
      */
     private String problem() {
       return SessionCloser.problems(session.store) + what();
     }
 
-    /** Whether an attempt was not answered, so that it may still reach the store. */
+    /** Returns whether an attempt went unanswered and may still reach the store. */
     boolean isAmbiguous() {
       return ambiguous;
     }

@@ -30,8 +30,8 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One observer of a queue: watches it, restarts the watch when it ends, and delivers the changes.
- * Belongs to the lane, except the value that is delivered to the user.
+ * Watches a queue for one observer, restarts the watch when it fails, and delivers the changes. All
+ * state belongs to the client's {@code Lane}, except the value that is delivered to the user.
  *
  * @param <T> what the observer sees of a queue
  */
@@ -130,7 +130,7 @@ public final class QueueObserver<T> implements ClientResource, Subscription {
     }
   }
 
-  /** Delivers only the newest value: a slow observer skips changes. */
+  /** Delivers only the latest value, so a slow observer skips changes. */
   private void deliver() {
     T value = latest.getAndSet(null);
     if (value != null && !closed) {
@@ -139,7 +139,8 @@ public final class QueueObserver<T> implements ClientResource, Subscription {
   }
 
   /**
-   * A watch failed. A first view does not prove that it worked, so it does not reset the backoff.
+   * Handles a failed watch. Only a watch that ran for a while resets the backoff, because a first
+   * view does not prove that the watch works.
    */
   private void broke(int begun, StoreException e) {
     if (begun == epoch) {
@@ -193,7 +194,9 @@ public final class QueueObserver<T> implements ClientResource, Subscription {
     close();
   }
 
-  /** Reads the entries of a queue as candidates with their tokens. Futures complete in the lane. */
+  /**
+   * Reads the entries of a queue as candidates with their tokens. Its futures complete in the lane.
+   */
   public static final class QueueReader {
     static final String NO_TOKEN = "the queue has an entry with an invalid revision";
 
@@ -237,7 +240,10 @@ public final class QueueObserver<T> implements ClientResource, Subscription {
       }
     }
 
-    /** Provides the generation: the session's, or read from the store without a session. */
+    /**
+     * Provides the session's generation, or reads the generation from the store if there is no
+     * session.
+     */
     void withGeneration(IntConsumer then, Consumer<StoreException> failed) {
       Optional<LiveSession> session = context.sessions.live();
       if (session.isPresent()) {

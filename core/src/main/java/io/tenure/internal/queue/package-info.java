@@ -1,23 +1,23 @@
 /**
- * The way of one contender: from its first request to the removal of its entry. Locks and elections
- * share it.
+ * Takes a contender from its first request to the removal of its entry. Locks and elections both
+ * use this package.
  *
  * <pre>
- *   Contender --&gt; LocalQueues: behind others of this client
+ *   Contender --&gt; LocalQueues: waits behind other contenders of this client
  *       |
- *       +-------&gt; QueueEntry: behind others in the store (for lockAll several, in an EntryGroup)
- *       |              what has happened --&gt; EntryMachine --&gt; what to do
- *       |              who is ahead -------&gt; GrantRule ------&gt; whether it may hold
+ *       +-------&gt; QueueEntry: waits in the store's queue (lockAll has several, in an EntryGroup)
+ *       |              what has happened --&gt; EntryMachine --&gt; what to do next
+ *       |              entries ahead ------&gt; GrantRule -----&gt; whether the entry may hold the lock
  *       |
- *       +-------&gt; HeldLease: from the grant to the release or the loss
+ *       +-------&gt; HeldLease: lasts from the grant to the release or the loss
  * </pre>
  *
- * <p>A lock is granted in {@code Contender.grant}, when its entry may hold. After a release, a
- * revocation or a time limit the {@code QueueEntry} removes itself from the store; after the loss
- * of the session that is done by closing the session. {@link io.tenure.internal.queue.Contender}
- * tells it step by step.
+ * <p>{@code Contender.grant} grants a lock when the contender's entry may hold it. After a release,
+ * a revocation or a time limit, the {@code QueueEntry} removes itself from the store. If the
+ * session is lost, closing the session removes the entry. The comment at the top of {@link
+ * io.tenure.internal.queue.Contender} describes each step.
  *
- * <p>Internal to Tenure; it may change with every release.
+ * <p>This package is internal to Tenure and may change with every release.
  */
 @NullMarked
 package io.tenure.internal.queue;

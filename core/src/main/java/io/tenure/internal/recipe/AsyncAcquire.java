@@ -11,10 +11,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An asynchronous acquire. It repeats a {@link LockCall} until the user's future has a lease that
- * is still held, or the call has timed out or failed.
+ * Acquires a lock asynchronously. It repeats a {@link LockCall} until it can complete the user's
+ * future with a lease that is still held, or until the call times out or fails.
  *
- * @param <T> the type of the result: a lease, or an optional lease
+ * @param <T> the type of the result, which is a lease or an optional lease
  */
 final class AsyncAcquire<T> {
   private static final String WHERE = "a lock's future";
@@ -25,7 +25,7 @@ final class AsyncAcquire<T> {
   private final String caller;
   private final CompletableFuture<T> result = new CompletableFuture<>();
 
-  /** Belongs to the lane. */
+  /** The current attempt. Only the lane uses this field. */
   private @Nullable LockCall call;
 
   private AsyncAcquire(
@@ -73,7 +73,10 @@ final class AsyncAcquire<T> {
         });
   }
 
-  /** The caller's future is complete. A lease that still waits for the executor is not needed. */
+  /**
+   * Cleans up after the caller's future has completed. If the future was cancelled or has failed, a
+   * lease that still waits for the executor is released.
+   */
   private void abandon() {
     LockCall last = call;
     if (last != null) {

@@ -23,8 +23,9 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a latch in the queue until it is closed: one {@link Contender} after the other, with a
- * pause if the store refuses one or if the latch asks for it. Belongs to the lane.
+ * Keeps a latch in its election until the latch is closed, by starting one {@link Contender} after
+ * another. It pauses between contenders if the store refused the last contender or if the latch
+ * asks for a pause. This class is confined to the client's {@code Lane}.
  */
 final class Candidacy implements Contender.Listener {
   private static final ClientLog log = ClientLog.of(LeaderLatch.class);
@@ -36,24 +37,27 @@ final class Candidacy implements Contender.Listener {
   private final @Nullable Fitness fitness;
   private byte[] payload;
 
-  /** What a fitness function adds to the payload. */
-  private String numbers = "";
+  /** The lines that {@link Fitness} appends to the payload. */
+  private String fitnessLines = "";
 
-  /** What a job adds to the payload. */
-  private String abilities = "";
+  /** The line that a job appends to the payload to announce that it obeys commands. */
+  private String commandsLine = "";
 
   private Runnable onWake = () -> {};
   private @Nullable Contender contender;
 
-  /** Why the store refused the present contender, if it did. */
+  /** Why the store refused the current contender, or null. */
   private @Nullable CoordinationException refusal;
 
-  /** The pause before the next contender, and its timer. */
+  /** The pause before the next contender. The field {@code pause} is its timer. */
   private long pauseNanos;
 
   private Scheduler.Cancellable pause = () -> {};
 
-  /** Why it must not be in the queue, empty if it may; and whether it has to enter then. */
+  /**
+   * Why the candidate is unfit and must stay out of the queue, or empty if it is fit. If {@code
+   * waitsUntilFit} is set, the candidate enters the queue as soon as it is fit again.
+   */
   private String unfit = "";
 
   private boolean waitsUntilFit;
@@ -81,7 +85,7 @@ final class Candidacy implements Contender.Listener {
 
   /** Tells operators that this candidate obeys commands. Call this before {@link #begin}. */
   void acceptCommands(Runnable wake) {
-    abilities = Identity.number(Identity.COMMANDS, 1);
+    commandsLine = Identity.number(Identity.COMMANDS, 1);
     onWake = wake;
   }
 
@@ -90,7 +94,7 @@ final class Candidacy implements Contender.Listener {
     onWake.run();
   }
 
-  /** The latch was started. */
+  /** Enters the election. The latch calls this method when it starts. */
   void begin() {
     if (fitness != null) {
       fitness.begin();
@@ -98,7 +102,7 @@ final class Candidacy implements Contender.Listener {
     enter();
   }
 
-  /** The queue has changed, as far as this latch follows it. */
+  /** Passes a new view of the queue to {@link Fitness}, which compares the candidates. */
   void compare(List<Candidate> queue) {
     if (fitness != null) {
       fitness.compare(queue);
@@ -113,44 +117,53 @@ final class Candidacy implements Contender.Listener {
       update(payload);
       context.events.emit(new CoordinationEvent.Standby(latch.name()));
       next.enter();
-      // Later, since a former contender of this latch may be leaving just now.
-      context.lane.execute(() -> reportTwin(next));
+      // The check is deferred, because a former contender of this latch may be leaving just now.
+      context.lane.execute(() -> warnIfSecondLatch(next));
     }
   }
 
-  /** Two latches of one client wait for each other without end, and look like a healthy standby. */
-  private void reportTwin(Contender entered) {
+  /**
+   * Warns if another latch of this client is in the same election. One latch would wait for the
+   * other forever and look like a healthy standby.
+   */
+  private void warnIfSecondLatch(Contender entered) {
     if (contender == entered && !entered.isAdmitted()) {
       String sentence =
           terms.what()
               + " has two latches of this client, such as one for a job and one for requests; one"
               + " of them cannot lead while the other does, so use only one";
-      context.problems.report(twin(), sentence);
+      context.problems.report(secondLatchProblem(), sentence);
       log.warn("{}", sentence);
     }
   }
 
-  private String twin() {
+  private String secondLatchProblem() {
     return terms.what() + " twice";
   }
 
-  /** Replaces the description that others read, of the present contender and of later ones. */
+  /**
+   * Replaces the identity and metadata that other clients read, for the current contender and all
+   * later contenders.
+   */
   void update(byte[] description) {
     payload = description;
     if (contender != null) {
-      contender.update(Identity.append(payload, abilities + numbers));
+      contender.update(Identity.append(payload, commandsLine + fitnessLines));
     }
   }
 
-  /** Adds lines to the description, and sends them if they are new. */
+  /** Appends the fitness lines to the payload, and writes it to the store if they have changed. */
   void publish(String lines) {
-    if (!lines.equals(numbers)) {
-      numbers = lines;
+    if (!lines.equals(fitnessLines)) {
+      fitnessLines = lines;
       update(payload);
     }
   }
 
-  /** Sets why the candidate must not be in the queue; one that leads has to resign too. */
+  /**
+   * Takes the candidate out of the queue for the given reason, or lets it back in if the reason is
+   * empty. This method does not end a term, so the caller must also make a leader resign.
+   */
   void setUnfit(String reason) {
     unfit = reason;
     if (!unfit.isEmpty()) {
@@ -164,24 +177,30 @@ final class Candidacy implements Contender.Listener {
     return !unfit.isEmpty();
   }
 
-  /** Enters the queue again at the end if it waits. */
+  /**
+   * Gives up the place of a waiting candidate, which then rejoins the queue at the end unless it is
+   * unfit.
+   */
   void leave() {
     if (contender != null) {
       contender.leave();
     }
   }
 
-  /** The revision of the entry, if it is in the store's queue. */
+  /** Returns the revision of the entry, or empty if the entry is not in the store's queue. */
   OptionalLong revision() {
     return contender == null ? OptionalLong.empty() : contender.revision();
   }
 
-  /** Requests a pause after the present contender. */
+  /** Requests a pause between the current contender and the next contender. */
   void pauseBeforeNext(long nanos) {
     pauseNanos = nanos;
   }
 
-  /** Leaves the queue, or does not enter it again after the present term. */
+  /**
+   * Ends the candidacy. A waiting candidate leaves the queue, and a leader does not rejoin it after
+   * the current term.
+   */
   void end() {
     ended = true;
     if (fitness != null) {
@@ -189,7 +208,7 @@ final class Candidacy implements Contender.Listener {
     }
     pause.cancel();
     context.problems.clear(terms.what());
-    context.problems.clear(twin());
+    context.problems.clear(secondLatchProblem());
     if (contender == null) {
       latch.left();
     } else {
@@ -201,7 +220,10 @@ final class Candidacy implements Contender.Listener {
     return contender == null ? 0 : contender.waitedNanos();
   }
 
-  /** Why there is no entry in the store's queue. */
+  /**
+   * Returns why the candidate has no entry in the store's queue, or empty if there is no known
+   * problem.
+   */
   Optional<String> problem() {
     if (!unfit.isEmpty()) {
       return Optional.of(unfit);
@@ -220,7 +242,7 @@ final class Candidacy implements Contender.Listener {
   public void granted(HeldLease lease) {
     backoff.reset();
     context.problems.clear(terms.what());
-    context.problems.clear(twin());
+    context.problems.clear(secondLatchProblem());
     latch.granted(lease);
   }
 

@@ -9,15 +9,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link CellWrite} asks for. Its accessors are not part of the API, so that class itself
- * provides the function that reads it.
+ * The content of a {@link CellWrite}. The accessors of {@code CellWrite} are not public API, so
+ * that class registers a function that converts it to this record.
  *
- * @param next the new value, which must not be modified; empty for a deletion
+ * @param next the new value, which must not be modified, or empty for a deletion
  */
 public record CellChange(String key, Expected expected, Optional<byte[]> next) {
   private static volatile @Nullable Function<CellWrite, CellChange> reader;
 
-  /** Called once, before there is any {@link CellWrite}. */
+  /**
+   * Registers the conversion. {@link CellWrite} calls this method once, before it has any instance.
+   */
   public static void readWith(Function<CellWrite, CellChange> function) {
     reader = function;
   }
@@ -26,7 +28,7 @@ public record CellChange(String key, Expected expected, Optional<byte[]> next) {
     return requireNonNull(reader).apply(write);
   }
 
-  /** The size of the expected and new values, in bytes. */
+  /** Returns the combined size of the expected value and the new value, in bytes. */
   long bytes() {
     long compared = expected instanceof Expected.Value value ? value.bytes().length : 0;
     return compared + next.map(value -> value.length).orElse(0);

@@ -2,7 +2,10 @@ package io.tenure.internal.recipe;
 
 import java.util.function.UnaryOperator;
 
-/** The leader's side of a job's {@link JobCommands} during one term, in the job's thread. */
+/**
+ * Reads and updates a job's {@link JobCommands} for the leader during one term. Only the job's
+ * thread uses this class.
+ */
 final class CommandCell {
   private final ScheduleCell cell;
   private JobCommands commands = JobCommands.NONE;
@@ -16,12 +19,18 @@ final class CommandCell {
     return commands;
   }
 
-  /** Content that Tenure did not write contains no command, so the leader never changes it. */
+  /**
+   * Reads the commands. Content that Tenure did not write counts as no command, so the leader never
+   * changes it.
+   */
   void read() {
     commands = cell.read().flatMap(JobCommands::decode).orElse(JobCommands.NONE);
   }
 
-  /** Returns false, and reads the cell again, if an operator has changed it in the meantime. */
+  /**
+   * Writes the commands. If an operator has changed the cell in the meantime, this method reads it
+   * again and returns false.
+   */
   boolean write(JobCommands next) {
     if (!next.equals(commands) && !cell.write(next)) {
       read();

@@ -4,7 +4,10 @@ import io.tenure.internal.execution.Context;
 import io.tenure.internal.support.Causes;
 import io.tenure.spi.Scheduler;
 
-/** Lists a task in the client's health while its work keeps failing. Belongs to the lane. */
+/**
+ * Lists a task in the client's health report while its work keeps failing. This class is confined
+ * to the client's {@code Lane}.
+ */
 final class FailureStreak {
   private static final int REPORTED_FROM = 3;
 
@@ -14,7 +17,7 @@ final class FailureStreak {
   private int failures;
   private boolean closed;
 
-  /** How long the latest failed attempt has run. */
+  /** How long the latest failed attempt ran. */
   private long lastedNanos;
 
   private Scheduler.Cancellable recovery = () -> {};
@@ -41,8 +44,8 @@ final class FailureStreak {
   }
 
   /**
-   * Ends the streak unless another failure comes in time. Healthy work never returns, so it counts
-   * as recovered when it has run for much longer than the failed attempt.
+   * Starts a timer that ends the streak unless another failure comes first. Healthy work never
+   * returns, so it counts as recovered when it has run for much longer than the failed attempt.
    */
   void endIfQuiet() {
     recovery.cancel();
@@ -57,7 +60,9 @@ final class FailureStreak {
     context.problems.clear(problem);
   }
 
-  /** The task has ended, although its work may still be running. */
+  /**
+   * Ends the streak for good because the task has ended, although its work may still be running.
+   */
   void close() {
     closed = true;
     end();

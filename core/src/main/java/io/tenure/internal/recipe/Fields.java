@@ -14,8 +14,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The text of a job's cell: a word that names the format, followed by {@code key=value} pairs with
- * URL-encoded values. Unknown keys are ignored, so later versions may add some.
+ * Encodes and decodes the text of a job's cell. The text is a word that names the format, followed
+ * by {@code key=value} pairs with URL-encoded values. Unknown keys are ignored, so later versions
+ * may add keys.
  */
 final class Fields {
   private final String format;
@@ -68,7 +69,7 @@ final class Fields {
 
   byte[] encode() {
     StringBuilder text = new StringBuilder(format);
-    // Colons stay, so that an operator can read the times.
+    // Colons are not escaped, so that an operator can read the times.
     values.forEach(
         (key, value) ->
             text.append(' ')

@@ -15,24 +15,33 @@ import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
 
 /*
- * How does the fittest candidate come to lead? Each one publishes its fitness with its entry. The
- * fittest of those that wait asks to pass another one, by naming that entry in its own: first the
- * first waiter, which enters the queue again at the end, and then the leader, which resigns. Only a
- * live process can ask, so no place is given up for a dead one. A request that is lost or late
- * changes who leads, but never how many.
+ * How the fittest candidate becomes the leader
+ *
+ * Each candidate publishes its fitness in the metadata of its entry. The fittest waiting candidate
+ * asks to overtake another candidate by publishing the revision of that candidate's entry. It first
+ * asks the first waiter, which rejoins the queue at the end, and then the leader, which resigns.
+ *
+ * Only a live process can ask, so no candidate gives up its place for a dead process. A lost or late
+ * request can change which candidate leads, but never causes two leaders.
  */
 
 /**
- * Polls a user's fitness function for one candidate, keeps it out of the queue while it is not fit,
- * and lets fitter ones pass. Belongs to the lane.
+ * Polls the user's fitness function for one candidate, keeps the candidate out of the queue while
+ * it is unfit, and lets fitter candidates overtake it. This class is confined to the client's
+ * {@code Lane}.
  */
 final class Fitness {
-  /** The keys of a candidate's metadata: its fitness, and the revision of the entry to pass. */
+  /**
+   * The metadata keys for a candidate's fitness, and for the revision of the entry that it asks to
+   * overtake.
+   */
   static final String VALUE = "fitness";
 
   static final String ASKS = "asks";
 
-  /** How many TTLs a leader is left alone by fitter candidates. */
+  /**
+   * The number of TTLs for which a leader keeps its place before a fitter candidate can replace it.
+   */
   private static final int TERM_TTLS = 3;
 
   private static final long IDLE_SECONDS = 5;
@@ -49,12 +58,14 @@ final class Fitness {
   private volatile boolean closed;
   private List<Candidate> queue = List.of();
 
-  /** The newest result, 0 while the candidate is not fit; and why it is not. */
+  /**
+   * The latest fitness, or 0 while the candidate is unfit. The field {@code problem} then says why.
+   */
   private int value;
 
   private String problem = "";
 
-  /** The entry that this candidate should pass, and since when; 0 for none. */
+  /** The revision of the entry that this candidate should overtake, or 0 if there is none. */
   private long ahead;
 
   private long aheadSinceNanos;
@@ -75,13 +86,16 @@ final class Fitness {
     this.userCode = context.scheduler.userCode(thread);
   }
 
-  /** Keeps the candidate out of the queue until the first result. */
+  /** Starts polling, and keeps the candidate out of the queue until the first result. */
   void begin() {
     exclude("its fitness is not known yet");
     pollAfter(0);
   }
 
-  /** The next call begins only after the previous one, so one that hangs keeps one thread. */
+  /**
+   * Schedules the next poll. A poll starts only after the previous poll has returned, so a hanging
+   * function blocks only one thread.
+   */
   private void pollAfter(long nanos) {
     nextPoll = context.scheduler.schedule(() -> userCode.execute(this::poll), nanos);
     long ttlNanos = context.config.ttlNanos();
@@ -89,7 +103,7 @@ final class Fitness {
     overdue = context.after(ttlNanos, () -> unfit(late, Optional.empty()));
   }
 
-  /** Calls the user's code, in its thread. */
+  /** Calls the user's fitness function, on the thread that is reserved for it. */
   private void poll() {
     if (closed) {
       return;
@@ -137,17 +151,20 @@ final class Fitness {
     candidacy.setUnfit(reason);
   }
 
-  /** Compares the candidates, after each poll and each change of the queue. */
+  /**
+   * Compares the candidates, and yields to a fitter candidate or asks to overtake a less fit
+   * candidate. This method runs after each poll and each change of the queue.
+   */
   void compare(List<Candidate> members) {
     queue = members;
-    // The first call begins to follow the queue.
+    // The first call also starts the watch on the queue.
     Standing own = latch.standingInLane();
     if (value == 0) {
       return;
     }
     long revision = candidacy.revision().orElse(-1);
     if (queue.stream().anyMatch(it -> number(it, ASKS) == revision && number(it, VALUE) > value)) {
-      letPass(own);
+      yieldToFitter(own);
     }
     long next = own.position() < 2 ? 0 : ahead(own.position());
     long nowNanos = context.ticker.read();
@@ -163,16 +180,19 @@ final class Fitness {
     return Identity.number(Identity.METADATA + key, number);
   }
 
-  /** What the fittest of those that wait has to pass next: the first waiter, then the leader. */
+  /**
+   * Returns the revision of the entry that this candidate must overtake next, or 0. Only the
+   * fittest waiting candidate overtakes: first the first waiter, and then the leader.
+   */
   private long ahead(int position) {
     Candidate next = queue.get(position == 2 ? 0 : 1);
-    long its = number(next, VALUE);
+    long nextFitness = number(next, VALUE);
     boolean fittest = queue.stream().skip(1).noneMatch(it -> number(it, VALUE) > value);
     // Candidates without a fitness function keep their place.
-    return fittest && its > 0 && its < value ? next.token().revision() : 0;
+    return fittest && nextFitness > 0 && nextFitness < value ? next.token().revision() : 0;
   }
 
-  private void letPass(Standing own) {
+  private void yieldToFitter(Standing own) {
     if (!own.leading()) {
       candidacy.leave();
     } else if (own.since().toNanos() >= termNanos()) {
@@ -184,7 +204,7 @@ final class Fitness {
     return TERM_TTLS * context.config.ttlNanos();
   }
 
-  /** Reads what another client has written, which may be anything. */
+  /** Reads a number from another client's metadata. A missing or malformed value counts as 0. */
   private static long number(Candidate candidate, String key) {
     try {
       return Long.parseLong(candidate.metadata().getOrDefault(key, "0"));
@@ -193,7 +213,7 @@ final class Fitness {
     }
   }
 
-  /** Interrupts a call that has not returned. */
+  /** Stops polling, and interrupts a call of the fitness function that has not returned. */
   void close() {
     closed = true;
     nextPoll.cancel();

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * An operator's reads and writes of the cells of jobs. All failures are {@link StoreException}s.
+ * Reads and writes the cells of jobs for an operator. Failed requests throw {@link StoreException}.
  */
 record JobCells(BlockingStore store, Names names) {
   private static final int ATTEMPTS = 10;

@@ -6,13 +6,14 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * What operators have told a job to do. Operators and the leader both change it by
+ * The commands that operators have given to a job. Both operators and the leader change them by
  * compare-and-swap.
  *
- * @param paused since when the job is paused
- * @param resumed when a pause ended, until a leader has dropped the due times of that pause
+ * @param paused when the job was paused, if it is paused
+ * @param resumed when a pause ended. A leader clears this time once it has dropped the runs that
+ *     were due during the pause
  * @param requested the due time of a manual run that has not finished
- * @param starts how often that run was started
+ * @param starts how often the requested run was started
  * @param finished the latest manual run that has finished
  */
 record JobCommands(
@@ -44,7 +45,10 @@ record JobCommands(
     return new JobCommands(paused, Optional.empty(), requested, starts, finished);
   }
 
-  /** The due time identifies a request, so it must differ from that of the previous request. */
+  /**
+   * Requests a manual run unless one is pending. The due time identifies the request, so it must
+   * differ from the due time of the previous request.
+   */
   JobCommands request(Instant now) {
     Instant due =
         finished.map(Finished::due).filter(now::equals).isPresent() ? now.plusMillis(1) : now;

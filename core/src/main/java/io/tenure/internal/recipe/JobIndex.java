@@ -13,7 +13,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The names of a namespace's jobs. A store lists only the elections that have candidates. */
+/**
+ * The names of all jobs in a namespace. The index is needed because a store lists only the
+ * elections that currently have candidates.
+ */
 record JobIndex(SortedSet<String> names) {
   static final String KEY = "tenure:jobs";
   static final JobIndex NONE = new JobIndex(Collections.emptySortedSet());

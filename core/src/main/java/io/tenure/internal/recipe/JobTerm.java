@@ -18,20 +18,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a job's work once for each due time and each manual request, while one term lasts. The start
- * of a run is recorded in the store before the work is called, and its end after the work has
- * returned. Everything runs in the term's thread, except {@link #wake} and {@link #isRunning}.
+ * Runs a job's work once for each due time and each manual request, during one term of leadership.
+ * The start of a run is recorded in the store before the work is called, and its end is recorded
+ * after the work has returned. All methods except {@link #wake} and {@link #isRunning} run in the
+ * term's thread.
  */
 final class JobTerm {
   private static final ClientLog log = ClientLog.of("io.tenure.ScheduledWork");
 
   private static final int MAX_STARTS = 3;
 
-  /** The wall clock may be changed while the work waits for the next due time. */
+  /** A waiting job reads the wall clock this often, because the clock may be changed meanwhile. */
   private static final long CLOCK_CHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** Between two starts of one run; less if the next run is due soon. */
-  private static final long LONGEST_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
+  /**
+   * The maximum pause before a failed run is retried. The pause is shorter if the next run is due
+   * soon.
+   */
+  private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private final QueueContext context;
   private final InstantSource clock;
@@ -49,7 +53,7 @@ final class JobTerm {
   /** Completes when the commands may have changed since they were read. */
   private volatile CompletableFuture<Boolean> woken = CompletableFuture.completedFuture(true);
 
-  /** The content of {@link #changes}; empty until this term has recorded its schedule. */
+  /** The content of {@link #changes}. It is empty until this term has recorded its schedule. */
   private Optional<ScheduleChanges> known = Optional.empty();
 
   private boolean wasPaused;
@@ -73,20 +77,20 @@ final class JobTerm {
     woken.complete(true);
   }
 
-  /** Whether the user's work is running. */
+  /** Returns whether the user's work is running. */
   boolean isRunning() {
     return running;
   }
 
   void run() {
     try {
-      while (term.isOn()) {
+      while (term.isActive()) {
         Optional<ScheduleRecord> stored = progress.read().map(ScheduleRecord::decode);
         Instant now = clock.instant();
         if (stored.isEmpty()) {
           progress.write(ScheduleRecord.begun(now));
         } else if (stored.get().isAheadOf(now, schedule)) {
-          refuseClock(stored.get(), now);
+          reportClockBehindRecord(stored.get(), now);
           return;
         } else if (known.isEmpty()) {
           begin(stored.get(), now);
@@ -100,8 +104,9 @@ final class JobTerm {
   }
 
   /**
-   * Records that this schedule leads. If it differs from the previous schedule, nothing was due
-   * until now. If a cell was changed in the meantime, the term has not begun yet.
+   * Records this leader's schedule in the store. If the schedule differs from the previous leader's
+   * schedule, times before now are not caught up. If an operator changes a cell in the meantime,
+   * {@code known} stays empty and the caller tries again.
    */
   private void begin(ScheduleRecord record, Instant now) {
     String id = ScheduleChanges.id(schedule);
@@ -112,7 +117,7 @@ final class JobTerm {
         before.map(it -> it.ledBy(id, now)).orElseGet(() -> ScheduleChanges.first(id, now));
     ScheduleRecord follows = record;
     if (stored.filter(it -> ScheduleChanges.wasOff(it, now)).isPresent()) {
-      // This also drops a run that did not finish.
+      // The job was switched off, so missed times and any unfinished run are dropped.
       follows = ScheduleRecord.begun(record.since(now).done());
     } else if (before.map(next::isChangeOf).orElseGet(() -> !record.isOf(schedule))) {
       follows = record.since(now);
@@ -128,7 +133,7 @@ final class JobTerm {
     }
   }
 
-  /** Does the next thing: obeys a command, makes one attempt, or waits. */
+  /** Takes the next step, which is to obey a command, make one attempt at a run, or wait. */
   private void step(ScheduleRecord record, Instant now) {
     upcoming.refresh(record.done());
     Optional<Instant> due = record.due(schedule, now);
@@ -154,7 +159,10 @@ final class JobTerm {
     }
   }
 
-  /** A leader that has seen the pause trusts its own clock more than the operator's clock. */
+  /**
+   * Drops the runs that were due during a pause. A leader that has seen the pause takes its end
+   * from its own clock instead of the operator's clock.
+   */
   private void dropPausedTimes(ScheduleRecord record, Instant resumed, Instant now) {
     Instant end = wasPaused || resumed.isAfter(now) ? now : resumed;
     if (progress.write(record.since(end))) {
@@ -230,22 +238,26 @@ final class JobTerm {
     }
   }
 
-  /** The attempt is reported even if the lease is lost before its end can be recorded. */
+  /**
+   * Records the end of an attempt, and pauses if it failed. The attempt is reported even if the
+   * lease is lost before its end can be recorded.
+   */
   private void end(JobRun run, Runnable recordEnd, Instant nextDue) {
     try {
       recordEnd.run();
     } finally {
       journal.ended(run, nextDue);
     }
-    // A scheduled run also rests after its last attempt, but an operator waits for a manual run.
+    // Every failure is followed by a pause, except the last attempt of a manual run, whose outcome
+    // an operator is waiting for.
     if (run.outcome() == JobRun.Outcome.FAILED && !(run.manual() && run.attempt() >= MAX_STARTS)) {
       Instant now = clock.instant();
       long nextNanos = nanosUntil(ScheduleRecord.next(schedule, now), now);
-      term.pause(Math.min(nextNanos / 4, LONGEST_PAUSE_NANOS), woken);
+      term.pause(Math.min(nextNanos / 4, MAX_PAUSE_NANOS), woken);
     }
   }
 
-  /** Calls the work. */
+  /** Calls the user's work once, and returns the result of the attempt. */
   private JobRun attempt(Instant due, int number, boolean manual) {
     Instant started = clock.instant();
     long startedNanos = context.ticker.read();
@@ -253,21 +265,22 @@ final class JobTerm {
     Optional<String> error = Optional.empty();
     running = true;
     try {
-      // Read after the write: an orderly end either prevents this run, or lets it finish.
-      if (term.isOn()) {
+      // The term is checked after the start was recorded, so a graceful shutdown either prevents
+      // this run or lets it finish.
+      if (term.isActive()) {
         term.runBegins();
         work.run(term.lease, due);
         term.runSucceeded();
         outcome = JobRun.Outcome.SUCCEEDED;
       }
     } catch (Throwable e) {
-      // Also errors, as in every task, since the next start may succeed.
+      // Errors are caught too, as in every task, because the next attempt may succeed.
       error = Optional.of(e.getClass().getName());
-      if (term.isOn()) {
+      if (term.isActive()) {
         outcome = JobRun.Outcome.FAILED;
         term.report(e);
       } else {
-        term.endedBy("the run for " + due, e);
+        term.logLateFailure("the run for " + due, e);
       }
     } finally {
       running = false;
@@ -284,7 +297,10 @@ final class JobTerm {
     }
   }
 
-  /** Waits without a request until a run is due, an operator has a command, or the term ends. */
+  /**
+   * Waits until a run is due, an operator has a command, or the term ends. The wait sends no
+   * requests to the store.
+   */
   private void await(ScheduleRecord record) {
     Instant due = wasPaused ? Instant.MAX : record.first(schedule);
     Instant now = clock.instant();
@@ -300,8 +316,11 @@ final class JobTerm {
     return Durations.nanos(Duration.between(now, later));
   }
 
-  /** Returning makes the latch resign, so that a replica with another clock can lead. */
-  private void refuseClock(ScheduleRecord record, Instant now) {
+  /**
+   * Reports that this host's clock is behind the stored progress. The caller then returns, which
+   * makes the latch resign so that a replica with a different clock can lead.
+   */
+  private void reportClockBehindRecord(ScheduleRecord record, Instant now) {
     String sentence =
         ("the schedule of '%s' has run up to %s, but this host's clock is at %s, so one of the"
                 + " clocks is wrong; if it was that of an earlier leader, run 'tenure job reset',"

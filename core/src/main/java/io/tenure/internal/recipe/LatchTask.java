@@ -20,12 +20,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a user's work in a new thread in each term of a latch. State belongs to the lane. */
+/**
+ * Runs a user's work in a new thread in each term of a latch. Its state is confined to the client's
+ * {@code Lane}.
+ */
 public final class LatchTask implements SingletonTask, TermListener {
   private static final ClientLog log = ClientLog.of("io.tenure.LatchTask");
 
-  /** Before the next candidacy of a task that returned; doubles up to one TTL. */
-  private static final long FIRST_REST_NANOS = TimeUnit.SECONDS.toNanos(1);
+  /**
+   * The first pause before a task whose work returned rejoins the election. It doubles up to one
+   * TTL.
+   */
+  private static final long FIRST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final QueueContext context;
   private final QueuedLatch latch;
@@ -44,9 +50,9 @@ public final class LatchTask implements SingletonTask, TermListener {
   private @Nullable HeldLease next;
   private @Nullable Throwable failure;
   private Scheduler.Cancellable stopTimer = () -> {};
-  private long restNanos;
+  private long pauseNanos;
 
-  /** No further term begins. */
+  /** Whether the task is closed, so that it starts no work in further terms. */
   private boolean closed;
 
   private LatchTask(QueuedLatch latch, boolean ownsLatch, OnFailure onFailure, TaskTerm.Work work) {
@@ -95,7 +101,7 @@ public final class LatchTask implements SingletonTask, TermListener {
           running.lease.token());
       next = lease;
       if (running.stuck) {
-        // Later, since other listeners have not been notified of this term yet.
+        // The resignation is deferred, because other listeners have not heard of this term yet.
         context.lane.execute(this::giveUpNext);
       }
     }
@@ -109,8 +115,8 @@ public final class LatchTask implements SingletonTask, TermListener {
           try {
             term.start();
           } catch (Throwable e) {
-            // The user's thread factory failed, or no thread can be started. Retry, or the term
-            // would pass without its work.
+            // The user's thread factory failed, or the JVM cannot start a thread. Without a
+            // reaction, this replica would lead and do no work.
             context.lane.execute(() -> notStarted(term, backoff, e));
           }
         });
@@ -144,7 +150,7 @@ public final class LatchTask implements SingletonTask, TermListener {
   @Override
   public CompletableFuture<Void> resigning(HeldLease lease) {
     next = null;
-    // Work of an earlier term has lost its lease, so nothing has to wait for it.
+    // Work of an earlier term has already lost its lease, so the drain does not wait for it.
     return running != null && running.lease == lease
         ? stop(false)
         : CompletableFuture.completedFuture(null);
@@ -155,7 +161,7 @@ public final class LatchTask implements SingletonTask, TermListener {
     stop(true);
     TaskTerm term = running;
     if (term != null && term.lease == lease) {
-      // An orderly end has already waited for the drain time.
+      // A resignation has already waited for the drain time, so only a loss waits for it here.
       stopTimer.cancel();
       long leftNanos = loss.isPresent() ? latch.drainBoundNanos() : 0;
       stopTimer = context.after(leftNanos, () -> stuck(term));
@@ -179,7 +185,10 @@ public final class LatchTask implements SingletonTask, TermListener {
     giveUpNext();
   }
 
-  /** Lets another process lead while this one still runs the work of an earlier term. */
+  /**
+   * Resigns from the new term, so that another process can lead while this process still runs the
+   * work of an earlier term.
+   */
   private void giveUpNext() {
     if (next != null) {
       next = null;
@@ -188,9 +197,10 @@ public final class LatchTask implements SingletonTask, TermListener {
   }
 
   /**
-   * Interrupts the work; completes when it has returned.
+   * Interrupts the work, and returns a future that completes when the work has returned.
    *
-   * @param again also if it was interrupted before, and may be cleaning up
+   * @param again whether to interrupt at once, even if the work was interrupted before and may be
+   *     cleaning up
    */
   private CompletableFuture<Void> stop(boolean again) {
     next = null;
@@ -201,7 +211,8 @@ public final class LatchTask implements SingletonTask, TermListener {
     if (again || !term.stopping) {
       term.stopping = true;
       if (!again && term.isFinishing()) {
-        // The other half of the drain time is for what it does when it is interrupted.
+        // The run gets half of the drain time to finish, and the other half to handle the
+        // interrupt.
         stopTimer = context.after(latch.drainBoundNanos() / 2, term::interrupt);
       } else {
         term.interrupt();
@@ -226,24 +237,27 @@ public final class LatchTask implements SingletonTask, TermListener {
     }
   }
 
-  /** The work has returned early: the latch resigns, so that another process can work. */
+  /**
+   * Handles work that returned while its term was still active. The latch resigns, so that another
+   * process can do the work.
+   */
   void returned(TaskTerm term) {
     HeldLease lease = term.lease;
     if (closed || !lease.isHeld() || latch.isResigning()) {
       return;
     }
-    long longestNanos = context.config.ttlNanos();
-    boolean first = restNanos == 0 || context.ticker.read() - term.begunAtNanos > longestNanos;
-    restNanos = Math.min(first ? FIRST_REST_NANOS : 2 * restNanos, longestNanos);
+    long maxNanos = context.config.ttlNanos();
+    boolean first = pauseNanos == 0 || context.ticker.read() - term.begunAtNanos > maxNanos;
+    pauseNanos = Math.min(first ? FIRST_PAUSE_NANOS : 2 * pauseNanos, maxNanos);
     context.events.emit(
         new CoordinationEvent.TaskReturned(
-            lease.name(), lease.token(), Duration.ofNanos(restNanos)));
-    latch.resignFor(restNanos);
+            lease.name(), lease.token(), Duration.ofNanos(pauseNanos)));
+    latch.resignFor(pauseNanos);
   }
 
   @Override
   public CompletableFuture<Void> flushed() {
-    // The task was interrupted, and the drain has waited for it.
+    // A task has no pending notifications. The drain has already interrupted and awaited its work.
     return CompletableFuture.completedFuture(null);
   }
 
@@ -261,8 +275,8 @@ public final class LatchTask implements SingletonTask, TermListener {
     context.lane.execute(
         () -> {
           closed = true;
-          // It stays a listener until its work has returned, so that closing the latch waits for
-          // that.
+          // The task stays a listener until its work has returned, so that closing the latch waits
+          // for the work.
           stop(false)
               .whenComplete(
                   (done, error) -> {
@@ -275,7 +289,8 @@ public final class LatchTask implements SingletonTask, TermListener {
       return;
     }
     if (context.dispatcher.isCallingFor(latch)) {
-      // Called by the work itself, or by a listener that the work may be waiting for.
+      // The caller is the work itself, or a listener that the work may be waiting for, so waiting
+      // could deadlock.
       return;
     }
     try {

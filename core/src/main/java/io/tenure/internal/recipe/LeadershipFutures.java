@@ -23,16 +23,16 @@ final class LeadershipFutures {
   private final String what;
   private final Supplier<Optional<Lease>> present;
 
-  /** Belongs to the lane, like {@code closed}. */
+  /** Only the lane uses this set and the field {@code closed}. */
   private final Set<CompletableFuture<Lease>> waiting = new LinkedHashSet<>();
 
   private boolean closed;
   private volatile boolean started;
 
   /**
-   * Starts without futures.
+   * Creates an instance without waiting callers.
    *
-   * @param present the lease of the present term
+   * @param present returns the lease of the current term, if there is a term
    */
   LeadershipFutures(QueueContext context, String what, Supplier<Optional<Lease>> present) {
     this.context = context;
@@ -97,7 +97,10 @@ final class LeadershipFutures {
         });
   }
 
-  /** The term may have ended while the executor was busy. */
+  /**
+   * Completes the user's future, or waits for the next term if this term ended while the executor
+   * was busy.
+   */
   private void deliver(Lease lease, CompletableFuture<Lease> users) {
     if (lease.isHeld()) {
       users.complete(lease);
@@ -129,12 +132,17 @@ final class LeadershipFutures {
     context.lane.execute(() -> waiting.remove(future));
   }
 
-  /** A term has begun. Called in the lane. */
+  /**
+   * Completes all waiting futures, because a term has begun. Only the lane may call this method.
+   */
   void elected(Lease lease) {
     takeAll().forEach(future -> future.complete(lease));
   }
 
-  /** The latch is closed, and never leads again. Called in the lane. */
+  /**
+   * Fails all waiting futures, because the latch is closed and will never lead again. Only the lane
+   * may call this method.
+   */
   void close() {
     closed = true;
     takeAll().forEach(future -> future.completeExceptionally(Failures.closedLatch(what)));

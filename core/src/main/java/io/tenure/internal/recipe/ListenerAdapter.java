@@ -20,7 +20,7 @@ final class ListenerAdapter implements TermListener {
   private final Lane lane;
   private final Map<Runnable, CompletableFuture<Void>> expected = new LinkedHashMap<>();
 
-  /** The listener has called {@link System#exit}, so that it never returns. */
+  /** Whether the listener has called {@link System#exit}, and so will never return. */
   private boolean exiting;
 
   ListenerAdapter(QueueContext context, QueuedLatch latch, LeadershipListener listener) {
@@ -89,8 +89,8 @@ final class ListenerAdapter implements TermListener {
 
   @Override
   public void removed() {
-    // Complete the futures of dropped calls, since a drain may be waiting for them. A call that has
-    // begun completes its own.
+    // Complete the futures of dropped calls, because a drain may be waiting for them. A call that
+    // has already started completes its own future.
     serial.close().forEach(this::over);
   }
 

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One attempt to acquire a lock: a contender, its timeout, and the future that gets exactly one
- * result. Belongs to the lane.
+ * One attempt to acquire a lock. It has a contender, a timeout, and a future that gets exactly one
+ * result. This class is confined to the client's {@code Lane}.
  */
 final class LockCall implements Contender.Listener {
   private final QueueContext context;
@@ -21,8 +21,8 @@ final class LockCall implements Contender.Listener {
   private final Contender contender;
 
   /**
-   * Completes in the lane, so users must not see it. If the caller has cancelled it, a lease that
-   * is granted at that moment is released.
+   * This future completes in the lane, so users must never see it. If the caller has cancelled it,
+   * a lease that is granted at that moment is released.
    */
   final CompletableFuture<Optional<HeldLease>> result = new CompletableFuture<>();
 
@@ -70,7 +70,7 @@ final class LockCall implements Contender.Listener {
     }
   }
 
-  /** The caller has given up, by cancelling or otherwise completing its future. */
+  /** Stops waiting, because the caller has cancelled or otherwise completed its future. */
   void abandon() {
     if (!settled) {
       settled = true;
@@ -83,7 +83,8 @@ final class LockCall implements Contender.Listener {
   public void granted(HeldLease granted) {
     settled = true;
     timer.cancel();
-    // This call refers to the caller's handle, and would keep it reachable: see LeakDetector.
+    // This call refers to the caller's handle and would keep it reachable, which would hide a leak
+    // from LeakDetector.
     contender.detach();
     if (!result.complete(Optional.of(granted))) {
       granted.release();

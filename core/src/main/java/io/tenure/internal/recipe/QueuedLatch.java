@@ -29,16 +29,21 @@ import org.jspecify.annotations.Nullable;
 
 /*
  * Overview
+ *
  *   NEW --start--> STARTED --close--> CLOSED
+ *
  *   while STARTED:  standby --granted--> leading --lost--> standby
  *                                           +--resign: drain, release--> standby
  *
- * A term ends in this order: listeners drain (with a time limit), the lease is released, listeners
- * are notified, the entry is removed, and the next candidacy begins. After a loss there is no
- * drain.
+ * A term ends in this order: the listeners drain (with a time limit), the lease is released, the
+ * listeners are notified, the entry is removed, and the latch enters the election again. After a
+ * loss there is no drain.
  */
 
-/** A latch on a {@link Candidacy}. State belongs to the lane. */
+/**
+ * Implements a latch on top of a {@link Candidacy}. Its state is changed only in the client's
+ * {@code Lane}.
+ */
 final class QueuedLatch implements LeaderLatch, ClientResource {
   static final long DEFAULT_DRAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -63,7 +68,7 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
   private volatile @Nullable HeldLease leading;
   private volatile Runnable onUnfit = () -> {};
 
-  /** The orderly end of the present term, if that has begun. */
+  /** The resignation from the current term, or null if none has begun. */
   private @Nullable CompletableFuture<Void> resignation;
 
   /** The lease of the previous term, whose entry may still exist. */
@@ -104,7 +109,10 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
     return new QueuedLatch(context, other, policy, drainNanos, null);
   }
 
-  /** Like {@link #named}, but the latch leaves while it is unfit. All fit candidates are equal. */
+  /**
+   * Like {@link #named}, but the latch leaves the election while it is unfit. All fit candidates
+   * get the same fitness, so none overtakes another.
+   */
   QueuedLatch memberOf(String other) {
     IntSupplier function = fitness;
     return function == null
@@ -113,33 +121,42 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
             context, other, policy, drainNanos, () -> Math.min(1, function.getAsInt()));
   }
 
-  /** Sets what runs in the lane when an operator has a command. Call this before the start. */
+  /**
+   * Sets the action that the lane runs when an operator has a command. Call this before {@link
+   * #start}.
+   */
   void acceptCommands(Runnable wake) {
     context.lane.execute(() -> candidacy.acceptCommands(wake));
   }
 
-  /** Sets what runs in the lane each time that this candidate becomes unfit. */
+  /** Sets the action that the lane runs each time that this candidate becomes unfit. */
   void onUnfit(Runnable action) {
     onUnfit = action;
   }
 
-  /** The fitness function has taken this candidate out of the election. */
+  /** Resigns, because the fitness function has taken this candidate out of the election. */
   void becameUnfit() {
     resignInLane();
     onUnfit.run();
   }
 
-  /** Whether the fitness function keeps this candidate out. Called in the lane. */
+  /**
+   * Returns whether the fitness function keeps this candidate out of the election. Only the lane
+   * may call this method.
+   */
   boolean isUnfit() {
     return candidacy.isUnfit();
   }
 
-  /** The revision of this candidate's entry, if it is in the store's queue. Called in the lane. */
+  /**
+   * Returns the revision of this candidate's entry, if it is in the store's queue. Only the lane
+   * may call this method.
+   */
   OptionalLong revision() {
     return candidacy.revision();
   }
 
-  /** Completes in the lane when this latch has ended. */
+  /** Returns a future that completes in the lane when this latch has ended. */
   CompletableFuture<Void> closed() {
     return closed;
   }
@@ -166,23 +183,23 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
     }
   }
 
-  /** A term has begun. */
+  /** Begins a term with the lease that was just granted. */
   void granted(HeldLease lease) {
     leading = lease;
     listeners.elected(lease);
     waiting.elected(lease);
   }
 
-  /** The term has ended; empty means that its lease was released. */
+  /** Ends the current term. An empty {@code loss} means that the lease was released. */
   void ended(HeldLease lease, Optional<LossReason> loss) {
     leading = null;
-    // A loss ends a term also during its drain. The next term needs its own resignation.
+    // A loss can end a term during its drain. The next term needs its own resignation.
     resignation = null;
     departing = lease;
     listeners.ended(lease, loss);
   }
 
-  /** Adds a listener and notifies it of the present term. */
+  /** Adds a listener and notifies it of the current term. */
   void add(TermListener listener) {
     context.lane.execute(
         () -> {
@@ -267,7 +284,9 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
     }
   }
 
-  /** Resigns, and enters the election again only after a pause. Called in the lane. */
+  /**
+   * Resigns, and enters the election again only after a pause. Only the lane may call this method.
+   */
   void resignFor(long nanos) {
     candidacy.pauseBeforeNext(nanos);
     resignInLane();
@@ -277,7 +296,10 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
     return waiting.isStarted();
   }
 
-  /** Whether the orderly end of the present term has begun. Called in the lane. */
+  /**
+   * Returns whether a resignation from the current term has begun. Only the lane may call this
+   * method.
+   */
   boolean isResigning() {
     return resignation != null;
   }
@@ -325,7 +347,7 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
   public void close() {
     CompletableFuture<Void> done = closeAsync();
     if (context.dispatcher.isCallingFor(this)) {
-      // The listener would wait for itself.
+      // The caller is a listener or a task of this latch, and would wait for itself.
       return;
     }
     try {
@@ -338,7 +360,7 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
     }
   }
 
-  /** Begins an orderly end; completes in the lane and never fails. */
+  /** Begins a graceful shutdown. The future completes in the lane and never fails. */
   CompletableFuture<Void> closeAsync() {
     context.lane.execute(this::closeInLane);
     return closed;
@@ -356,7 +378,7 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
     candidacy.end();
   }
 
-  /** The candidacy has ended, and no entry is left. */
+  /** Finishes closing the latch, after the candidacy has ended and its entry is gone. */
   void left() {
     standings.close();
     context.resources.remove(this);

@@ -22,9 +22,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** A lock without state of its own: every call creates one {@link Contender} and a future. */
+/**
+ * A lock without mutable state. Every call to acquire it creates a {@link Contender} and a future.
+ */
 public final class QueuedLock implements DistributedLock {
-  private static final Duration SHORTEST_LIMIT = Duration.ofMillis(1);
+  private static final Duration MIN_LIMIT = Duration.ofMillis(1);
   private static final int MAX_NAMES = 16;
 
   private final QueueContext context;
@@ -34,7 +36,7 @@ public final class QueuedLock implements DistributedLock {
     this(context, List.of(context.names.lock(name)), name);
   }
 
-  /** Creates the lock of several names together. */
+  /** Creates a lock that takes several names together, for {@code lockAll}. */
   QueuedLock(QueueContext context, List<String> names) {
     this(context, queues(context, names), String.join(Contender.Terms.SEPARATOR, names));
   }
@@ -188,8 +190,8 @@ public final class QueuedLock implements DistributedLock {
 
   @Override
   public DistributedLock atMostFor(Duration limit) {
-    // With a shorter one, each lease might expire before the waiting thread has woken.
-    if (requireNonNull(limit, "limit").compareTo(SHORTEST_LIMIT) < 0) {
+    // With a shorter limit, every lease might expire before the waiting thread has woken up.
+    if (requireNonNull(limit, "limit").compareTo(MIN_LIMIT) < 0) {
       throw new IllegalArgumentException("a limit must be at least 1 ms, but is " + limit);
     }
     return with(terms.kind(), Durations.nanos(limit), terms.policy());

@@ -19,9 +19,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Publishes a job's runs during one term: in the store, as events and in the log. A write that
- * fails is logged and repeated with the next change, so it never fails or repeats a run. Only the
- * job's thread calls it.
+ * Publishes a job's runs during one term: in the store, as events and in the log. A failed write is
+ * logged and retried with the next change, so it never makes a run fail or run again. Only the
+ * job's thread uses this class.
  */
 final class RunJournal {
   private static final ClientLog log = ClientLog.of(SingletonTask.class);
@@ -34,7 +34,7 @@ final class RunJournal {
   private final Cells cells;
   private RunRecord record = RunRecord.NONE;
 
-  /** The cell as it was last seen; empty if it has to be read again. */
+  /** The cell as it was last seen, or empty if it has to be read again. */
   private Optional<Stored> stored = Optional.empty();
 
   private Optional<JobEvent> announced = Optional.empty();
@@ -43,7 +43,10 @@ final class RunJournal {
   private long loggedAtNanos;
   private int unlogged;
 
-  /** The content is empty if the cell belongs to the application. */
+  /**
+   * The version and content of the cell. The content is empty if the application uses this key for
+   * its own data.
+   */
   private record Stored(Expected version, Optional<RunRecord> content) {}
 
   RunJournal(QueueContext context, HeldLease lease) {
@@ -73,7 +76,10 @@ final class RunJournal {
     save();
   }
 
-  /** Keeps the details of the run's last attempt, unless its process has died. */
+  /**
+   * Publishes that a run was given up. The details of its last attempt are kept, unless that
+   * attempt's process died before storing them.
+   */
   void gaveUp(Instant due, int attempts, boolean manual, Instant nextDue) {
     Optional<JobRun> last = record.lastRun().filter(run -> run.due().equals(due));
     ended(
@@ -89,7 +95,10 @@ final class RunJournal {
         nextDue);
   }
 
-  /** Logs at most one line a minute at INFO. A failure has a line of its own at ERROR anyway. */
+  /**
+   * Logs a run. Scheduled runs get at most one line a minute at INFO, because a failure is also
+   * logged at ERROR.
+   */
   private void log(JobRun run) {
     String line =
         "job '%s': the %s for %s %s"
@@ -118,11 +127,11 @@ final class RunJournal {
   }
 
   private void save() {
-    // The work may have left an interrupt. The end of the term is checked separately.
+    // Clear any interrupt that the work has left. The end of the term is checked separately.
     Thread.interrupted();
     try {
       for (int i = 0; i < ATTEMPTS && lease.isHeld(); i++) {
-        if (write() && index()) {
+        if (write() && addToIndex()) {
           return;
         }
       }
@@ -133,7 +142,7 @@ final class RunJournal {
     }
   }
 
-  /** Returns false if somebody else has changed the cell. */
+  /** Writes the record if it has changed. Returns false if another client has changed the cell. */
   private boolean write() throws InterruptedException {
     String key = ScheduleCell.RUNS + name;
     Stored present = stored.isPresent() ? stored.get() : read(key);
@@ -152,7 +161,9 @@ final class RunJournal {
     return stored.isPresent();
   }
 
-  /** Continues from what earlier leaders have stored. */
+  /**
+   * Reads the cell, and takes over the last run and the last success that earlier leaders stored.
+   */
   private Stored read(String key) throws InterruptedException {
     Optional<Versioned> cell = cells.get(key);
     Optional<RunRecord> content = cell.map(RunRecord::decode).orElse(Optional.of(RunRecord.NONE));
@@ -165,8 +176,11 @@ final class RunJournal {
     return new Stored(ScheduleCell.expecting(cell), content);
   }
 
-  /** Adds all jobs of this client at once, so that they do not compete for the index. */
-  private boolean index() throws InterruptedException {
+  /**
+   * Makes sure that the index of jobs lists this job. All jobs of this client are added in one
+   * write, so that they do not compete for the index.
+   */
+  private boolean addToIndex() throws InterruptedException {
     if (!isIndexed) {
       Optional<Versioned> cell = cells.get(JobIndex.KEY);
       Optional<JobIndex> index = cell.map(JobIndex::decode).orElse(Optional.of(JobIndex.NONE));

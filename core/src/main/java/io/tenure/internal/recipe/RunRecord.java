@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** What operators see of a job's runs. No decision about a run depends on this record. */
+/**
+ * The summary of a job's runs that operators see. No scheduling decision depends on this record.
+ */
 record RunRecord(
     Optional<JobRun> lastRun, Optional<Instant> lastSuccess, Optional<Instant> nextDue) {
   static final RunRecord NONE = new RunRecord(Optional.empty(), Optional.empty(), Optional.empty());

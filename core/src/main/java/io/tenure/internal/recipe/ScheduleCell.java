@@ -15,13 +15,14 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** A cell with facts about a schedule, written under a term's lease. */
+/** Reads and writes one of a job's cells. Writes are guarded by the lease of the current term. */
 final class ScheduleCell {
-  /** Of the key of the {@link ScheduleRecord}. */
+  /** The prefix of the key of the {@link ScheduleRecord}. */
   static final String RECORD = "schedule:";
 
   /**
-   * Of the key of the {@link ScheduleChanges}; not longer, since names of elections may be long.
+   * The prefix of the key of the {@link ScheduleChanges}. It must not be longer than {@link
+   * #RECORD}, or the key of a job with a long name would exceed the limit.
    */
   static final String CHANGES = "planned:";
 
@@ -34,7 +35,7 @@ final class ScheduleCell {
   /** The prefix of the key of the {@link JobCommands}. */
   static final String COMMANDS = "commands:";
 
-  /** What such a cell holds: text that an operator can read. */
+  /** The content of a job's cell, which is encoded as text that an operator can read. */
   interface Content {
     byte[] encode();
   }
@@ -44,7 +45,7 @@ final class ScheduleCell {
   private final String key;
   private final Cells cells;
 
-  /** The cell as it was last read or written, which the next write expects. */
+  /** The version that was last read or written, which the next write expects. */
   private Expected version = Expected.absent();
 
   private interface Request<T> {
@@ -70,8 +71,8 @@ final class ScheduleCell {
   }
 
   /**
-   * Writes the cell; false if an operator has changed or deleted it meanwhile. A retry expects the
-   * same version, so it is applied once.
+   * Writes the cell, and returns false if an operator has changed or deleted it in the meantime. A
+   * retry expects the same version, so the write is applied at most once.
    *
    * @throws LeaseLostException if the lease has ended
    */
@@ -83,7 +84,7 @@ final class ScheduleCell {
         version = Expected.version(swapped.version());
         return true;
       }
-      // It may have been written by an attempt whose answer was lost.
+      // An earlier attempt whose answer was lost may have written this very value.
       Versioned current = ((CasResult.Differs) result).current();
       version = Expected.version(current.version());
       return Arrays.equals(current.value(), bytes);
@@ -109,7 +110,7 @@ final class ScheduleCell {
       try {
         return request.send();
       } catch (InterruptedException e) {
-        // The term ends, but the result of its work must still be recorded.
+        // The term is ending, but the result of its work must still be recorded.
       } catch (EmptyCellException | LeaseLostException | ClientClosedException e) {
         throw e;
       } catch (CoordinationException e) {

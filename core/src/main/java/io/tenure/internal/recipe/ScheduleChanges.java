@@ -11,20 +11,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Which schedules the leaders of a task have had, so that a changed one does not make up for times
- * that were never due, and how often the present run was interrupted. It has a cell of its own:
- * earlier clients refuse a {@link ScheduleRecord} with more fields, and may lead in turns with this
- * one.
+ * Records which schedules the leaders of a job have used, so that a changed schedule does not catch
+ * up on times that were never due. It also counts how often the current run was interrupted. This
+ * record has its own cell because older versions of Tenure reject a {@link ScheduleRecord} with
+ * more fields, and may take turns as leader with this version.
  *
- * <p>During a rolling update replicas with two schedules lead in any order. The new one keeps what
- * was due while an old one led, and the old one makes up for nothing.
+ * <p>During a rolling update, replicas with the old and the new schedule lead in any order. A
+ * leader with the new schedule catches up on times that were due while the old schedule led. A
+ * leader with the old schedule catches up on nothing after the new schedule has led.
  *
- * @param latest the schedule of the latest leader, as its {@link #id}
- * @param newest the one that was deployed last
- * @param replaced the one that it has replaced
- * @param since when the newest one led first
- * @param interrupted a due time whose run was interrupted by an orderly end
- * @param times how often
+ * @param latest the {@link #id} of the latest leader's schedule
+ * @param newest the id of the schedule that was deployed last
+ * @param replaced the id of the schedule that {@code newest} replaced
+ * @param since when a leader first used the newest schedule
+ * @param interrupted the due time of a run that a graceful shutdown interrupted
+ * @param times how often that run was interrupted
  */
 record ScheduleChanges(
     String latest,
@@ -34,11 +35,17 @@ record ScheduleChanges(
     Optional<Instant> interrupted,
     int times)
     implements ScheduleCell.Content {
-  /** A schedule that comes back after this time was deployed again. */
-  private static final Duration LONGEST_UPDATE = Duration.ofHours(1);
+  /**
+   * The longest rolling update. An old schedule that returns after this time counts as a new
+   * deployment.
+   */
+  private static final Duration MAX_UPDATE_DURATION = Duration.ofHours(1);
 
-  /** While a replica that has the task switched on is restarted, the task is not switched off. */
-  private static final Duration LONGEST_RESTART = Duration.ofMinutes(1);
+  /**
+   * The longest restart. A job counts as switched off only after this time, because a replica that
+   * has it switched on may just be restarting.
+   */
+  private static final Duration MAX_RESTART_DURATION = Duration.ofMinutes(1);
 
   private static final String OFF = "off=";
 
@@ -48,10 +55,13 @@ record ScheduleChanges(
           "latest=(\\S+) newest=(\\S+) replaced=(\\S+) since=(\\S+)(?: interrupted=(\\S+)"
               + " times=(\\d{1,9}))?(?: .*)?");
 
-  /** Where schedules are compared: in the past, whose time zones do not change. */
+  /**
+   * The first time at which {@link #id} samples a schedule. It lies in the past, where time zone
+   * rules no longer change.
+   */
   private static final Instant SAMPLES = Instant.parse("2024-01-01T00:00:00Z");
 
-  /** All hours and days of the week, and more than a year. */
+  /** With this step the samples cover all hours, all days of the week, and more than a year. */
   private static final Duration SAMPLE_EVERY = Duration.parse("P3DT7H13M7S");
 
   private static final int SAMPLE_COUNT = 128;
@@ -60,23 +70,26 @@ record ScheduleChanges(
     return new ScheduleChanges(schedule, schedule, schedule, now, Optional.empty(), 0);
   }
 
-  /** A leader with a schedule begins its term. */
+  /** Returns the record after a leader with the given schedule has begun its term. */
   ScheduleChanges ledBy(String schedule, Instant now) {
     boolean isUpdate =
-        now.isBefore(since.plus(LONGEST_UPDATE))
+        now.isBefore(since.plus(MAX_UPDATE_DURATION))
             && (schedule.equals(newest) || schedule.equals(replaced));
     return schedule.equals(latest) || isUpdate
         ? new ScheduleChanges(schedule, newest, replaced, since, interrupted, times)
         : new ScheduleChanges(schedule, schedule, latest, now, interrupted, times);
   }
 
-  /** Whether the latest leader's schedule counts from its term on only. */
+  /**
+   * Returns whether the latest leader has changed the schedule, so that times before its term are
+   * not caught up.
+   */
   boolean isChangeOf(ScheduleChanges before) {
     boolean isBack = latest.equals(newest) && since.equals(before.since);
     return !latest.equals(before.latest) && !isBack;
   }
 
-  /** A run was interrupted by an orderly end. */
+  /** Returns the record after a graceful shutdown has interrupted the run for this due time. */
   ScheduleChanges interrupted(Instant due) {
     return new ScheduleChanges(
         latest, newest, replaced, since, Optional.of(due), interruptions(due) + 1);
@@ -94,7 +107,10 @@ record ScheduleChanges(
         .getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Empty if the cell is not of this form: then nothing is known. */
+  /**
+   * Parses the cell. Returns empty if it has another format, in which case earlier schedules are
+   * unknown.
+   */
   static Optional<ScheduleChanges> decode(Versioned stored) {
     Matcher text = TEXT.matcher(stored.text());
     try {
@@ -113,7 +129,7 @@ record ScheduleChanges(
     }
   }
 
-  /** The content of the cell while the task is switched off in all replicas. */
+  /** Returns the content of the cell while the job is switched off in all replicas. */
   static byte[] off(Instant since) {
     return (OFF + since).getBytes(StandardCharsets.UTF_8);
   }
@@ -122,19 +138,22 @@ record ScheduleChanges(
     return stored.text().startsWith(OFF);
   }
 
-  /** Whether the task was switched off, and not only restarted. */
+  /** Returns whether the job has been switched off for longer than a restart takes. */
   static boolean wasOff(Versioned stored, Instant now) {
     try {
       return isOff(stored)
           && !Instant.parse(stored.text().substring(OFF.length()))
-              .plus(LONGEST_RESTART)
+              .plus(MAX_RESTART_DURATION)
               .isAfter(now);
     } catch (DateTimeException e) {
       return false;
     }
   }
 
-  /** Identifies a schedule by some of its due times, the same in all processes. */
+  /**
+   * Returns a hash of some of a schedule's due times, which identifies the schedule in all
+   * processes.
+   */
   static String id(Schedule schedule) {
     long hash = 0;
     for (int i = 0; i < SAMPLE_COUNT; i++) {
@@ -148,7 +167,7 @@ record ScheduleChanges(
       Instant next = schedule.next(after);
       return next.getEpochSecond() * 31 + next.getNano();
     } catch (RuntimeException e) {
-      // It may fail for the past, where it is not needed otherwise.
+      // A user's schedule may throw for past times, for which it is otherwise never asked.
       return -1;
     }
   }

@@ -14,16 +14,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The progress of a schedule, as stored for all replicas.
+ * The progress of a schedule, which all replicas share through the store.
  *
- * @param done every due time up to this one is finished or skipped; initially the start of the
- *     first leader
- * @param running a due time whose run was started and is not known to have finished
- * @param starts how often that was started
+ * @param done all due times up to and including this time are finished or skipped. Initially it is
+ *     the time at which the first leader started
+ * @param running the due time of a run that was started and is not known to have finished
+ * @param starts how often that run was started
  */
 record ScheduleRecord(Instant done, Optional<Instant> running, int starts)
     implements ScheduleCell.Content {
-  /** How many missed due times are listed. */
+  /** The maximum number of missed due times that an event lists. */
   static final int MAX_MISSED = 100;
 
   private static final Pattern TEXT =
@@ -37,7 +37,10 @@ record ScheduleRecord(Instant done, Optional<Instant> running, int starts)
     return new ScheduleRecord(done, Optional.of(due), starts + 1);
   }
 
-  /** The record after an orderly interrupt of the run, which does not count as a start. */
+  /**
+   * Returns the record after a graceful shutdown has interrupted the run. Such an attempt does not
+   * count as a start.
+   */
   ScheduleRecord handedOver() {
     return new ScheduleRecord(done, running, starts - 1);
   }
@@ -46,14 +49,15 @@ record ScheduleRecord(Instant done, Optional<Instant> running, int starts)
     return begun(later(done, due));
   }
 
-  /** The record for a schedule that is new, or has changed: nothing was due before this moment. */
+  /** Returns the record for a new or changed schedule, for which nothing was due before now. */
   ScheduleRecord since(Instant now) {
     return new ScheduleRecord(later(done, now), running, starts);
   }
 
   /**
-   * Whether the latest run may have been one of this schedule. A time within a minute is taken for
-   * the start of the first leader, after which missed runs are still due.
+   * Returns whether the latest run may have belonged to this schedule. If {@code done} is not a
+   * whole minute, it is assumed to be the start of the first leader, so later missed runs are still
+   * due.
    */
   boolean isOf(Schedule schedule) {
     return !done.truncatedTo(ChronoUnit.MINUTES).equals(done)
@@ -64,12 +68,15 @@ record ScheduleRecord(Instant done, Optional<Instant> running, int starts)
     return one.isAfter(other) ? one : other;
   }
 
-  /** The time of the next run: that of the unfinished run, or else the next due time. */
+  /** Returns the due time of the unfinished run, or the next due time if no run is unfinished. */
   Instant first(Schedule schedule) {
     return running.orElseGet(() -> next(schedule, done));
   }
 
-  /** The due time to run now: the unfinished one, or else the latest. */
+  /**
+   * Returns the due time to run now, if any. An unfinished run comes first, and otherwise only the
+   * latest due time is run.
+   */
   Optional<Instant> due(Schedule schedule, Instant now) {
     Instant first = first(schedule);
     if (first.isAfter(now)) {
@@ -79,7 +86,7 @@ record ScheduleRecord(Instant done, Optional<Instant> running, int starts)
       return running;
     }
     Instant due = first;
-    // There may be millions after a long outage, so the search begins shortly before now.
+    // A long outage may leave millions of due times, so the search goes backwards from now.
     for (long seconds = 1; ; seconds *= 2) {
       Instant recent = now.minusSeconds(seconds);
       if (!recent.isAfter(first)) {
@@ -97,11 +104,14 @@ record ScheduleRecord(Instant done, Optional<Instant> running, int starts)
     return Optional.of(due);
   }
 
-  /** The due times before this one that were not run, the oldest first, a limited number. */
+  /**
+   * Returns up to {@link #MAX_MISSED} due times before the given time that were not run, oldest
+   * first.
+   */
   List<Instant> missedBefore(Instant due, Schedule schedule) {
     List<Instant> missed = new ArrayList<>();
     if (running.isPresent()) {
-      // They were listed at its first start.
+      // The missed times were already reported when this run was first started.
       return missed;
     }
     for (Instant next = next(schedule, done);
@@ -112,7 +122,10 @@ record ScheduleRecord(Instant done, Optional<Instant> running, int starts)
     return missed;
   }
 
-  /** Whether this host's clock is more than an interval behind the record. */
+  /**
+   * Returns whether this host's clock is behind the record by more than one interval of the
+   * schedule.
+   */
   boolean isAheadOf(Instant now, Schedule schedule) {
     return latest().isAfter(now) && !next(schedule, next(schedule, now)).isAfter(latest());
   }
@@ -146,7 +159,7 @@ record ScheduleRecord(Instant done, Optional<Instant> running, int starts)
             text.group(3) == null ? 0 : Integer.parseInt(text.group(3)));
       }
     } catch (DateTimeException e) {
-      // Reported below, with the whole text.
+      // The exception below reports the problem, with the whole text.
     }
     throw new IllegalStateException(
         "invalid record of a schedule, delete the cell: " + Printable.line(stored.text()));

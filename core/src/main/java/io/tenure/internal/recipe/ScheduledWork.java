@@ -40,7 +40,7 @@ public final class ScheduledWork implements TaskTerm.Work {
               + name
               + "' was started already");
     }
-    // Reject an invalid schedule here, and not in every term.
+    // Reject an invalid name or schedule now, instead of failing in every term.
     context.names.cell(ScheduleCell.RECORD + name);
     Instant next = ScheduleRecord.next(schedule, context.config.clock().instant());
     if (schedule == Schedule.never()) {

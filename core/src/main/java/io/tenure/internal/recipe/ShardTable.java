@@ -17,14 +17,15 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Which member of a sharded task should own which shard. Only a plan: each shard is a lock too.
+ * Assigns the shards of a task to its members. The table is only a plan, because each shard also
+ * has its own election.
  *
- * @param owners the member of each shard, by the revision of its entry; 0 for none
+ * @param owners for each shard, the revision of its member's entry, or 0 if it has no member
  */
 record ShardTable(List<Long> owners) {
   private static final int RADIX = 36;
 
-  /** Starts without members. */
+  /** Returns a table in which no shard has a member. */
   static ShardTable empty(int shards) {
     return new ShardTable(IntStream.range(0, shards).mapToObj(shard -> 0L).toList());
   }
@@ -80,7 +81,10 @@ record ShardTable(List<Long> owners) {
     return new ShardTable(List.of(next));
   }
 
-  /** The members, and two digits for each shard: the number of its member. */
+  /**
+   * Encodes the table as the list of members, followed by two digits for each shard that give the
+   * index of its member.
+   */
   String encode() {
     List<Long> members = owners.stream().distinct().toList();
     return members.stream()
@@ -93,7 +97,7 @@ record ShardTable(List<Long> owners) {
             .collect(Collectors.joining());
   }
 
-  /** Reads a table; empty if the text is no table of this size. */
+  /** Parses a table. Returns empty if the text is not a table with this number of shards. */
   static Optional<ShardTable> decode(String text, int shards) {
     String[] parts = text.split("\\*", 2);
     if (parts.length < 2 || parts[1].length() != 2 * shards) {
@@ -111,7 +115,7 @@ record ShardTable(List<Long> owners) {
                   .mapToObj(members::get)
                   .toList()));
     } catch (NumberFormatException | IndexOutOfBoundsException e) {
-      // Another client's text is not trusted.
+      // Another client wrote the text, so it may be malformed.
       return Optional.empty();
     }
   }

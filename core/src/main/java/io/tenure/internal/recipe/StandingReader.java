@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out where a latch stands. It follows the queue from the first question on, so that the
- * latches that are never asked cost nothing. Belongs to the lane.
+ * Computes a latch's {@link Standing}. It starts watching the queue at the first call, so a latch
+ * whose standing is never read costs nothing. This class is confined to the client's {@code Lane}.
  */
 final class StandingReader {
   private final QueueContext context;
@@ -24,9 +24,9 @@ final class StandingReader {
   private List<Candidate> queue = List.of();
 
   /**
-   * Starts without following the queue.
+   * Creates a reader that does not watch the queue yet.
    *
-   * @param changed called after each change that is seen
+   * @param changed receives each new view of the queue
    */
   StandingReader(QueueContext context, QueuedLatch latch, Consumer<List<Candidate>> changed) {
     this.context = context;
@@ -39,7 +39,7 @@ final class StandingReader {
     changed.accept(members);
   }
 
-  /** The standing of a latch that is in the election. */
+  /** Returns the standing of a latch that is in the election. */
   Standing read(@Nullable HeldLease lease, Candidacy candidacy) {
     if (observer == null) {
       observer =
@@ -63,7 +63,7 @@ final class StandingReader {
         : standing(false, Duration.ofNanos(candidacy.waitedNanos()), position, candidacy.problem());
   }
 
-  /** The standing of a latch that is not in the election. */
+  /** Returns the standing of a latch that is not in the election. */
   Standing absent(String reason) {
     return standing(false, Duration.ZERO, 0, Optional.of(reason));
   }

@@ -25,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /**
- * The operator's side of scheduled jobs. A command is written to a cell, and then the leader's
- * entry is marked, which wakes the leader up.
+ * Lets operators list and control scheduled jobs. A command is written to a cell, and then a mark
+ * is written to the leader's entry, which wakes the leader up.
  */
 public final class StoreJobs implements Jobs {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -92,7 +92,7 @@ public final class StoreJobs implements Jobs {
     return BlockingStore.request(
         what("starting", name),
         () -> {
-          if (obedient(name).queue().isEmpty()) {
+          if (requireObeysCommands(name).queue().isEmpty()) {
             throw new IllegalStateException(
                 "the job '" + name + "' has no leader that could run it");
           }
@@ -138,18 +138,21 @@ public final class StoreJobs implements Jobs {
     BlockingStore.request(
         what("pausing", name),
         () -> {
-          obedient(name);
+          requireObeysCommands(name);
           return command(name, commands -> commands.pause(now()));
         });
   }
 
-  /** An outdated replica does not observe the pause anyway, so it is no reason to refuse this. */
+  /**
+   * Resumes a job even if some replicas are too old to obey commands, because they ignore the pause
+   * anyway.
+   */
   @Override
   public void resume(String name) throws InterruptedException {
     BlockingStore.request(
         what("resuming", name),
         () -> {
-          existing(name);
+          requireExisting(name);
           return command(name, commands -> commands.resume(now()));
         });
   }
@@ -159,8 +162,8 @@ public final class StoreJobs implements Jobs {
     BlockingStore.request(
         what("resetting", name),
         () -> {
-          StoredJob job = existing(name);
-          // A record from the future stops every leader, so its run is not in progress.
+          StoredJob job = requireExisting(name);
+          // No leader runs a job whose record lies in the future, so such a run is not in progress.
           Instant now = clock.instant();
           if (job.running()
               .filter(due -> due.isBefore(now.plus(Duration.ofMinutes(5))))
@@ -182,7 +185,7 @@ public final class StoreJobs implements Jobs {
     BlockingStore.request(
         what("removing", name),
         () -> {
-          StoredJob job = cells.index().names().contains(name) ? read(name) : existing(name);
+          StoredJob job = cells.index().names().contains(name) ? read(name) : requireExisting(name);
           if (!job.queue().isEmpty()) {
             throw new IllegalStateException(
                 "the job '" + name + "' cannot be removed while a replica schedules it");
@@ -208,7 +211,10 @@ public final class StoreJobs implements Jobs {
     return commands;
   }
 
-  /** The queue is read after the write, because any later leader reads the cells by itself. */
+  /**
+   * Marks the leader's entry so that it reads the commands. The queue is read after the command was
+   * written, and any later leader reads the commands when its term begins.
+   */
   private void wakeLeader(String name) throws InterruptedException {
     long mark = 1 + (long) (store.scheduler().random() * MARKS);
     try {
@@ -229,8 +235,8 @@ public final class StoreJobs implements Jobs {
     }
   }
 
-  private StoredJob obedient(String name) throws InterruptedException {
-    StoredJob job = existing(name);
+  private StoredJob requireObeysCommands(String name) throws InterruptedException {
+    StoredJob job = requireExisting(name);
     if (!job.outdatedReplicas().isEmpty()) {
       throw new IllegalStateException(
           "the job '%s' has candidates that are too old to obey commands: update Tenure in %s"
@@ -239,7 +245,7 @@ public final class StoreJobs implements Jobs {
     return job;
   }
 
-  private StoredJob existing(String name) throws InterruptedException {
+  private StoredJob requireExisting(String name) throws InterruptedException {
     StoredJob job = read(name);
     if (!job.exists() && job.progress().isEmpty()) {
       throw new IllegalStateException("there is no job '" + name + "'");
@@ -248,7 +254,7 @@ public final class StoreJobs implements Jobs {
   }
 
   private StoredJob read(String name) throws InterruptedException {
-    // An invalid name is the caller's mistake, and not a failed request.
+    // Validate the name first, so that a bad name is not reported as a failed request.
     names.election(name);
     names.cell(ScheduleCell.RECORD + name);
     return store.read(() -> StoredJob.read(cells, name, true));

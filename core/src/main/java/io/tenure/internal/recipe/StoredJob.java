@@ -21,7 +21,8 @@ record StoredJob(
     RunRecord runs,
     JobCommands commands) {
   /**
-   * The names of a job's cells are longer than the job's name, so some elections cannot be jobs.
+   * Returns whether an election's name can be the name of a job. The keys of a job's cells add a
+   * prefix, so the longest names do not fit.
    */
   static boolean isPossibleName(Names names, String name) {
     try {
@@ -32,7 +33,10 @@ record StoredJob(
     }
   }
 
-  /** Reads the queue and the progress, and the other cells only if that shows a job. */
+  /**
+   * Reads the queue and the progress record. The other cells are read only if the name turns out to
+   * belong to a job.
+   */
   static CompletionStage<StoredJob> read(JobCells cells, String name, boolean isKnown) {
     return cells
         .store()

@@ -17,9 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A scheduled task that is switched off in this replica, which is no candidate then. While no
- * replica has it switched on, that is recorded: without it, the times that pass would look missed
- * when it is switched on again. State belongs to the lane.
+ * A scheduled job that is switched off in this replica, so the replica is not a candidate. If no
+ * replica has the job switched on, this class records that in the store. Otherwise the due times in
+ * between would look like missed runs when the job is switched on again. Its state is confined to
+ * the client's {@code Lane}.
  */
 final class SwitchedOffTask implements SingletonTask, ClientResource {
   private final QueueContext context;
@@ -91,7 +92,8 @@ final class SwitchedOffTask implements SingletonTask, ClientResource {
     if (changes.filter(ScheduleChanges::isOff).isPresent()) {
       return CompletableFuture.completedFuture(null);
     }
-    // If it has been changed meanwhile, another replica has switched the task off, or on.
+    // A conflict needs no retry, because it means that another replica has switched the job off or
+    // on.
     return cells.compareAndSwapAsync(
         ScheduleCell.CHANGES + name,
         ScheduleCell.expecting(changes),

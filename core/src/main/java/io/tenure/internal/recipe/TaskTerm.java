@@ -17,11 +17,14 @@ import org.jspecify.annotations.Nullable;
 final class TaskTerm {
   private static final ClientLog log = ClientLog.of("io.tenure.LatchTask");
 
-  /** What a term runs. */
+  /** The work that runs during a term. */
   interface Work {
     void run(TaskTerm term) throws Exception;
 
-    /** Whether it is doing something that ends by itself, and is not to be interrupted at once. */
+    /**
+     * Returns whether the work is in a run that ends by itself, and so should not be interrupted at
+     * once.
+     */
     default boolean isFinishing() {
       return false;
     }
@@ -39,10 +42,10 @@ final class TaskTerm {
   private volatile @Nullable Thread thread;
   private boolean returnedEarly;
 
-  /** When the present attempt began. Belongs to the work's thread. */
+  /** When the current attempt began. Only the work's thread uses this field. */
   private long attemptAtNanos;
 
-  /** Whether the work still runs long after the term's end. Belongs to the lane. */
+  /** Whether the work is still running long after the term's end. Only the lane uses this field. */
   boolean stuck;
 
   TaskTerm(
@@ -60,19 +63,25 @@ final class TaskTerm {
     this.begunAtNanos = context.ticker.read();
   }
 
-  /** Calls the user's thread factory; not to be called in the lane. */
+  /**
+   * Starts the work's thread. This method calls the user's thread factory, so the lane must not
+   * call it.
+   */
   void start() {
     requireNonNull(
             context.config.threadFactory().newThread(this::run), "the thread factory returned null")
         .start();
   }
 
-  /** Whether the work may go on for a while after an orderly end has begun. */
+  /** Returns whether the work may continue for a while after a graceful shutdown has begun. */
   boolean isFinishing() {
     return work.isFinishing();
   }
 
-  /** Interrupts the work. If the thread has not started yet, it checks {@link #isOn} first. */
+  /**
+   * Interrupts the work. A thread that has not started yet needs no interrupt, because it checks
+   * {@link #isActive} first.
+   */
   void interrupt() {
     Thread worker = thread;
     if (worker != null) {
@@ -89,7 +98,7 @@ final class TaskTerm {
   private void runWhileOn() {
     try {
       Backoff backoff = context.backoff();
-      while (isOn() && !runOnce(backoff)) {
+      while (isActive() && !runOnce(backoff)) {
         Thread.interrupted();
       }
     } finally {
@@ -104,32 +113,35 @@ final class TaskTerm {
     }
   }
 
-  /** Whether the work is wanted: the lease is held, and no orderly end has begun. */
-  boolean isOn() {
+  /**
+   * Returns whether the work should run, which is while the lease is held and no shutdown has
+   * begun.
+   */
+  boolean isActive() {
     return !stopping && lease.isHeld();
   }
 
-  /** Runs the work; returns true if it need not run again in this term. */
+  /** Runs the work once. Returns true if it need not run again in this term. */
   private boolean runOnce(Backoff backoff) {
     attemptAtNanos = context.ticker.read();
     context.lane.execute(task.failures::endIfQuiet);
     try {
       work.run(this);
-      returnedEarly = isOn();
+      returnedEarly = isActive();
       return true;
     } catch (Throwable e) {
-      // Everything that a user's work throws, including errors, is reported and handled by the
-      // policy.
-      if (isOn()) {
+      // Everything that the user's work throws, including errors, is reported and passed to the
+      // OnFailure policy.
+      if (isActive()) {
         report(e);
         return failed(e, backoff);
       }
-      endedBy("the work", e);
+      logLateFailure("the work", e);
       return true;
     }
   }
 
-  /** Reports what work threw while its lease is held. */
+  /** Reports an exception that the work threw while its lease was held. */
   void report(Throwable e) {
     context.events.emit(new CoordinationEvent.TaskFailed(lease.name(), lease.token(), e));
     long lastedNanos = context.ticker.read() - attemptAtNanos;
@@ -152,21 +164,22 @@ final class TaskTerm {
     return "token of '" + lease.name() + "'";
   }
 
-  /** A run of a scheduled job begins. */
+  /** Records that a run of a scheduled job begins. */
   void runBegins() {
     attemptAtNanos = context.ticker.read();
   }
 
-  /** A run of a scheduled job has succeeded. */
+  /** Records that a run of a scheduled job has succeeded, which clears the task's problems. */
   void runSucceeded() {
     context.problems.clear(staleToken());
     context.lane.execute(task.failures::end);
   }
 
   /**
-   * Logs what work threw after its term: usually an interrupt, or that a late write was refused.
+   * Logs an exception that the work threw after its term had ended. The usual causes are the
+   * interrupt and a refused late write.
    */
-  void endedBy(String what, Throwable e) {
+  void logLateFailure(String what, Throwable e) {
     if (e instanceof InterruptedException) {
       log.debug("task '{}' (token {}): {} was interrupted", lease.name(), lease.token(), what);
     } else {
@@ -196,7 +209,7 @@ final class TaskTerm {
     throw new IllegalStateException("no such policy: " + onFailure);
   }
 
-  /** Returns false if the term ended meanwhile. */
+  /** Pauses the work's thread. Returns false if the term has ended in the meantime. */
   private boolean pause(long nanos) {
     return pause(nanos, new CompletableFuture<Void>());
   }
@@ -206,14 +219,14 @@ final class TaskTerm {
     // Clear an interrupt that the failed work has left, since it would end the pause. The end of
     // the term is checked separately.
     Thread.interrupted();
-    if (!isOn()) {
+    if (!isActive()) {
       return false;
     }
     try {
       context.await(wake, nanos);
       return true;
     } catch (InterruptedException e) {
-      return isOn();
+      return isActive();
     }
   }
 }

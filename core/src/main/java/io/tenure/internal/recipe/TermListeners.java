@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The listeners of one latch. Belongs to the lane. */
+/** The listeners of one latch. This class is confined to the client's {@code Lane}. */
 final class TermListeners {
   private static final ClientLog log = ClientLog.of("io.tenure.TermListeners");
 
@@ -44,7 +44,7 @@ final class TermListeners {
     }
   }
 
-  /** The listeners that have to drain before a term ends. */
+  /** Returns the listeners that have to drain before a term ends. */
   Collection<TermListener> present() {
     return present;
   }
@@ -55,7 +55,7 @@ final class TermListeners {
   }
 
   void ended(HeldLease lease, Optional<LossReason> loss) {
-    // Any other loss is logged as a warning already.
+    // EventLog already logs every other loss as a warning.
     if (loss.isEmpty() || loss.get() == LossReason.CLIENT_CLOSED) {
       log.info(
           "no longer leader of election '{}', token {}: {}",
@@ -68,7 +68,7 @@ final class TermListeners {
     joining.clear();
   }
 
-  /** Completes when all listeners have processed all notifications so far. */
+  /** Returns a future that completes when all listeners have processed all notifications so far. */
   CompletableFuture<Void> flushed() {
     return CompletableFuture.allOf(
         present.stream().map(TermListener::flushed).toArray(CompletableFuture<?>[]::new));
@@ -82,31 +82,40 @@ final class TermListeners {
     all.forEach(TermListener::removed);
   }
 
-  /** Is notified of the terms of a latch, for a user's listener or a task. Called in the lane. */
+  /**
+   * Receives the start and end of each term, on behalf of a user's listener or a task. The lane
+   * calls all methods.
+   */
   interface TermListener {
     void elected(HeldLease lease);
 
-    /** The term will end in an orderly way: completes when this listener has drained. */
+    /**
+     * Reports that the latch is about to resign. The future completes when this listener has
+     * stopped its work.
+     */
     CompletableFuture<Void> resigning(HeldLease lease);
 
-    /** The term has ended; empty means that it was released. */
+    /** Reports that the term has ended. An empty {@code loss} means that the lease was released. */
     void ended(HeldLease lease, Optional<LossReason> loss);
 
-    /** Completes when all notifications so far have been processed. */
+    /** Returns a future that completes when all notifications so far have been processed. */
     CompletableFuture<Void> flushed();
 
-    /** The latch is closed, or this listener was removed: no further notifications. */
+    /**
+     * Reports that the latch is closed or this listener was removed. No further notifications
+     * follow.
+     */
     void removed();
   }
 
   /**
-   * The orderly end of a term: listeners stop their work while the lease is still held, within a
-   * time limit.
+   * The graceful end of a term, in which the listeners get a limited time to stop their work while
+   * the lease is still held.
    */
   static final class Drain {
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
-    /** Begins to drain; to be called in the lane. */
+    /** Begins the drain. Only the lane may call this constructor. */
     Drain(
         QueueContext context,
         HeldLease lease,
@@ -136,7 +145,7 @@ final class TermListeners {
                       }));
     }
 
-    /** Completes in the lane and never fails. */
+    /** Returns a future that completes in the lane when the drain is over. It never fails. */
     CompletableFuture<Void> drained() {
       return drained;
     }

@@ -5,7 +5,10 @@ import io.tenure.Versioned;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Keeps the {@link UpcomingTimes} of a job current during one term, in the job's thread. */
+/**
+ * Keeps the {@link UpcomingTimes} of a job current during one term. Only the job's thread uses this
+ * class.
+ */
 final class UpcomingCell {
   private final ScheduleCell cell;
   private final Schedule schedule;

@@ -28,7 +28,9 @@ record UpcomingTimes(Instant after, List<Instant> times) implements ScheduleCell
   /** Later versions may add fields. */
   private static final Pattern TEXT = Pattern.compile("after=(\\S+) due=(\\S+)(?: .*)?");
 
-  /** The list ends with {@link Instant#MAX} if the schedule ends. */
+  /**
+   * Lists a schedule's next due times. The list ends with {@link Instant#MAX} if the schedule ends.
+   */
   static UpcomingTimes of(Schedule schedule, Instant after) {
     List<Instant> times = new ArrayList<>();
     for (Instant time = after; times.size() < COUNT && !time.equals(Instant.MAX); ) {
@@ -38,14 +40,15 @@ record UpcomingTimes(Instant after, List<Instant> times) implements ScheduleCell
     return new UpcomingTimes(after, List.copyOf(times));
   }
 
-  /** Returns the record without the missed times that this plan does not have. */
+  /** Returns the record without the missed times that this plan does not contain. */
   ScheduleRecord restrict(ScheduleRecord record, Schedule schedule, Instant now) {
     Instant done = record.latest();
     Optional<Instant> missed = ScheduleRecord.begun(done).due(schedule, now);
     if (missed.isEmpty() || after.isAfter(done) || !excludes(missed.get())) {
       return record;
     }
-    // A time that both schedules have is still owed, for example if it passed during a hand-over.
+    // A time that both schedules share is still caught up, for example if it passed during a
+    // failover.
     Optional<Instant> owed =
         times.stream()
             .filter(time -> time.isAfter(done) && !time.isAfter(now))
@@ -58,7 +61,10 @@ record UpcomingTimes(Instant after, List<Instant> times) implements ScheduleCell
     return time.isBefore(times.get(times.size() - 1)) && !times.contains(time);
   }
 
-  /** Tells whether this plan agrees with a schedule, and reaches far enough beyond a time. */
+  /**
+   * Returns whether this plan matches the schedule and still has enough due times after {@code
+   * done}.
+   */
   boolean isCurrent(Schedule schedule, Instant done) {
     long left = times.stream().filter(done::isBefore).count();
     return !after.isAfter(done)

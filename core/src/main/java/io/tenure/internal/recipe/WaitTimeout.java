@@ -4,8 +4,8 @@ package io.tenure.internal.recipe;
  * How long a call waits for a lock.
  *
  * @param waits false for a single attempt, which ends as soon as the store has answered
- * @param nanos the remaining time, or the time limit for a single attempt; {@link Long#MAX_VALUE}
- *     for no timeout
+ * @param nanos the remaining time, or the time limit of a single attempt, or {@link Long#MAX_VALUE}
+ *     if there is no timeout
  */
 record WaitTimeout(boolean waits, long nanos) {
   static final WaitTimeout NONE = new WaitTimeout(true, Long.MAX_VALUE);
@@ -18,7 +18,7 @@ record WaitTimeout(boolean waits, long nanos) {
     return new WaitTimeout(true, nanos);
   }
 
-  /** Returns the time that is left after waiting; zero for a single attempt. */
+  /** Returns the timeout that is left after waiting, which is zero for a single attempt. */
   WaitTimeout after(long waitedNanos) {
     return this == NONE ? this : new WaitTimeout(waits, waits ? nanos - waitedNanos : 0);
   }

@@ -18,21 +18,21 @@ import java.util.function.Supplier;
 
 /**
  * Sends requests without a session, and blocks the calling thread until they are answered. Nothing
- * is retried. Thread-safe.
+ * is retried. This class is thread-safe.
  *
  * @param scheduler lets the calling thread wait
  * @param timeout the longest wait for one answer
  */
 public record BlockingStore(StoreConnection connection, Scheduler scheduler, Duration timeout) {
-  /** Enough to hide the latency, and too few to delay the renewals of clients. */
+  /** This many parallel reads hide the latency, but do not delay the renewals of other clients. */
   private static final int READS_AT_ONCE = 32;
 
-  /** Several requests. */
+  /** A sequence of blocking requests that produces one result. */
   public interface Steps<T> {
     T take() throws InterruptedException;
   }
 
-  /** Takes the steps, and converts their failure to the exception that users see. */
+  /** Runs the requests, and converts their failure to the exception that users see. */
   public static <T> T request(String what, Steps<T> steps) throws InterruptedException {
     try {
       return steps.take();
@@ -48,14 +48,16 @@ public record BlockingStore(StoreConnection connection, Scheduler scheduler, Dur
       if (e.outcome() == StoreException.Outcome.REFUSED) {
         throw e;
       }
-      // A read that was not answered has changed nothing.
+      // An unanswered read has changed nothing, so its outcome is never unknown.
       StoreException.Outcome outcome =
           Failures.isRefusal(e) ? StoreException.Outcome.REFUSED : StoreException.Outcome.NOT_DONE;
       throw new StoreException(outcome, String.valueOf(e.getMessage()), e);
     }
   }
 
-  /** Reads something for each key, several keys at a time, and keeps the order of the keys. */
+  /**
+   * Sends a read for each key, several at a time, and returns the answers in the order of the keys.
+   */
   public <K, T> Map<K, T> readAll(List<K> keys, Function<K, CompletionStage<T>> request)
       throws InterruptedException {
     Map<K, T> answers = new LinkedHashMap<>();
@@ -78,7 +80,7 @@ public record BlockingStore(StoreConnection connection, Scheduler scheduler, Dur
         .toList();
   }
 
-  /** Sends a request that may change something. */
+  /** Sends a request that may change the store, and waits for the answer. */
   public <T> T await(Supplier<CompletionStage<T>> request) throws InterruptedException {
     try {
       CompletableFuture<T> answer = request.get().toCompletableFuture();

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class Failures {
   private Failures() {}
 
-  /** The failure of a request that is not a write of cells. */
+  /** Converts the failure of any request other than a write to cells. */
   public static CoordinationException of(String what, StoreException e) {
     String message = what + ": " + e.getMessage();
     return isRefusal(e)
@@ -23,12 +23,12 @@ public final class Failures {
         : new BackendUnavailableException(message, e);
   }
 
-  /** Tells whether repeating the request is pointless until somebody changes the setup. */
+  /** Returns whether a retry is pointless until an operator changes the setup. */
   public static boolean isRefusal(StoreException e) {
     return e.outcome() == StoreException.Outcome.REFUSED || e instanceof LinkageFailure;
   }
 
-  /** The failure of a write, which must not be retried if it may have been applied. */
+  /** Converts the failure of a write. Callers must not retry a write that may have been applied. */
   public static CoordinationException ofWrite(String what, StoreException e) {
     return switch (e.outcome()) {
       case UNKNOWN, STORE_REGRESSED ->
@@ -38,7 +38,7 @@ public final class Failures {
     };
   }
 
-  /** The loss reason if the failure means that the request's session has ended. */
+  /** Returns the loss reason if the failure means that the request's session has ended. */
   static Optional<LossReason> endOfSession(StoreException e) {
     return switch (e.outcome()) {
       case SESSION_GONE -> Optional.of(LossReason.SESSION_LOST);
@@ -47,7 +47,7 @@ public final class Failures {
     };
   }
 
-  /** The failure of a wait that timed out without an answer from the store. */
+  /** Returns the exception for a wait that timed out without an answer from the store. */
   public static CoordinationException unanswered(
       String what, long waitedNanos, @Nullable StoreException newest) {
     String message = what + ": the store gave no answer within " + Durations.format(waitedNanos);
@@ -60,7 +60,7 @@ public final class Failures {
     return new ClientClosedException(what + ": the client is closed");
   }
 
-  /** The latch was closed, directly or with its client. */
+  /** Returns the exception for a latch that was closed, directly or together with its client. */
   public static ClientClosedException closedLatch(String what) {
     return new ClientClosedException(what + ": the latch is closed");
   }

@@ -10,11 +10,14 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.ObjIntConsumer;
 
-/** The generation as stored: a decimal number. */
+/** Reads the namespace's generation, which the store keeps as a decimal number. */
 public final class GenerationCell {
   private GenerationCell() {}
 
-  /** Reads it, in the lane; 0 if no operator ever set one. */
+  /**
+   * Reads the generation, which is 0 if no operator has ever set it. Only the lane may call this
+   * method.
+   */
   public static void read(
       SessionContext context, IntConsumer then, Consumer<StoreException> failed) {
     readCell(context, (cell, generation) -> then.accept(generation), failed);
@@ -43,7 +46,7 @@ public final class GenerationCell {
   /**
    * Parses the value of the cell, which other tools may have written.
    *
-   * @throws StoreException as refused, if it is not a generation
+   * @throws StoreException with the outcome {@code REFUSED} if the value is not a valid generation
    */
   public static int of(Optional<Versioned> cell) {
     return cell.isPresent() ? parse(cell.get().text().strip()) : 0;

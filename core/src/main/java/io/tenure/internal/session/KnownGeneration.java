@@ -16,9 +16,10 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
 /**
- * The highest generation that this client has read. A store that loses its data also loses the
- * generation, and tokens would then fall. So the client writes its generation back, and never uses
- * a lower generation. Belongs to the lane.
+ * Remembers the highest generation that this client has read. A store that loses its data also
+ * loses the generation, and tokens would then go backwards. The client therefore writes its
+ * generation back, and never uses a lower generation. This class is confined to the client's {@code
+ * Lane}.
  */
 final class KnownGeneration {
   private static final ClientLog log = ClientLog.of("io.tenure.SessionKeeper");
@@ -45,7 +46,10 @@ final class KnownGeneration {
         failed);
   }
 
-  /** Restores the generation for other clients, even if this client opens no further session. */
+  /**
+   * Restores the generation if the store has lost it. Other clients need it even if this client
+   * opens no further session.
+   */
   void storeMayHaveLostIt() {
     if (highest > 0) {
       read(generation -> {}, e -> log.debug("the generation cannot be checked", e));

@@ -1,18 +1,21 @@
 package io.tenure.internal.session;
 
 /**
- * The moment until which the store guarantees a session, less clock drift and safety margin.
+ * The time until which the store guarantees a session, minus clock drift and the safety margin.
  *
  * <p>Every extension counts from the ticker's reading <em>before</em> its request was sent (Gray
- * and Cheriton, Leases, 1989): the store cannot have started its TTL earlier. Answers may arrive
- * late and out of order. The deadline only moves forward, and not any more once it has passed or
- * was ended, so that a lease that was seen to end is never held again.
+ * and Cheriton, Leases, 1989), because the store cannot have started its TTL earlier. Answers may
+ * arrive late and out of order. The deadline only moves forward, and it stops moving once it has
+ * passed or was ended. A lease that was seen to end is therefore never held again.
  *
- * <p>Moved in the client's lane only, read from any thread. A reader that sees that it has passed
- * ends it, because the lane may have read the clock before a pause and may be about to move it.
+ * <p>Only the client's lane moves the deadline, but any thread may read it. A reader that finds the
+ * deadline passed marks it as ended, because the lane may have read the clock before a pause and
+ * may be about to extend the deadline.
  */
 public final class LeaseDeadline {
-  /** How much faster the store's clock may run than ours: 0.5 %. */
+  /**
+   * The store's clock may run faster than the client's clock by one part in 200, which is 0.5 %.
+   */
   private static final long DRIFT_DIVISOR = 200;
 
   private final long marginNanos;
@@ -24,23 +27,26 @@ public final class LeaseDeadline {
     this.deadlineNanos = sentAtNanos + usableNanos(validityNanos, marginNanos);
   }
 
-  /** A validity less drift and margin; negative if nothing remains. */
+  /**
+   * Returns the validity minus drift and margin. The result is negative if those exceed the
+   * validity.
+   */
   public static long usableNanos(long validityNanos, long marginNanos) {
     return validityNanos - validityNanos / DRIFT_DIVISOR - marginNanos;
   }
 
   /**
-   * The sum of drift and margin: the time between this deadline and the earliest expiry in the
-   * store.
+   * Returns the sum of drift and margin, which is the time between this deadline and the earliest
+   * expiry in the store.
    */
   public static long reserveNanos(long validityNanos, long marginNanos) {
     return validityNanos - usableNanos(validityNanos, marginNanos);
   }
 
   /**
-   * Moves the deadline forward after an answered heartbeat.
+   * Moves the deadline forward after a heartbeat was answered.
    *
-   * @return false if it came too late: the deadline has passed or was ended
+   * @return false if the answer came too late, because the deadline has passed or was ended
    */
   boolean extend(long sentAtNanos, long validityNanos, long nowNanos) {
     if (isOver(nowNanos)) {
@@ -61,7 +67,10 @@ public final class LeaseDeadline {
     return remainingNanos(nowNanos) == 0;
   }
 
-  /** Returns zero if it has passed. */
+  /**
+   * Returns the time until the deadline, or zero if it has passed. A passed deadline is marked as
+   * ended.
+   */
   public long remainingNanos(long nowNanos) {
     long leftNanos = deadlineNanos - nowNanos;
     if (leftNanos <= 0) {

@@ -4,9 +4,9 @@ import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 
 /**
- * A request has failed because the libraries on the class path do not fit together. That is not an
- * outage, so the request is not repeated. Its outcome is still unknown, because the error may have
- * come from reading the answer.
+ * Reports that a request failed because the libraries on the class path are incompatible. This is
+ * not an outage, so the request is not retried. Its outcome is still unknown, because the error may
+ * have come from reading the answer.
  */
 final class LinkageFailure extends StoreException {
   private static final long serialVersionUID = 1L;

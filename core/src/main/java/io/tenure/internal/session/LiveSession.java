@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * An open session with its deadline and everything bound to it. Belongs to the lane, except
- * volatile fields.
+ * An open session, with its deadline and its entries. Only the final and volatile fields may be
+ * read outside the client's {@code Lane}.
  */
 public final class LiveSession {
   public final StoreSession store;
@@ -31,7 +31,7 @@ public final class LiveSession {
   private volatile long lastRenewalSentNanos;
   private volatile boolean suspect;
 
-  /** Ends the {@link SessionRenewal}. */
+  /** Stops the {@link SessionRenewal} when it is cancelled. */
   Scheduler.Cancellable renewal = () -> {};
 
   /**
@@ -69,7 +69,7 @@ public final class LiveSession {
     return suspect;
   }
 
-  /** When the newest request that extended the session was sent. */
+  /** Returns when the latest request that extended the session was sent. */
   public long lastRenewalSentNanos() {
     return lastRenewalSentNanos;
   }
@@ -80,9 +80,10 @@ public final class LiveSession {
   }
 
   /**
-   * Sends the heartbeats of one session, and notices when its deadline passes. Belongs to the lane.
+   * Sends the heartbeats of one session, and notices when its deadline passes. This class is
+   * confined to the client's {@code Lane}.
    *
-   * <p>Time is read before each heartbeat is sent, and only an answer moves the deadline.
+   * <p>The clock is read before each heartbeat is sent, and only an answer moves the deadline.
    */
   static final class SessionRenewal {
     private final SessionContext context;
@@ -97,12 +98,12 @@ public final class LiveSession {
       this.context = context;
       this.session = session;
       this.everyNanos = every.toNanos();
-      // A late heartbeat is followed by the next one, but its answer still counts.
+      // A heartbeat times out when the next heartbeat is due, but its late answer still counts.
       this.requests = new StoreRequests(context, everyNanos);
       this.backoff = context.backoff();
     }
 
-    /** Starts renewing a session that was just opened; the result stops it. */
+    /** Starts renewing a session that was just opened. Cancelling the result stops the renewal. */
     static Scheduler.Cancellable start(
         SessionContext context, LiveSession session, Duration every) {
       SessionRenewal renewal = new SessionRenewal(context, session, every);
@@ -182,14 +183,15 @@ public final class LiveSession {
   }
 
   /**
-   * The entries of one session, and their ids, which are reused: etcd and Consul keep deleted keys,
-   * so a new key for each use would make a name slower with every use.
+   * The entries of one session, and their ids. Ids are reused because etcd and Consul keep deleted
+   * keys, so a new key for each acquisition would make a lock slower with every use.
    *
-   * <p>An id is free again only if every request for its entry was answered. A late request could
-   * otherwise create a removed entry again, or remove its successor. Belongs to the lane.
+   * <p>An id is reused only if every request for its entry was answered. A late request could
+   * otherwise recreate a removed entry, or remove the next entry with that id. This class is
+   * confined to the client's {@code Lane}.
    */
   public static final class SessionEntries {
-    /** An entry, as far as the session is concerned. Called in the lane. */
+    /** The view that a session has of an entry. The lane calls all methods. */
     public interface Member {
       /** The session has ended. */
       void sessionEnded(LossReason reason);
@@ -198,10 +200,10 @@ public final class LiveSession {
       void renewed();
 
       /**
-       * The session is only renewed while a lease needs it, so waiting entries move to another one.
-       * Called before each renewal.
+       * Reports that the session is retired: it is renewed only while a lease needs it, so waiting
+       * entries move to a new session. This method is called before each renewal.
        *
-       * @return whether the entry has such a lease, or may get one
+       * @return whether this entry has a lease, or may still get a lease, in the retired session
        */
       boolean sessionRetired();
     }
@@ -210,19 +212,19 @@ public final class LiveSession {
 
     private final String prefix;
 
-    /** The ids by their numbers. All queues share them. */
+    /** The entry ids, indexed by slot number. All queues share them. */
     private final List<String> ids = new ArrayList<>();
 
     private final Map<Slot, Member> entries = new LinkedHashMap<>();
 
-    /** Those with unanswered requests, which stay unused until the session ends. */
+    /** The slots with unanswered requests, which stay unused until the session ends. */
     private final Set<Slot> unusable = new HashSet<>();
 
     /**
-     * Creates the list of a new session.
+     * Creates the empty list for a new session.
      *
-     * @param uniqueId 32 hexadecimal digits. Not the store's id of the session: two clients may
-     *     share a session of ZooKeeper
+     * @param uniqueId 32 hexadecimal digits. The store's session id would not be unique, because
+     *     two clients may share a ZooKeeper session
      */
     SessionEntries(String uniqueId) {
       this.prefix = uniqueId.substring(NUMBER_DIGITS);
@@ -231,7 +233,9 @@ public final class LiveSession {
     /** An entry's queue, and the number of its id. */
     public record Slot(QueueName queue, int number) {}
 
-    /** Adds an entry with the first free id of its queue, so that its keys are few. */
+    /**
+     * Adds an entry with the first free id of its queue, so that the queue uses few distinct keys.
+     */
     public Slot add(QueueName queue, Member entry) {
       Slot slot = new Slot(queue, 0);
       while (unusable.contains(slot) || entries.putIfAbsent(slot, entry) != null) {
@@ -240,7 +244,7 @@ public final class LiveSession {
       return slot;
     }
 
-    /** Returns the id of a slot, always the same. */
+    /** Returns the entry id of a slot, which never changes. */
     public String id(Slot slot) {
       while (ids.size() <= slot.number()) {
         ids.add(prefix + HexFormat.of().toHexDigits(ids.size()));
@@ -251,7 +255,7 @@ public final class LiveSession {
     /**
      * Forgets an entry that was removed from the store, or whose session has ended.
      *
-     * @param isAmbiguous whether a request for it may still reach the store
+     * @param isAmbiguous whether a request for the entry may still reach the store
      */
     public void remove(Slot slot, boolean isAmbiguous) {
       entries.remove(slot);
@@ -260,7 +264,7 @@ public final class LiveSession {
       }
     }
 
-    /** A copy, since entries may be added and removed while they are notified. */
+    /** Returns a copy, because entries may be added and removed while the caller notifies them. */
     public List<Member> all() {
       return List.copyOf(entries.values());
     }

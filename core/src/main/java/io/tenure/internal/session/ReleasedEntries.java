@@ -9,15 +9,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Recognizes a released entry that a restore has brought back. Ids are reused and an enqueue is
- * idempotent, so the next acquire would otherwise adopt that entry with its old token, or wait
- * behind it. Belongs to the lane.
+ * Recognizes a released entry that has come back because the store was restored from a backup. Ids
+ * are reused and an enqueue is idempotent, so the next acquire would otherwise adopt that entry
+ * with its old token, or wait behind it. This class is confined to the client's {@code Lane}.
  */
 public final class ReleasedEntries {
-  /** Bounds the memory. The backends notice most restores themselves. */
+  /** Limits the memory use. The backends notice most restores themselves. */
   private static final int MAX_SLOTS = 1_000;
 
-  /** The revision of the last entry that was removed, by slot, in the order of the removals. */
+  /**
+   * The revision of the entry that was last removed from each slot, in the order of the removals.
+   */
   private final Map<LiveSession.SessionEntries.Slot, Long> revisions = new LinkedHashMap<>();
 
   ReleasedEntries() {}
@@ -32,10 +34,10 @@ public final class ReleasedEntries {
   }
 
   /**
-   * Checks the answer to an enqueue.
+   * Checks whether the answer to an enqueue shows an entry that was removed before.
    *
-   * @param repeated whether the request was repeated, so that a store may show the entry twice
-   * @return the evidence, if the answer shows an entry that was removed before
+   * @param repeated whether the request was retried, in which case a store may show the entry twice
+   * @return a failure that describes the evidence, or empty if there is none
    */
   public Optional<StoreException> check(
       LiveSession.SessionEntries.Slot slot, Enqueued answer, boolean repeated) {

@@ -16,26 +16,32 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Retries all requests of one client that failed because the store could not be reached.
+ * Retries all requests of one client that failed because the store was unreachable.
  *
- * <p>After each pause one request is sent as a probe, and one warning reports how many wait. When
- * it is answered the others follow, two for each answer, so that their number doubles with every
- * round trip. Pauses are jittered and grow to {@link #LONGEST_PAUSE_NANOS}; new requests during an
- * outage wait with the others.
+ * <p>After each pause the gate sends one request as a probe, and one warning reports how many
+ * requests are waiting. When the probe is answered, the gate sends two more requests for each
+ * answer, so their number doubles with every round trip. Pauses have jitter and grow to {@link
+ * #MAX_PAUSE_NANOS}. During an outage, new requests join the waiting requests.
  *
- * <p>What says nothing about the connection has a {@link Backoff} of its own, so that it delays no
- * other request: refusals, entries that others delete, and users' work. So do heartbeats, which
- * must never wait. A request for what is {@linkplain StoreException.InUse in use} has waited in the
- * backend, and is repeated at once.
+ * <p>Failures that say nothing about the connection use a separate {@link Backoff}, so that they
+ * delay no other request. These are refusals, entries that other clients delete, and failures of
+ * users' work. Heartbeats also bypass the gate, because they must never wait. A request that fails
+ * with {@link StoreException.InUse} has already waited in the backend, and is retried at once.
  *
- * <p>All methods are called in the lane. Callbacks come in the lane too, never from within the
- * method that causes them.
+ * <p>The lane calls all methods. Callbacks also run in the lane, but never from within the method
+ * that causes them.
  */
 public final class RetryGate {
-  /** Short, so that names have an owner soon after the store is back. */
-  private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  /**
+   * The maximum pause is short, so that locks and elections have a holder soon after the store is
+   * back.
+   */
+  private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** A single request that always fails must not delay the others. */
+  /**
+   * New requests are held back only when this many are waiting, because a single request that
+   * always fails must not delay the rest.
+   */
   private static final int WAITING_IN_OUTAGE = 2;
 
   private static final int RELEASED_PER_ANSWER = 2;
@@ -44,7 +50,7 @@ public final class RetryGate {
   private final Backoff backoff;
   private final Set<Waiter> waiting = new LinkedHashSet<>();
 
-  /** Whether the newest request was answered. Watches may still fail. */
+  /** Whether the latest request was answered. Watches may fail even if it was. */
   private boolean reachable = true;
 
   private boolean pausing;
@@ -56,17 +62,16 @@ public final class RetryGate {
   RetryGate(SessionContext context) {
     this.context = context;
     this.backoff =
-        new Backoff(
-            context.scheduler, Math.min(LONGEST_PAUSE_NANOS, context.config.ttlNanos() / 4));
+        new Backoff(context.scheduler, Math.min(MAX_PAUSE_NANOS, context.config.ttlNanos() / 4));
   }
 
   /**
-   * Retries an attempt after the current pause. If it is answered, call {@link #answered}; if it
-   * fails, call this method again.
+   * Schedules an attempt after the current pause. The caller must call {@link #answered} if the
+   * attempt is answered, and this method again if it fails.
    *
-   * @param what the attempt, for log and events: "session: open"
-   * @param cause why the previous one failed
-   * @return cancels it
+   * @param what describes the attempt for logs and events, for example "session: open"
+   * @param cause why the previous attempt failed
+   * @return a handle that cancels the attempt
    */
   public Scheduler.Cancellable retry(String what, StoreException cause, Runnable attempt) {
     Waiter waiter = new Waiter(() -> what, attempt, () -> {});
@@ -74,20 +79,20 @@ public final class RetryGate {
     return () -> waiting.remove(waiter);
   }
 
-  /** The store has answered a request that waited here: sends the next ones. */
+  /** Sends the next waiting requests, because the store has answered a request that waited here. */
   public void answered() {
     context.lane.execute(() -> release(RELEASED_PER_ANSWER));
   }
 
   /**
-   * Sends a request until its result is definite. It must be idempotent.
+   * Sends a request, and retries it until its result is definite. The request must be idempotent.
    *
-   * @param what returns the request, for log and events: "lock 'a': enqueue"
-   * @param request sends it once
-   * @param done takes the answer
-   * @param failed takes a definite failure: refused, session gone, store regressed; or the newest
-   *     failure if the request was cancelled
-   * @return the request; exactly one of {@code done} and {@code failed} is called for it, once
+   * @param what describes the request for logs and events, for example "lock 'a': enqueue"
+   * @param request sends the request once
+   * @param done receives the answer
+   * @param failed receives a definite failure (refused, session gone or store regressed), or the
+   *     latest failure if the request was cancelled
+   * @return the request, for which exactly one of {@code done} and {@code failed} is called, once
    */
   public <T extends @Nullable Object> Request<T> send(
       Supplier<String> what,
@@ -106,10 +111,10 @@ public final class RetryGate {
   }
 
   /**
-   * Like {@link #send}, but starts with a pause, after a failure such as that of the watch that
-   * this request replaces.
+   * Like {@link #send}, but starts with a pause. Callers use it after a failure, for example to
+   * read a queue whose watch has failed.
    *
-   * @param cause what failed, as not done or unknown
+   * @param cause the earlier failure, whose outcome is {@code NOT_DONE} or {@code UNKNOWN}
    */
   public <T extends @Nullable Object> Request<T> sendAfter(
       StoreException cause,
@@ -123,7 +128,7 @@ public final class RetryGate {
     return sent;
   }
 
-  /** Ends all waiting requests, since there are no timers after the client was closed. */
+  /** Fails all waiting requests, because no timer runs after the client has been closed. */
   void close() {
     closed = true;
     List<Waiter> ended = List.copyOf(waiting);
@@ -165,7 +170,7 @@ public final class RetryGate {
     pausing = false;
     reported = false;
     release(1);
-    // Schedule the next probe now, since this one may never be answered.
+    // Schedule the next probe now, because this probe may never be answered.
     if (!waiting.isEmpty()) {
       pause();
     }
@@ -175,12 +180,12 @@ public final class RetryGate {
     for (int i = 0; i < count && !waiting.isEmpty(); i++) {
       Waiter oldest = waiting.iterator().next();
       waiting.remove(oldest);
-      // This may fail immediately and wait again.
+      // The attempt may fail immediately and rejoin the waiting set.
       oldest.attempt.run();
     }
   }
 
-  /** An attempt that waits, compared by identity. */
+  /** An attempt that waits for its retry. Instances are compared by identity. */
   private static final class Waiter {
     private final Supplier<String> what;
     private final Runnable attempt;
@@ -193,7 +198,7 @@ public final class RetryGate {
     }
   }
 
-  /** A request that is repeated. */
+  /** A request that the gate retries until its result is definite. */
   public final class Request<T extends @Nullable Object> {
     private final Waiter waiter;
     private final Supplier<CompletionStage<T>> request;
@@ -214,12 +219,14 @@ public final class RetryGate {
       this.failed = failed;
     }
 
-    /** The newest failure; null before the first. */
+    /** Returns the latest failure, or null if no attempt has failed. */
     public @Nullable StoreException failure() {
       return failure;
     }
 
-    /** Whether the result of an attempt is unknown, so that the store may have applied it. */
+    /**
+     * Returns whether any attempt had an unknown outcome, so that the store may have applied it.
+     */
     public boolean isAmbiguous() {
       return ambiguous;
     }

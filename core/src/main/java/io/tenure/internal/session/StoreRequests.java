@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests to the store. Each one ends exactly once, in the lane, with a result or a {@link
- * StoreException}; a request that times out ends as unknown.
+ * Sends requests to the store. Each request ends exactly once, in the lane, with a result or a
+ * {@link StoreException}. A request that times out has the outcome {@code UNKNOWN}.
  */
 public final class StoreRequests {
   private final Lane lane;
@@ -50,9 +50,9 @@ public final class StoreRequests {
   }
 
   /**
-   * Makes a request; to be called in the lane.
+   * Sends a request. Only the lane may call this method.
    *
-   * @param late takes an answer that comes after the timeout, in the lane
+   * @param late receives an answer that arrives after the timeout, in the lane
    */
   <T extends @Nullable Object> void call(
       Supplier<CompletionStage<T>> request,
@@ -64,14 +64,15 @@ public final class StoreRequests {
   }
 
   /**
-   * Ends unanswered requests, in the lane, since there are no timers after the client was closed.
+   * Fails all unanswered requests, because no timer runs after the client has been closed. Only the
+   * lane may call this method.
    */
   public void close() {
     closed = true;
     List.copyOf(open).forEach(PendingRequest::clientClosed);
   }
 
-  /** One pending request; its fields belong to the lane. */
+  /** One pending request. This class is confined to the client's {@code Lane}. */
   private final class PendingRequest<T extends @Nullable Object> {
     private final Consumer<T> done;
     private final Consumer<StoreException> failed;
@@ -101,7 +102,7 @@ public final class StoreRequests {
             hasAnswer = true;
             lane.execute(() -> answered(value, error));
           });
-      // A store in this process answers within the call.
+      // An in-memory store answers within the call, and then no timer is needed.
       if (!hasAnswer) {
         open.add(this);
         timer = scheduler.schedule(() -> lane.execute(this::timeOut), limitNanos);

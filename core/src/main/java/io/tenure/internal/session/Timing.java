@@ -62,7 +62,7 @@ public final class Timing {
     }
   }
 
-  /** Timers and threads are not more accurate than that. */
+  /** Rejects a setting below one millisecond, because timers and threads are no more precise. */
   private static void atLeastAMillisecond(String setting, long nanos) {
     if (nanos < TimeUnit.MILLISECONDS.toNanos(1)) {
       throw new IllegalArgumentException(

@@ -1,20 +1,20 @@
 /**
- * The session of one client at the store, and all its requests.
+ * Manages a client's session in the store, and sends all its requests.
  *
  * <pre>
  *   SessionKeeper --opens--&gt; LiveSession --each answered heartbeat--&gt; moves its LeaseDeadline
  *        |
- *        +-- the deadline has passed, or the store has ended the session:
- *              1. every entry of the session hears of it at once, and so their leases end
- *              2. after the reserve, the session is closed at the store, which removes the entries
+ *        +-- when the deadline has passed, or the store has ended the session:
+ *              1. all entries of the session are notified at once, which ends their leases
+ *              2. after margin and drift, closing the session in the store removes the entries
  *
- *   a request --&gt; RetryGate, until its result is definite --&gt; StoreRequests, once --&gt; the backend
+ *   a request --&gt; RetryGate (retries) --&gt; StoreRequests (one attempt) --&gt; the backend
  * </pre>
  *
- * <p>Between the two steps the entries are still in the store, and block others: that is the time
- * in which the holders stop. Nothing removes the entries of an ended session one by one.
+ * <p>Between the two steps the entries are still in the store and block other clients, which gives
+ * the holders time to stop. The entries of an ended session are never removed individually.
  *
- * <p>Internal to Tenure; it may change with every release.
+ * <p>This package is internal to Tenure and may change with every release.
  */
 @NullMarked
 package io.tenure.internal.session;

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Describes a failure together with its root cause, for warnings and for the health. */
+/** Describes a failure together with its root cause, for warnings and health reports. */
 public final class Causes {
-  /** Exceptions can be their own causes. */
+  /** Limits the walk along the causes, which can form a cycle. */
   private static final int MAX_DEPTH = 20;
 
   private Causes() {}
@@ -17,7 +17,9 @@ public final class Causes {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_DEPTH).toList();
   }
 
-  /** Returns the failure's message, followed by the root cause unless the message has it. */
+  /**
+   * Returns the failure's message, followed by the root cause unless the message already names it.
+   */
   public static String message(Throwable failure) {
     return withRoot(Objects.requireNonNullElse(failure.getMessage(), failure.toString()), failure);
   }

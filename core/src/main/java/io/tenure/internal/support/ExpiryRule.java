@@ -11,17 +11,18 @@ import java.util.Set;
 /**
  * Decides when the session of another client is dead, on stores that expire nothing themselves.
  *
- * <p>A session is dead if the same renewal has been its latest for a whole TTL, measured with this
- * client's monotonic clock. The time counts from the <em>answer</em> that first showed the renewal.
- * The session's owner counts from before it <em>sent</em> that renewal, so the owner's deadline
- * always passes first.
+ * <p>A session is dead if this client has seen no new renewal for a whole TTL, measured with its
+ * own monotonic clock. The time counts from the <em>answer</em> that first showed the latest
+ * renewal. The session's owner counts from before it <em>sent</em> that renewal, so the owner's
+ * deadline always passes first.
  *
- * <p>A client that lives for less than a TTL can note its {@link #silence} in the store. The next
- * client continues from that note, and no period is counted twice.
+ * <p>A client that lives for less than a TTL can record in the store how long it has seen no
+ * renewal (the {@link #silence}). The next client continues from that record, and no period is
+ * counted twice.
  *
- * <p>This class does no I/O and does not know whether a sighting is outdated. The backend must
- * therefore end a session, or note its silence, with a write that fails if the session has been
- * renewed since. {@code spec/LeaseExpiry.tla} models the rule. Thread-safe.
+ * <p>This class does no I/O and cannot know whether a read is outdated. The backend must therefore
+ * end a session, or record its silence, with a write that fails if the session has been renewed
+ * since the read. {@code spec/LeaseExpiry.tla} models the rule. This class is thread-safe.
  *
  * @param <K> identifies a session
  */
@@ -32,15 +33,16 @@ public final class ExpiryRule<K> {
   private final Map<K, Observation> observations = new HashMap<>();
 
   /**
-   * What a read has shown of a session.
+   * The state of a session as one read showed it.
    *
    * @param renewal identifies the latest renewal, and must differ from all earlier renewals
    * @param ttl the session's time to live
-   * @param notedSilence the silence that earlier clients have noted for this renewal
+   * @param notedSilence how long earlier clients have seen this renewal unchanged, as recorded in
+   *     the store
    */
   public record Sighting(Object renewal, Duration ttl, Duration notedSilence) {}
 
-  /** What follows from all sightings of a session. */
+  /** The conclusion from all sightings of a session. */
   public enum Verdict {
     /** The latest renewal has been seen for less than a TTL. */
     UNDECIDED,
@@ -50,20 +52,22 @@ public final class ExpiryRule<K> {
     DEAD
   }
 
-  /** The renewal happened at {@code sinceNanos} or earlier. */
+  /** A renewal that is known to have happened at {@code sinceNanos} or earlier. */
   private record Observation(Object renewal, Duration ttl, long sinceNanos) {}
 
   public ExpiryRule(Ticker ticker) {
     this.ticker = ticker;
   }
 
-  /** Takes a sighting. Call this after the answer to the read has arrived. */
+  /**
+   * Records a sighting and returns the verdict. Call this after the answer to the read has arrived.
+   */
   public synchronized Verdict observe(K session, Sighting sighting) {
     long nowNanos = ticker.read();
     long sinceNanos = nowNanos - sighting.notedSilence().toNanos();
     Observation previous = observations.get(session);
     boolean renewed = previous != null && !previous.renewal().equals(sighting.renewal());
-    // A note may cover the same period as this client's own observation, so the two are not added.
+    // The recorded silence may overlap this client's own observation, so the two are not added.
     if (previous != null && !renewed && previous.sinceNanos() - sinceNanos < 0) {
       sinceNanos = previous.sinceNanos();
     }
@@ -81,7 +85,8 @@ public final class ExpiryRule<K> {
   }
 
   /**
-   * Returns the time after which another sighting can show a session to be dead, if it is known.
+   * Returns how long it takes until another sighting can show that a session is dead, or empty for
+   * an unknown session.
    */
   public synchronized Optional<Duration> remaining(K session) {
     return Optional.ofNullable(observations.get(session))

@@ -33,7 +33,9 @@ public final class SettingText {
   private static final Pattern QUOTED =
       Pattern.compile("^[\"'\\p{Pi}\\p{Pf}„]|[\"'\\p{Pi}\\p{Pf}]$");
 
-  /** A replacement character, or the bytes of a UTF-8 sequence as Latin-1 or Windows-1252. */
+  /**
+   * Matches a replacement character, or UTF-8 bytes that were decoded as Latin-1 or Windows-1252.
+   */
   private static final Pattern MISDECODED =
       Pattern.compile("\uFFFD|[Â-ÅÐÑâ][\u0080-\u00BF€‚ƒ„…†‡ˆ‰Š‹ŒŽ‘’“”•–—˜™š›œžŸ]|^ï»¿");
 
@@ -59,7 +61,10 @@ public final class SettingText {
     }
   }
 
-  /** Also accepts a number without a unit, as Spring does. That means milliseconds, and warns. */
+  /**
+   * Like {@link #duration}, but also accepts a number without a unit, as Spring does. Such a number
+   * means milliseconds and causes a warning.
+   */
   public static Duration durationOrMillis(String setting, String text, Consumer<String> warnings) {
     String bare = strip(text);
     if (!NUMBER.matcher(bare).matches()) {
