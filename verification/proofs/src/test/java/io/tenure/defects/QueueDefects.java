@@ -179,7 +179,7 @@ final class QueueDefects {
           CoreDefect.of(
                   "REPEATED_ENQUEUE_NOT_WITHDRAWN",
                   "internal/queue/QueueEntry.java",
-                  "known == null || enqueuedLate",
+                  "known == null || enqueueMayArriveLate",
                   "known == null")
               .inContract("Orphans.anEntryWhoseEnqueueWasRepeatedIsWithdrawnAtItsRelease"),
           // Redisson 2714: an acquire continues although its caller has given up.
