@@ -43,12 +43,15 @@ final class Entries {
   private final Requests requests;
   private final Keys keys;
   private final long leaseId;
+  private final RemovalCheck removals;
 
   private final TransactionGroups groups;
   private final QueueHeads heads;
   private final Owners owners;
 
-  Entries(Requests requests, Connection connection, Keys keys, long leaseId) {
+  Entries(
+      Requests requests, Connection connection, Keys keys, long leaseId, RemovalCheck removals) {
+    this.removals = removals;
     this.requests = requests;
     this.keys = keys;
     this.leaseId = leaseId;
@@ -96,10 +99,7 @@ final class Entries {
    */
   private CompletableFuture<?> removeAll(List<KeyValue> found) {
     return CompletableFuture.allOf(
-        found.stream()
-            .map(
-                kv -> requests.txn("remove", Protocol.removal(kv.getKey(), kv.getCreateRevision())))
-            .toArray(CompletableFuture[]::new));
+        found.stream().map(kv -> remove("remove", kv)).toArray(CompletableFuture[]::new));
   }
 
   private CompletableFuture<TxnResponse> enqueue(
@@ -220,13 +220,25 @@ final class Entries {
   }
 
   CompletableFuture<Boolean> remove(Entry own) {
-    return groups
-        .send("remove " + own, own.queue(), Protocol.removal(keys.entry(own), own.order()))
-        .thenApply(TxnResponse::getSucceeded);
+    ByteString key = keys.entry(own);
+    return sendRemoval(own, key).thenApply(answer -> removals.record(key, answer));
+  }
+
+  private CompletableFuture<TxnResponse> sendRemoval(Entry own, ByteString key) {
+    return groups.send("remove " + own, own.queue(), Protocol.removal(key, own.order()));
+  }
+
+  private CompletableFuture<Boolean> remove(String what, KeyValue entry) {
+    return requests
+        .txn(what, Protocol.removal(entry.getKey(), entry.getCreateRevision()))
+        .thenApply(answer -> removals.record(entry.getKey(), answer));
   }
 
   CompletableFuture<Boolean> removeHead(Entry own) {
-    return heads.remove(own, Protocol.removal(keys.entry(own), own.order()), () -> remove(own));
+    ByteString key = keys.entry(own);
+    return heads
+        .remove(own, Protocol.removal(key, own.order()), () -> sendRemoval(own, key))
+        .thenApply(answer -> removals.record(key, answer));
   }
 
   CompletableFuture<Optional<QueueView>> readHead(Entry own, Entry predecessor) {
@@ -267,8 +279,7 @@ final class Entries {
                 owned.getKvsList().stream()
                     .filter(kv -> kv.getLease() == leaseId && isEntry(queue, kv, entryId))
                     .findFirst()
-                    .map(kv -> Protocol.removal(kv.getKey(), kv.getCreateRevision()))
-                    .map(txn -> requests.txn(what, txn).thenApply(TxnResponse::getSucceeded))
+                    .map(kv -> remove(what, kv))
                     .orElse(CompletableFuture.completedFuture(false)));
   }
 

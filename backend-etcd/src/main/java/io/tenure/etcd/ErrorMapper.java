@@ -27,6 +27,8 @@ final class ErrorMapper {
   private static final String NO_USER = "etcdserver: user name is empty";
   private static final String AUTHENTICATION_OFF = "etcdserver: authentication is not enabled";
   private static final String NO_SPACE = "etcdserver: mvcc: database space exceeded";
+  private static final String FUTURE_REVISION =
+      "etcdserver: mvcc: required revision is a future revision";
 
   /** gRPC's message if the request is too long; it is different for an answer. */
   private static final String REQUEST_TOO_LONG = "grpc: received message larger than max";
@@ -155,6 +157,12 @@ final class ErrorMapper {
   static boolean isNoSpace(StoreException error) {
     return error.getCause() != null
         && NO_SPACE.equals(Status.fromThrowable(error.getCause()).getDescription());
+  }
+
+  /** A read has asked for a revision that the server has not reached. */
+  static boolean isFutureRevision(StoreException error) {
+    return error.getCause() != null
+        && FUTURE_REVISION.equals(Status.fromThrowable(error.getCause()).getDescription());
   }
 
   /** The request was refused before anything else, because its token is expired or missing. */

@@ -41,6 +41,7 @@ final class EtcdSession implements StoreSession {
   private final long leaseId;
   private final Duration ttl;
   private final Proof proof;
+  private final RemovalCheck removalCheck;
   private final Queues queues;
   private final Entries entries;
   private final Cells cells;
@@ -76,7 +77,8 @@ final class EtcdSession implements StoreSession {
     this.siblings = store.sessions();
     this.proof = new Proof(requests, keys, leaseId, ttl, openedInTerm);
     this.queues = new Queues(requests, keys);
-    this.entries = new Entries(requests, connection, keys, leaseId);
+    this.removalCheck = new RemovalCheck(requests, regressionDetector);
+    this.entries = new Entries(requests, connection, keys, leaseId, removalCheck);
     this.cells = new Cells(requests, keys);
     this.entryWatches = entryWatches(store, false);
     this.ownEntryWatches = entryWatches(store, true);
@@ -113,7 +115,13 @@ final class EtcdSession implements StoreSession {
   @Override
   public CompletionStage<Duration> heartbeat() {
     closure.ifPresent(ClosureDetector::open);
-    return request(proof::heartbeat);
+    return request(
+        () -> {
+          CompletableFuture<Duration> validity = proof.heartbeat();
+          // The renewal does not wait for the check, whose failure must not cost the session.
+          removalCheck.run().thenRun(this::endIfRegressed);
+          return validity;
+        });
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.tenure.etcd;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.api.TxnResponse;
 import io.tenure.etcd.ErrorMapper.Effect;
 import io.tenure.spi.Entry;
 import io.tenure.spi.QueueView;
@@ -50,8 +51,8 @@ final class QueueHeads {
    * @param removal the transaction that does it
    * @param plain removes it without a record, for which etcd may have no space
    */
-  CompletableFuture<Boolean> remove(
-      Entry own, TxnRequest removal, Supplier<CompletableFuture<Boolean>> plain) {
+  CompletableFuture<TxnResponse> remove(
+      Entry own, TxnRequest removal, Supplier<CompletableFuture<TxnResponse>> plain) {
     if (!isInLongQueue(own)) {
       return plain.get();
     }
@@ -70,7 +71,7 @@ final class QueueHeads {
               if (answer.getSucceeded()) {
                 removed.applied(text);
               }
-              return answer.getSucceeded();
+              return answer;
             })
         .exceptionallyCompose(
             error ->

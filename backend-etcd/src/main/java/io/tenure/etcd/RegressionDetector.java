@@ -130,6 +130,23 @@ final class RegressionDetector {
     }
   }
 
+  /** Processes the loss of a write at a revision, as found by a read that was sent at the mark. */
+  void lostWrite(Mark sentAt, long written, ResponseHeader header) {
+    lock.lock();
+    try {
+      if (sentAt.life == life) {
+        change =
+            "etcd went back in time, to before revision %d: it was restored from an older state"
+                .formatted(written);
+        reported = false;
+        life++;
+        revision = header.getRevision();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Returns the failure to report if the store has lost history since an earlier state. */
   Optional<StoreException> regressionSince(Mark since) {
     lock.lock();

@@ -12,6 +12,7 @@ import io.tenure.LossReason;
 import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.StoreConnection;
+import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
 import io.tenure.testkit.Eventually;
@@ -21,6 +22,7 @@ import io.tenure.testkit.server.NeedsStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -107,6 +109,41 @@ class RestoreTest {
     write();
     files.replaceBy(copy);
     assertRegressed(lease, "went back in time");
+  }
+
+  /** The newest release is checked, but the entry that comes back was released earlier. */
+  @Test
+  void lostReleasesAreDetectedAfterACompactionAndAlthoughTheRevisionHasCaughtUp() throws Exception {
+    try (StoreConnection backend =
+        EtcdBackend.connect(files.server().url()).open(StoreTest.spec(TTL, StoreTest.TIMEOUT))) {
+      StoreSession session = Eventually.answer(backend.openSession());
+      Enqueued held = Eventually.answer(session.enqueue(StoreTest.queue(), StoreTest.entry()));
+      enqueueAndRemove(session);
+      try (Etcd etcd = Etcd.at(files.server())) {
+        etcd.compact();
+      }
+      Eventually.answer(session.heartbeat());
+      Path copy = files.copy();
+      Eventually.eventually(() -> Eventually.answer(session.heartbeat()));
+      Eventually.answer(session.remove(held.self()));
+      enqueueAndRemove(session);
+      Eventually.answer(session.heartbeat());
+
+      files.replaceBy(copy);
+      write();
+
+      CompletableFuture<StoreException> ended = session.ended().toCompletableFuture();
+      Eventually.until(
+          "a heartbeat ends the session",
+          () -> Eventually.answer(session.heartbeat().handle((validity, error) -> ended.isDone())));
+      assertThat(ended.join().outcome()).isEqualTo(Outcome.STORE_REGRESSED);
+      assertThat(ended.join()).hasMessageContaining("to before revision");
+    }
+  }
+
+  private static void enqueueAndRemove(StoreSession session) {
+    Enqueued own = Eventually.answer(session.enqueue(StoreTest.queue(), StoreTest.entry()));
+    Eventually.answer(session.remove(own.self()));
   }
 
   @Test

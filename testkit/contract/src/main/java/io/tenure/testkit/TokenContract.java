@@ -223,7 +223,10 @@ abstract class TokenContract extends ContractGroup {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Returns a lease that was released, after which a backup has brought its entry back. */
+  /**
+   * Returns a lease that was released, after which a backup has brought its entry back. The owner
+   * is cut off until the writes of other clients hide that the store's revision has gone back.
+   */
   private Lease releasedAndRestored(TestClient owner) throws InterruptedException {
     Lease lease = owner.lock("x").acquire();
     Runnable backup = backUpStore();
@@ -236,7 +239,10 @@ abstract class TokenContract extends ContractGroup {
                     owner.events().all(CoordinationEvent.Renewed.class).size() >= renewals + 2
                         || owner.client().health().session().isEmpty())
                 .isTrue());
+    owner.cutOff();
     restoreStore(backup);
+    writeUntilTheStoreHasCaughtUp();
+    owner.heal();
     return lease;
   }
 
@@ -245,7 +251,6 @@ abstract class TokenContract extends ContractGroup {
   void aReleasedEntryThatComesBackIsNotAdoptedWithItsOldToken() throws InterruptedException {
     TestClient a = clients.joinShortLived("a", settings -> settings.leaseTtl(patientTtl()));
     Lease released = releasedAndRestored(a);
-    writeUntilTheStoreHasCaughtUp();
 
     assertThat(answer(a.lock("x").acquireAsync()).token()).isNotEqualTo(released.token());
   }
@@ -255,7 +260,6 @@ abstract class TokenContract extends ContractGroup {
   @Tag("full")
   void aReleasedEntryThatComesBackBlocksItsNameNoLongerThanACrash() throws InterruptedException {
     releasedAndRestored(clients.joinShortLived("a", settings -> settings.leaseTtl(patientTtl())));
-    writeUntilTheStoreHasCaughtUp();
     CompletableFuture<Lease> next = clients.join("b").lock("x").acquireAsync();
 
     eventually(
@@ -268,7 +272,6 @@ abstract class TokenContract extends ContractGroup {
     return fixture.ttl().multipliedBy(4);
   }
 
-  /** Other clients soon hide that the store's revision has gone back. */
   private void writeUntilTheStoreHasCaughtUp() throws InterruptedException {
     DistributedLock other = clients.join("other").lock("y");
     for (int i = 0; i < 5; i++) {
