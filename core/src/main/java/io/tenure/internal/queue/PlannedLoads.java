@@ -1,26 +1,78 @@
 package io.tenure.internal.queue;
 
+import io.tenure.internal.execution.Context;
+import io.tenure.spi.Scheduler;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How many shards this client has planned for each candidate, in all the tasks whose plan it makes.
  * Belongs to the lane.
+ *
+ * <p>A task's plan depends on the plans of the other tasks, so every task plans again after any
+ * plan has changed. These rounds end, because a task moves a shard only to a candidate with less
+ * load, which makes the loads more even each time.
  */
 public final class PlannedLoads {
-  private final Map<Object, Map<String, Integer>> byTask = new HashMap<>();
+  /**
+   * A replica joins or leaves its tasks one after the other. The pause lets it finish, so that no
+   * shard moves because of a half-finished change.
+   */
+  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Context context;
+  private final Map<Task, Map<String, Integer>> byTask = new LinkedHashMap<>();
+  private final Map<String, Integer> totals = new HashMap<>();
+  private Scheduler.@Nullable Cancellable nextRound;
+
+  /** A task whose plan this client makes. */
+  @FunctionalInterface
+  public interface Task {
+    /** Called in the lane after the plan of any task has changed. */
+    void planAgain();
+  }
+
+  PlannedLoads(Context context) {
+    this.context = context;
+  }
 
   /** Replaces the plan of a task: the number of shards of each candidate. */
-  public void put(Object task, Map<String, Integer> shards) {
-    byTask.put(task, shards);
+  public void put(Task task, Map<String, Integer> shards) {
+    Map<String, Integer> former = byTask.put(task, shards);
+    if (!shards.equals(former)) {
+      replaced(former == null ? Map.of() : former, shards);
+    }
   }
 
-  public void remove(Object task) {
-    byTask.remove(task);
+  /** Removes the plan of a task, if this client has made it. */
+  public void remove(Task task) {
+    Map<String, Integer> former = byTask.remove(task);
+    if (former != null) {
+      replaced(former, Map.of());
+    }
   }
 
-  /** Returns the number of a candidate's shards in all tasks. */
-  public int of(String candidate) {
-    return byTask.values().stream().mapToInt(plan -> plan.getOrDefault(candidate, 0)).sum();
+  /** Returns the number of a candidate's shards in all tasks but the given task. */
+  public int elsewhere(Task task, String candidate) {
+    return totals.getOrDefault(candidate, 0)
+        - byTask.getOrDefault(task, Map.of()).getOrDefault(candidate, 0);
+  }
+
+  private void replaced(Map<String, Integer> former, Map<String, Integer> next) {
+    former.forEach((candidate, count) -> totals.merge(candidate, -count, Integer::sum));
+    next.forEach((candidate, count) -> totals.merge(candidate, count, Integer::sum));
+    totals.values().removeIf(count -> count == 0);
+    if (nextRound != null) {
+      nextRound.cancel();
+    }
+    nextRound = byTask.isEmpty() ? null : context.after(PAUSE_NANOS, this::planAll);
+  }
+
+  private void planAll() {
+    List.copyOf(byTask.keySet()).forEach(Task::planAgain);
   }
 }

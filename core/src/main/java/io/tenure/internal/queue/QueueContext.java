@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class QueueContext extends SessionContext {
   public final QueueReader queueReader;
   public final LocalQueues localQueues = new LocalQueues(ticker);
-  public final PlannedLoads plannedLoads = new PlannedLoads();
+  public final PlannedLoads plannedLoads = new PlannedLoads(this);
   public final LeakDetector leaks = new LeakDetector(this);
 
   /** The names of the jobs that this client has scheduled. */

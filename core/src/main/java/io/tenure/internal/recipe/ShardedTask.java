@@ -7,6 +7,7 @@ import io.tenure.LeaderLatch;
 import io.tenure.SingletonTask;
 import io.tenure.internal.execution.Durations;
 import io.tenure.internal.execution.Identity;
+import io.tenure.internal.queue.PlannedLoads;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.queue.QueueObserver;
 import java.time.Duration;
@@ -56,6 +57,9 @@ public final class ShardedTask implements SingletonTask {
   private ShardTable latest;
   private List<Candidate> seen = List.of();
   private boolean closed;
+
+  /** Stands for this task in the plans of the client. */
+  private final PlannedLoads.Task planner = () -> changed(seen);
 
   /** The shards that the newest table gives to this member. */
   private Set<Integer> assigned = Set.of();
@@ -139,12 +143,13 @@ public final class ShardedTask implements SingletonTask {
             .flatMap(text -> ShardTable.decode(text, shards));
     latest = published.orElse(latest);
     long own = member.revision().getAsLong();
-    context.plannedLoads.remove(this);
     if (members.get(0).token().revision() == own) {
       ShardTable next = plan(members);
       if (!published.equals(Optional.of(next))) {
         member.updateMetadata(metadata(next.encode()));
       }
+    } else {
+      context.plannedLoads.remove(planner);
     }
     published.ifPresent(table -> follow(table.ownedBy(own)));
   }
@@ -155,16 +160,16 @@ public final class ShardedTask implements SingletonTask {
     ShardTable next =
         latest.balanced(
             List.copyOf(ids.keySet()),
-            revision -> context.plannedLoads.of(requireNonNull(ids.get(revision))));
+            revision -> context.plannedLoads.elsewhere(planner, requireNonNull(ids.get(revision))));
     Map<String, Integer> loads = new HashMap<>();
     next.owners().forEach(owner -> loads.merge(requireNonNull(ids.get(owner)), 1, Integer::sum));
-    context.plannedLoads.put(this, loads);
+    context.plannedLoads.put(planner, loads);
     return next;
   }
 
   /** Gives up all shards, and the planning. */
   private void standAside() {
-    context.plannedLoads.remove(this);
+    context.plannedLoads.remove(planner);
     follow(Set.of());
   }
 

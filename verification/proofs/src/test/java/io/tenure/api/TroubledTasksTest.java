@@ -10,7 +10,10 @@ import io.tenure.testkit.Eventually;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -97,10 +100,31 @@ final class TroubledTasksTest {
           () ->
               assertThat(all.stream().mapToLong(TroubledTasksTest::shardsOf).sum()).isEqualTo(30));
     }
-    eventually(
-        () ->
-            assertThat(all)
-                .allSatisfy(replica -> assertThat(shardsOf(replica)).isBetween(9L, 11L)));
+    eventually(() -> assertThat(all).map(TroubledTasksTest::shardsOf).containsOnly(10L));
+  }
+
+  @Test
+  void theRemaindersAreSpreadAgainWhenOtherTasksEnd() {
+    List<CoordinationClient> both = List.of(client, replicas.join());
+    Map<String, List<SingletonTask>> tasks = new HashMap<>();
+    for (String name : List.of("a", "b", "c", "d")) {
+      for (CoordinationClient replica : both) {
+        SingletonTask task =
+            SingletonTask.startShards(replica.leaderLatch(name), 1, TroubledTasksTest::idle);
+        tasks.computeIfAbsent(name + "/1/0", shard -> new ArrayList<>()).add(task);
+        // The first replica plans all tasks.
+        eventually(() -> assertThat(client.election(name + "/1").queue()).isNotEmpty());
+      }
+    }
+    eventually(() -> assertThat(both).map(TroubledTasksTest::shardsOf).containsOnly(2L));
+
+    both.get(1).leases().stream()
+        .map(Lease::name)
+        .filter(tasks::containsKey)
+        .toList()
+        .forEach(shard -> tasks.get(shard).forEach(SingletonTask::close));
+
+    eventually(() -> assertThat(both).map(TroubledTasksTest::shardsOf).containsOnly(1L));
   }
 
   @Test
