@@ -3,8 +3,8 @@ package io.tenure.spi;
 /**
  * Describes a store and how to connect to it. Each client opens its own {@link StoreConnection}.
  *
- * <p>It has no open resources, does no I/O and is not closed. Any number of clients may use one.
- * Thread-safe.
+ * <p>A backend holds no open resources, does no I/O and need not be closed. It is thread-safe, and
+ * any number of clients may share it.
  */
 public interface Backend {
   /**
@@ -18,8 +18,8 @@ public interface Backend {
    * Opens the connection of one client. Does no blocking I/O: if the store is down, the first
    * request fails.
    *
-   * @param spec what the client asks for
-   * @return a new one, which the client closes
+   * @param spec the client's settings
+   * @return a new connection, which the client closes
    * @throws IllegalArgumentException if the store's settings contradict {@code spec}; the message
    *     explains why
    */

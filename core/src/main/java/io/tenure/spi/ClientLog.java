@@ -10,18 +10,22 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.NOPLoggerFactory;
 
 /**
- * The log of the library and its backends: SLF4J, but the caller never waits for the logger.
+ * The log of the library and its backends. It writes to SLF4J, but the caller never waits for the
+ * logger.
  *
  * <p>An appender may block, for example on a full disk, and must not delay renewals or the handling
- * of losses. So one daemon thread of the process writes all lines, in order. Up to 1,000 lines wait
- * for it. More are dropped, and their number is logged later. Arguments are formatted in that
- * thread.
+ * of losses. One daemon thread per process therefore formats and writes all lines, in order. Up to
+ * 1,000 lines are queued for that thread. Further lines are dropped, and their number is logged
+ * later.
  */
 public final class ClientLog {
   private static final int CAPACITY = 1_000;
   private static final long IDLE_MILLIS = 100;
 
-  /** Names the SLF4J provider, also one that was chosen to log nothing. */
+  /**
+   * The resource that names the SLF4J provider. It exists even if the application deliberately
+   * chose a provider that logs nothing.
+   */
   private static final String PROVIDER = "META-INF/services/org.slf4j.spi.SLF4JServiceProvider";
 
   private static final AtomicInteger dropped = new AtomicInteger();
@@ -65,19 +69,19 @@ public final class ClientLog {
   }
 
   /**
-   * Returns the log with a name that users know, wherever the class is that logs.
+   * Returns the log with a fixed name, which users can configure regardless of the class that logs.
    *
-   * @param name as in the logger's configuration: "io.tenure.LeakDetector"
-   * @return its log
+   * @param name the logger's name, such as "io.tenure.LeakDetector"
+   * @return the log
    */
   public static ClientLog of(String name) {
     return new ClientLog(LoggerFactory.getLogger(name));
   }
 
   /**
-   * Tells whether DEBUG is enabled, to avoid expensive arguments.
+   * Tells whether DEBUG is enabled, so that callers can skip computing expensive arguments.
    *
-   * @return true if they are
+   * @return true if DEBUG is enabled
    */
   public boolean isDebugEnabled() {
     return logger.isDebugEnabled();
@@ -87,7 +91,7 @@ public final class ClientLog {
    * Logs at DEBUG.
    *
    * @param format SLF4J's format
-   * @param arguments what to fill in; last a throwable, if there is one
+   * @param arguments the values for the placeholders, optionally followed by a throwable
    */
   public void debug(String format, Object... arguments) {
     if (logger.isDebugEnabled()) {
@@ -99,7 +103,7 @@ public final class ClientLog {
    * Logs at INFO.
    *
    * @param format SLF4J's format
-   * @param arguments what to fill in; last a throwable, if there is one
+   * @param arguments the values for the placeholders, optionally followed by a throwable
    */
   public void info(String format, Object... arguments) {
     if (logger.isInfoEnabled()) {
@@ -111,7 +115,7 @@ public final class ClientLog {
    * Logs at WARN.
    *
    * @param format SLF4J's format
-   * @param arguments what to fill in; last a throwable, if there is one
+   * @param arguments the values for the placeholders, optionally followed by a throwable
    */
   public void warn(String format, Object... arguments) {
     if (logger.isWarnEnabled()) {
@@ -123,7 +127,7 @@ public final class ClientLog {
    * Logs at ERROR.
    *
    * @param format SLF4J's format
-   * @param arguments what to fill in; last a throwable, if there is one
+   * @param arguments the values for the placeholders, optionally followed by a throwable
    */
   public void error(String format, Object... arguments) {
     if (logger.isErrorEnabled()) {
@@ -132,9 +136,9 @@ public final class ClientLog {
   }
 
   /**
-   * Runs code that may block while it writes, after all earlier lines.
+   * Runs code that writes output on the log thread, after all earlier lines. The code may block.
    *
-   * @param line what writes
+   * @param line the code that writes the line
    */
   public static void write(Runnable line) {
     if (waiting.incrementAndGet() > CAPACITY) {
@@ -149,7 +153,8 @@ public final class ClientLog {
     try {
       writer.execute(() -> writeNow(line));
     } catch (OutOfMemoryError e) {
-      // No thread can be started, and logging that would need one.
+      // The JVM cannot start a thread. Logging this failure would need a thread too, so only count
+      // the line as dropped.
       waiting.decrementAndGet();
       dropped.incrementAndGet();
     }
@@ -169,18 +174,19 @@ public final class ClientLog {
   }
 
   /**
-   * Waits until all earlier lines are written, with a timeout. An interrupt ends the waiting and
-   * stays in the thread's flag.
+   * Waits until all earlier lines are written, with a timeout. An interrupt ends the wait and
+   * leaves the thread's interrupt flag set.
    *
    * @param boundNanos how long to wait, in nanoseconds
-   * @return true if they are written
+   * @return true if all earlier lines were written
    */
   public static boolean flush(long boundNanos) {
     if (waiting.get() == 0) {
       return true;
     }
     CountDownLatch written = new CountDownLatch(1);
-    // Ignores the limit, since this thread waits for it.
+    // The marker bypasses the capacity limit, because this thread waits for it and it must not be
+    // dropped.
     waiting.incrementAndGet();
     enqueue(written::countDown);
     try {

@@ -8,7 +8,8 @@ import java.time.Duration;
  * @param candidate the client's identity, for the store's own logs and session names
  * @param ttl the time to live that the client asks for; the store may round or negotiate it
  * @param renewEvery the longest pause between two heartbeats
- * @param safetyMargin what the client subtracts from each validity, in addition to 0.5 % for drift
+ * @param safetyMargin the time that the client subtracts from the validity of each heartbeat, in
+ *     addition to 0.5 % for clock drift
  * @param requestTimeout the time after which an unanswered request counts as unknown
  */
 public record ClientSpec(
@@ -17,15 +18,18 @@ public record ClientSpec(
     Duration renewEvery,
     Duration safetyMargin,
     Duration requestTimeout) {
-  /** Two heartbeats may be lost in the first half of a session's life. */
-  private static final int RENEWALS = 6;
+  /**
+   * With six renewals per TTL, a session survives two lost heartbeats within the first half of its
+   * TTL.
+   */
+  private static final int RENEWALS_PER_TTL = 6;
 
-  private static final int LARGEST_PART = 3;
+  private static final int LIMIT_DIVISOR = 3;
 
   /**
-   * Derives the timing of a session from the TTL that the store granted. If it is shorter than
-   * requested, heartbeats come at least every sixth of it, and safety margin and request timeout
-   * are at most a third of it.
+   * Derives the timing of a session from the TTL that the store granted. If the granted TTL is
+   * shorter than requested, heartbeats are sent at least six times per TTL, and the safety margin
+   * and the request timeout are each limited to a third of the TTL.
    *
    * @param granted the session's time to live
    * @return these settings with {@code granted} as TTL
@@ -34,11 +38,11 @@ public record ClientSpec(
     if (granted.compareTo(ttl) >= 0) {
       return new ClientSpec(candidate, granted, renewEvery, safetyMargin, requestTimeout);
     }
-    Duration largest = granted.dividedBy(LARGEST_PART);
+    Duration largest = granted.dividedBy(LIMIT_DIVISOR);
     return new ClientSpec(
         candidate,
         granted,
-        min(renewEvery, granted.dividedBy(RENEWALS)),
+        min(renewEvery, granted.dividedBy(RENEWALS_PER_TTL)),
         min(safetyMargin, largest),
         min(requestTimeout, largest));
   }

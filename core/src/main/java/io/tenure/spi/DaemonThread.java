@@ -5,11 +5,12 @@ public final class DaemonThread {
   private DaemonThread() {}
 
   /**
-   * Creates a thread that inherits nothing from its creator, which may be serving a request: it has
-   * no {@link InheritableThreadLocal}s, and the library's class loader as context class loader.
+   * Creates a thread that inherits nothing from its creator, because the creator may be serving an
+   * application request. The thread has no {@link InheritableThreadLocal}s, and its context class
+   * loader is the library's class loader.
    *
    * @param name the thread's name
-   * @param task what it runs
+   * @param task the code that the thread runs
    * @return a thread that is not started yet
    */
   public static Thread of(String name, Runnable task) {

@@ -1,9 +1,11 @@
 package io.tenure.spi;
 
-/** How much of each entry a view shows. */
+/** How much information about each entry a {@link QueueView} includes. */
 public enum Detail {
-  /** Identity and order. */
+  /** The view includes only the identity and the order of each entry. */
   NAMES,
-  /** Also payload and revision, which costs some stores a second round trip. */
+  /**
+   * The view also includes payloads and revisions, which costs a second round trip on some stores.
+   */
   PAYLOADS
 }

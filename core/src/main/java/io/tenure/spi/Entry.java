@@ -3,17 +3,17 @@ package io.tenure.spi;
 import java.util.Optional;
 
 /**
- * An entry of a queue.
+ * A contender's place in the queue of a lock or an election.
  *
  * @param queue the queue
- * @param id the contender's name for it; see {@link EntrySpec}
+ * @param id the id that the contender chose for the entry; see {@link EntrySpec}
  * @param kind its kind; see {@link EntrySpec}
- * @param order its position: of two entries of one view, the one with the smaller order is ahead
- * @param revision the store's revision of its creation; 0 if the view does not include it, which it
- *     always does for the client's own entry
- * @param locator the backend's own reference to it, if it needs more than the other fields; opaque
- *     to others
- * @param payload what its owner wrote, if the view includes it
+ * @param order the entry's position; within one view, an entry with a smaller order is ahead
+ * @param revision the store's revision at which the entry was created, or 0 if the view does not
+ *     include it. The client's own entry always has its revision
+ * @param locator the backend's own reference to the entry, in case the other fields are not enough;
+ *     all other code treats it as opaque
+ * @param payload the data that the entry's owner wrote, if the view includes it
  */
 public record Entry(
     QueueName queue,

@@ -1,32 +1,34 @@
 package io.tenure.spi;
 
 /**
- * Gets the end of a watch on one entry.
+ * Receives the notifications of a watch on one entry.
  *
- * <p>Called on any threads, also from within the call that begins the watch. Must not block, and
- * ignores what arrives after the end.
+ * <p>The methods may be called on any thread, even from within the call that starts the watch. A
+ * listener must not block, and it ignores calls that arrive after the watch has ended.
  */
 public interface EntryListener {
-  /** The watch has ended: the entry is gone from its queue, for any reason. */
+  /** Reports that the entry is gone from its queue, for any reason. This ends the watch. */
   void deleted();
 
   /**
-   * The watch has ended, and the deletion may be missed: the core then reads the queue.
+   * Reports that the watch has broken and may have missed the deletion. The core then reads the
+   * queue.
    *
    * @param cause the reason, usually a {@link StoreException}
    */
   void failed(Throwable cause);
 
   /**
-   * An operator has revoked the entry, which still exists: its payload has the mark of {@link
-   * EntrySpec#revoke}.
+   * Reports that an operator has revoked the entry. The entry still exists, and its payload has the
+   * marker that {@link EntrySpec#revoke} adds.
    */
   default void revoked() {}
 
   /**
-   * An operator has a command for the entry's client: the payload has a {@linkplain EntrySpec#wake
-   * mark}. A backend may report the same mark repeatedly. If a backend never calls this, a job sees
-   * the command only before its next run.
+   * Reports that an operator has a command for the entry's client, which the operator signals with
+   * a {@linkplain EntrySpec#wake wake mark} in the payload. A backend may report the same mark
+   * repeatedly. If a backend never calls this method, a job sees the command only before its next
+   * run.
    *
    * @param mark the result of {@link EntrySpec#wakeMark}, which is not 0
    */

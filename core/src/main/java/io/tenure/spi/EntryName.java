@@ -5,14 +5,14 @@ import java.util.Optional;
 /**
  * The name of an entry in its queue, as stores keep it: {@code kind.id}.
  *
- * @param kind what the entry asks for
- * @param id its id
+ * @param kind the entry's kind; see {@link EntrySpec}
+ * @param id the entry's id
  */
 public record EntryName(String kind, String id) {
   /**
-   * Reads a name.
+   * Parses an entry's name.
    *
-   * @param text any text that stands in a queue
+   * @param text any name found in a queue
    * @return empty if no entry can have this name
    */
   public static Optional<EntryName> parse(String text) {

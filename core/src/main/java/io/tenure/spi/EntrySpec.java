@@ -10,12 +10,13 @@ import java.util.regex.Pattern;
 /**
  * An entry to be created in a queue.
  *
- * @param id 32 lower-case hexadecimal digits that no other session uses. The session's entries in
- *     other queues may have the same ones, and so may a later entry in this queue, once this one is
- *     gone and every request for it was answered: queue, id and revision identify an entry
- * @param kind which other holders the entry tolerates, as part of its name in the store: a
- *     lower-case letter, then lower-case letters or digits, 8 characters at most ("w" for
- *     exclusive)
+ * @param id 32 lower-case hexadecimal digits that no other session uses. The session may use the
+ *     same id in other queues. It may also reuse the id in this queue, once this entry is gone and
+ *     every request for it was answered. An entry is therefore identified by its queue, id and
+ *     revision together
+ * @param kind a code for which other holders the entry can share the lock with, such as "w" for
+ *     exclusive. The kind is part of the entry's name in the store. It consists of a lower-case
+ *     letter followed by lower-case letters or digits, and has at most 8 characters
  * @param payload the owner's identity, readable by anyone
  */
 public record EntrySpec(String id, String kind, byte[] payload) {
@@ -36,11 +37,11 @@ public record EntrySpec(String id, String kind, byte[] payload) {
   public EntrySpec {
     if (!isId(id)) {
       throw new IllegalArgumentException(
-          "an entry's id is 32 hexadecimal digits, not '" + id + "'");
+          "an entry's id must be 32 hexadecimal digits, not '" + id + "'");
     }
     if (!isKind(kind)) {
       throw new IllegalArgumentException(
-          "an entry's kind is 1 to 8 lower-case letters or digits, not '" + kind + "'");
+          "an entry's kind must be 1 to 8 lower-case letters or digits, not '" + kind + "'");
     }
     payload = requireNonNull(payload, "payload").clone();
   }
@@ -52,9 +53,10 @@ public record EntrySpec(String id, String kind, byte[] payload) {
   }
 
   /**
-   * Tells whether a text from the store is a valid id. Foreign keys in a queue are not entries.
+   * Tells whether a string from the store is a valid id. Backends use this check to ignore keys in
+   * a queue that Tenure did not create.
    *
-   * @param text anything
+   * @param text any string
    * @return true if it has an id's form
    */
   public static boolean isId(String text) {
@@ -70,7 +72,7 @@ public record EntrySpec(String id, String kind, byte[] payload) {
   /**
    * Tells whether a text from the store is a valid kind.
    *
-   * @param text anything
+   * @param text any string
    * @return true if it has a kind's form
    */
   public static boolean isKind(String text) {
@@ -88,8 +90,8 @@ public record EntrySpec(String id, String kind, byte[] payload) {
   }
 
   /**
-   * Marks a payload as revoked: its client then gives up the entry; see {@link
-   * EntryListener#revoked()}.
+   * Marks a payload as revoked. A client that sees the marker on its own entry gives up the entry;
+   * see {@link EntryListener#revoked()}.
    *
    * @param payload an entry's payload
    * @return the payload with the mark
@@ -104,7 +106,7 @@ public record EntrySpec(String id, String kind, byte[] payload) {
   }
 
   /**
-   * Tells whether a payload has the mark.
+   * Tells whether a payload has the marker that {@link #revoke} adds.
    *
    * @param payload an entry's payload
    * @return true if an operator has revoked the entry
@@ -118,7 +120,7 @@ public record EntrySpec(String id, String kind, byte[] payload) {
    * Marks a payload so that its client wakes up; see {@link EntryListener#woken}.
    *
    * @param payload an entry's payload
-   * @param mark a positive number that differs from the marks before it
+   * @param mark a positive number that differs from all earlier marks
    * @return the payload with this mark instead of an earlier mark. A revoked payload is unchanged
    */
   public static byte[] wake(byte[] payload, long mark) {

@@ -4,19 +4,23 @@ import io.tenure.Subscription;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
 /**
- * One listener's watch on an entry, as a backend returns it. The backend reports whatever it sees,
- * however often; the listener gets the revocation once, the end once, and neither after the end or
- * {@link #close}.
+ * One listener's watch on an entry, for a backend to return from its watch methods. The backend may
+ * report whatever it sees any number of times. This class passes the revocation and the end of the
+ * watch to the listener at most once each, and passes on nothing after the end or after {@link
+ * #close}.
  *
- * <p>Thread-safe. The listener is called on the reporting thread, which must not hold a lock. A
- * report that has begun may overlap with the end.
+ * <p>This class is thread-safe. The listener is called on the reporting thread, which must not hold
+ * a lock. A call to the listener that has already begun may overlap with the end of the watch.
  */
 public abstract class EntrySubscription implements EntryListener, Subscription {
   private static final int OPEN = 0;
   private static final int REVOKED = 1;
   private static final int OVER = 2;
 
-  /** Not an object for each, since every held lock has a watch. */
+  /**
+   * A field updater avoids one AtomicInteger per subscription, which matters because every held
+   * lock has a watch.
+   */
   private static final AtomicIntegerFieldUpdater<EntrySubscription> STATE =
       AtomicIntegerFieldUpdater.newUpdater(EntrySubscription.class, "state");
 
@@ -25,7 +29,7 @@ public abstract class EntrySubscription implements EntryListener, Subscription {
   private volatile long wakeMark;
 
   /**
-   * Creates an open one.
+   * Creates an open subscription.
    *
    * @param listener gets the reports
    */
@@ -33,7 +37,10 @@ public abstract class EntrySubscription implements EntryListener, Subscription {
     this.listener = listener;
   }
 
-  /** Lets the backend forget this watch. Called once, at its end, before the listener. */
+  /**
+   * Removes this watch from the backend. This method is called once, when the watch ends, before
+   * the listener is notified.
+   */
   protected abstract void unregister();
 
   @Override
@@ -89,7 +96,7 @@ public abstract class EntrySubscription implements EntryListener, Subscription {
   }
 
   /**
-   * Returns whether a revocation was reported, and the watch goes on.
+   * Returns whether a revocation was reported and the watch is still open.
    *
    * @return false after the end
    */

@@ -23,9 +23,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * Reads PEM files as OpenSSL and the stores' own tools write them, and as editors save them. Keys
- * may be in PKCS #8, PKCS #1 ({@code RSA PRIVATE KEY}) or SEC 1 ({@code EC PRIVATE KEY}), of which
- * the JDK reads only the first.
+ * Reads PEM files as OpenSSL and the stores' own tools write them, and as text editors save them.
+ * Keys may be in PKCS #8, PKCS #1 ({@code RSA PRIVATE KEY}) or SEC 1 ({@code EC PRIVATE KEY}),
+ * although the JDK itself reads only PKCS #8.
  */
 public final class PemFiles {
   private static final Pattern BLOCK =
@@ -48,7 +48,9 @@ public final class PemFiles {
       return label.endsWith("PRIVATE KEY");
     }
 
-    /** Older files say so in a header. */
+    /**
+     * PKCS #8 marks an encrypted key in the label, and the older formats mark it in a header line.
+     */
     boolean isEncrypted() {
       return label.startsWith(ENCRYPTED) || body.contains(ENCRYPTED);
     }
@@ -58,15 +60,15 @@ public final class PemFiles {
     }
   }
 
-  /** Steps that read files. */
+  /** An action that reads files and may throw checked exceptions. */
   private interface Reading<T> {
     T run() throws IOException, GeneralSecurityException;
   }
 
   /**
-   * Reads the authorities to trust.
+   * Reads the trusted CA certificates.
    *
-   * @param file a file with their certificates
+   * @param file a file with the CA certificates
    * @return a new key store in memory
    * @throws IllegalArgumentException if the file cannot be read or has no valid certificate
    */
@@ -86,7 +88,7 @@ public final class PemFiles {
    * Reads a certificate and its key.
    *
    * @param certificates a file with the certificate, followed by its chain
-   * @param key a file with the key, not encrypted; may be the same
+   * @param key a file with the unencrypted key, which may be the certificate file
    * @param password for the key in the key store
    * @return a new key store in memory
    * @throws IllegalArgumentException if a file cannot be read or has invalid content
@@ -104,7 +106,7 @@ public final class PemFiles {
   }
 
   /**
-   * Reads the authorities to trust for a TLS context.
+   * Reads the trusted CA certificates for a TLS context.
    *
    * @param file as for {@link #authorities}
    * @return an initialized factory
@@ -145,8 +147,8 @@ public final class PemFiles {
   /**
    * Creates a TLS context.
    *
-   * @param access names the files; without them, the authorities are those of the JVM, and the
-   *     client shows no certificate
+   * @param access names the PEM files. Without a CA file the context trusts the JVM's CA
+   *     certificates, and without a certificate file the client presents no certificate
    * @return a new context
    * @throws IllegalArgumentException if a file cannot be read or has invalid content
    */
@@ -197,7 +199,8 @@ public final class PemFiles {
 
   private static List<Block> blocks(Path file) throws IOException {
     byte[] bytes = Files.readAllBytes(file);
-    // PowerShell writes UTF-16 with a byte order mark. All that counts is ASCII.
+    // PowerShell writes UTF-16 with a byte order mark. Any other file can be read as Latin-1,
+    // because the PEM blocks are pure ASCII.
     boolean wide = bytes.length > 1 && (bytes[0] & 0xff) + (bytes[1] & 0xff) == 0xfe + 0xff;
     return BLOCK
         .matcher(new String(bytes, wide ? UTF_16 : ISO_8859_1))

@@ -13,8 +13,8 @@ public final class Printable {
    * Returns text as one line of bounded length.
    *
    * @param text any text
-   * @return the text {@linkplain #escape escaped}; of more than 1,000 characters the first ones and
-   *     the length
+   * @return the {@linkplain #escape escaped} text; a text of more than 1,000 characters is
+   *     truncated and followed by its length
    */
   public static String line(String text) {
     return text.length() <= MAX_LENGTH

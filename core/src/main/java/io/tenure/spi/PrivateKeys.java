@@ -12,8 +12,8 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Reads private keys. The JDK needs them in PKCS #8 (RFC 5208), which wraps the other forms: that
- * of RSA (RFC 8017) and that of elliptic curves (RFC 5915).
+ * Reads private keys. The JDK accepts only PKCS #8 (RFC 5208), so this class wraps RSA keys (RFC
+ * 8017) and elliptic curve keys (RFC 5915) in that format.
  */
 final class PrivateKeys {
   private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA", "RSASSA-PSS");
@@ -25,7 +25,7 @@ final class PrivateKeys {
   private static final int MAX_BYTE = 0xff;
   private static final byte[] VERSION_0 = HexFormat.of().parseHex("020100");
 
-  /** With its parameters, which are none. */
+  /** The DER encoding of the RSA algorithm identifier, followed by its NULL parameters. */
   private static final byte[] RSA = HexFormat.of().parseHex("06092a864886f70d0101010500");
 
   private static final byte[] ELLIPTIC = HexFormat.of().parseHex("06072a8648ce3d0201");
@@ -35,7 +35,7 @@ final class PrivateKeys {
   /**
    * Reads a key.
    *
-   * @param label what the PEM file calls it
+   * @param label the label of the PEM block, such as "RSA PRIVATE KEY"
    * @throws GeneralSecurityException if it is malformed or of an unknown kind
    */
   static PrivateKey read(String label, byte[] content) throws GeneralSecurityException {
@@ -53,7 +53,7 @@ final class PrivateKeys {
       try {
         return KeyFactory.getInstance(algorithm).generatePrivate(key);
       } catch (InvalidKeySpecException e) {
-        // The kind of a key is found by trying.
+        // The JDK cannot detect a key's algorithm, so try the next algorithm.
         unknown.addSuppressed(e);
       }
     }
@@ -64,16 +64,19 @@ final class PrivateKeys {
     return element(SEQUENCE, join(VERSION_0, element(SEQUENCE, algorithm), element(OCTETS, key)));
   }
 
-  /** Finds the curve, which PKCS #8 has beside the key. */
+  /**
+   * Extracts the curve from an elliptic curve key, because PKCS #8 stores the curve outside the
+   * key.
+   */
   private static byte[] curve(byte[] key) throws GeneralSecurityException {
     try {
       ByteBuffer left = ByteBuffer.wrap(key);
-      // The whole is a sequence, whose elements follow.
+      // Skip the tag and the length of the outer sequence, to get to its elements.
       left.get();
-      length(left);
+      readLength(left);
       while (left.hasRemaining()) {
         int tag = left.get() & 0xff;
-        byte[] content = new byte[length(left)];
+        byte[] content = new byte[readLength(left)];
         left.get(content);
         if (tag == CURVE) {
           return content;
@@ -85,8 +88,11 @@ final class PrivateKeys {
     throw new GeneralSecurityException("its key does not name its curve");
   }
 
-  /** A length of 128 or more is preceded by the number of its bytes, plus 128. */
-  private static int length(ByteBuffer left) {
+  /**
+   * Reads a DER length. A length of 128 or more begins with a byte that holds 128 plus the number
+   * of length bytes.
+   */
+  private static int readLength(ByteBuffer left) {
     long length = left.get() & 0xff;
     if (length > MAX_SHORT) {
       long bytes = length - MAX_SHORT - 1;
@@ -101,7 +107,7 @@ final class PrivateKeys {
     return (int) length;
   }
 
-  /** Keys are shorter than 64 KiB. */
+  /** Encodes a DER element. Two length bytes are enough, because keys are shorter than 64 KiB. */
   private static byte[] element(String tag, byte[] content) {
     int length = content.length;
     String form = length <= MAX_SHORT ? "%02x" : length <= MAX_BYTE ? "81%02x" : "82%04x";

@@ -4,8 +4,8 @@ package io.tenure.spi;
  * The name of a queue in the store. Its {@link #path()} consists of escaped segments that are
  * joined by slashes.
  *
- * <p>The core has escaped everything outside {@code A-Z a-z 0-9 _ -} as {@code %XX}, so a backend
- * can use the path as it is in any store's key.
+ * <p>The core has escaped every character outside {@code A-Z a-z 0-9 _ -} as {@code %XX}, so a
+ * backend can use the path unchanged in the keys of any store.
  *
  * @param directory the path without its last segment, which many queues share, for example {@code
  *     prod/billing/lock}; may be empty
@@ -36,7 +36,7 @@ public record QueueName(String directory, String name) {
     this(directoryOf(path), path.substring(path.lastIndexOf('/') + 1));
   }
 
-  /** A slash at the beginning is kept, which is then refused. */
+  /** Keeps a leading slash in the directory, so that the constructor rejects the path. */
   private static String directoryOf(String path) {
     int slash = path.lastIndexOf('/');
     return path.substring(0, slash == 0 ? 1 : Math.max(0, slash));
@@ -51,7 +51,10 @@ public record QueueName(String directory, String name) {
     return directory.isEmpty() ? name : directory + "/" + name;
   }
 
-  /** A loop, since every use of a lock checks its name, and a pattern takes ten times as long. */
+  /**
+   * Checks the path with a loop, because every use of a lock checks its name and a regular
+   * expression takes ten times as long.
+   */
   private static boolean isPath(String text) {
     boolean inSegment = false;
     for (int i = 0; i < text.length(); i++) {

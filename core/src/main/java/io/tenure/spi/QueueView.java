@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * A queue as it was at one version of the store.
  *
- * @param entries every entry, in order, without foreign keys
+ * @param entries every entry, in order; keys that Tenure did not create are left out
  * @param version the store's version of this view
  */
 public record QueueView(List<Entry> entries, long version) {

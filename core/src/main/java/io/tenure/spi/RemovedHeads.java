@@ -8,38 +8,44 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The entries that a session has removed from the heads of their queues, as a text for the store.
+ * Records the entries that a session has recently removed from the front (the head) of their
+ * queues, as a string that a backend can store.
  *
- * <p>If the predecessor of a waiting entry was at the head, nothing is ahead of the waiting entry
- * any more, since new entries only join at the end. So a backend may store this text with the
- * transaction that removes an entry. The next waiter then reads the text of its predecessor's
- * session and its own entry, and not the queue, which may be long. Thread-safe.
+ * <p>New entries only join at the end of a queue. If a waiter's predecessor was the head when it
+ * was removed, nothing is ahead of the waiter any more. A backend may therefore store this string
+ * in the transaction that removes an entry. The next waiter then reads only its own entry and the
+ * string of its predecessor's session, instead of the whole queue, which may be long. This class is
+ * thread-safe.
  */
 public final class RemovedHeads {
-  /** A waiter that comes later reads the queue. */
-  private static final int MOST = 4;
+  /**
+   * Only this many removals are remembered. A waiter whose predecessor has dropped out of the list
+   * reads the whole queue.
+   */
+  private static final int MAX_HEADS = 4;
 
-  private static final int LONGEST_PATH = 128;
+  private static final int MAX_PATH_LENGTH = 128;
 
   private volatile String newest = "";
 
-  /** Creates the list of a new session. */
+  /** Creates an empty record for a new session. */
   public RemovedHeads() {}
 
   /**
-   * Returns the text for a transaction.
+   * Returns the string to store with a transaction.
    *
    * @param removed the heads that the transaction removes
-   * @return these and the newest earlier ones, in ASCII; may be empty
+   * @return an ASCII string that lists these heads and the most recently removed earlier heads; may
+   *     be empty
    */
   public String with(Collection<Entry> removed) {
     return Stream.concat(
             removed.stream()
-                .filter(head -> head.queue().path().length() <= LONGEST_PATH)
+                .filter(head -> head.queue().path().length() <= MAX_PATH_LENGTH)
                 .map(RemovedHeads::text),
             Arrays.stream(newest.split(" ", -1)))
         .filter(text -> !text.isEmpty())
-        .limit(MOST)
+        .limit(MAX_HEADS)
         .collect(joining(" "));
   }
 
@@ -55,15 +61,19 @@ public final class RemovedHeads {
   /**
    * Tells whether an entry was removed from the head of its queue.
    *
-   * @param text the text that its session has stored
+   * @param text the string that the entry's session has stored
    * @param entry the entry
-   * @return false also if the text does not contain it any more
+   * @return true if the string lists the entry; false may also mean that the entry has dropped out
+   *     of the list
    */
   public static boolean contains(String text, Entry entry) {
     return List.of(text.split(" ", -1)).contains(text(entry));
   }
 
-  /** Entries of several queues may have the same order. */
+  /**
+   * The string includes the queue's name, because entries in different queues may have the same
+   * order.
+   */
   private static String text(Entry entry) {
     return entry.order() + "@" + entry.queue();
   }

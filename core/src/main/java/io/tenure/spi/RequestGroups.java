@@ -22,9 +22,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines concurrent requests into groups. A request is sent at once if at most one other is in
- * flight. Otherwise it waits, and is then sent together with all that wait: when the others are
- * answered or have timed out, or, if the groups overlap, when as many wait as are in flight.
+ * Batches concurrent requests into groups. A request is sent at once if at most one other request
+ * is in flight. Otherwise it waits, and all waiting requests are sent together when the requests in
+ * flight are answered or have timed out. If groups may overlap, the waiting requests are also sent
+ * as soon as there are as many of them as there are requests in flight.
  *
  * <p>A group has at most one request per queue, because a store may give all entries of a group the
  * same revision. Requests that do not fit into one group are sent in several, all at the same time.
@@ -33,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * fails only the request that caused it. If the outcome of a group is unknown, it is unknown for
  * each request.
  *
- * <p>Heartbeats and requests for sessions must not wait, so do not send them here. Thread-safe;
- * never blocks.
+ * <p>Heartbeats and requests that open or close sessions must not wait, so do not send them through
+ * this class. The class is thread-safe and never blocks.
  *
  * @param <Q> a request
  * @param <A> its answer
@@ -53,43 +54,59 @@ public final class RequestGroups<Q, A> {
   @GuardedBy("lock")
   private List<Request<Q, A>> waiting = new ArrayList<>();
 
-  /** What others wait for. */
+  /** The batches in flight that new requests have to wait for. */
   @GuardedBy("lock")
   private final Set<InFlight> inFlight = new HashSet<>();
 
-  /** How many requests these are. */
+  /** The total number of requests in {@link #inFlight}. */
   @GuardedBy("lock")
   private int inFlightCount;
 
-  /** The newest group that was answered in lockstep. */
+  /**
+   * In lockstep mode, the most recently answered group, which holds back the next group until
+   * enough requests are waiting.
+   */
   @GuardedBy("lock")
   private @Nullable Lingering lingering;
 
-  /** One timer at a time, since it wakes a thread. */
+  /** At most one timer runs at a time, because each timer wakes a thread. */
   @GuardedBy("lock")
-  private boolean timerRuns;
+  private boolean timerRunning;
 
-  /** The present limit. A store may allow less than the maximum, or its answer may be too long. */
+  /**
+   * The current limit on the size of a group. It shrinks after a failure, because a store may allow
+   * fewer requests than {@link #maxSize}, or its answer may be too long.
+   */
   @GuardedBy("lock")
   private int size;
 
   private record Request<Q, A>(QueueName queue, Q content, CompletableFuture<A> answer) {}
 
-  /** Requests that were sent together; {@code over} is done when others need not wait any more. */
+  /**
+   * A batch of requests that were sent together. The future {@code over} completes when later
+   * requests no longer have to wait for the batch.
+   */
   private record InFlight(int count, CompletableFuture<@Nullable Void> over) {}
 
-  /** See {@link #inLockstep}; {@code linger} runs a short task after that time. */
+  /**
+   * The settings of {@link #inLockstep}. The executor {@code linger} runs a short task after the
+   * linger time.
+   */
   record Lockstep<Q>(Function<Q, ?> kind, Executor linger) {}
 
-  /** An answered group, which is over as soon as so many requests wait. */
+  /**
+   * An answered group that stops holding back the next group as soon as {@code awaited} requests
+   * are waiting.
+   */
   private record Lingering(int awaited, CompletableFuture<@Nullable Void> over) {}
 
   /**
-   * Starts with no request in flight. Requests wait for the answer to others for 200 ms at most.
+   * Creates an instance in which a request waits at most 200 ms for the answers to earlier
+   * requests.
    *
    * @param maxSize the maximum number of requests in a group
-   * @param overlap whether several groups are in flight. They are smaller, which is better for a
-   *     store that takes long for each request inside a group
+   * @param overlap whether several groups may be in flight at once. Overlapping groups are smaller,
+   *     which suits a store that spends a long time on each request in a group
    * @param store sends a group as one request, and returns the answers in the same order. A {@link
    *     StoreException} applies to the whole group. Called on any thread; must not block
    */
@@ -99,14 +116,14 @@ public final class RequestGroups<Q, A> {
   }
 
   /**
-   * Starts with no request in flight.
+   * Creates an instance with a custom timer.
    *
    * @param maxSize the maximum number of requests in a group
-   * @param overlap whether several groups are in flight
+   * @param overlap whether several groups may be in flight at once
    * @param store sends a group as one request, and returns the answers in the same order. A {@link
    *     StoreException} applies to the whole group. Called on any thread; must not block
-   * @param groupTimeout runs a short task after a delay. Requests wait for the answer to others for
-   *     two such delays at most
+   * @param groupTimeout runs a short task after a delay. A request waits at most two such delays
+   *     for the answers to earlier requests
    */
   public RequestGroups(
       int maxSize,
@@ -131,17 +148,19 @@ public final class RequestGroups<Q, A> {
   }
 
   /**
-   * Creates groups for a store in which a transaction costs much more than a further request inside
-   * it. Only requests of one kind are sent together, that of the oldest. After their answer, the
-   * next group lingers until as many new requests have come. So busy callers fall into step and
-   * share each transaction; otherwise two halves of them would take turns.
+   * Creates an instance for a store in which a transaction costs much more than an additional
+   * request inside a transaction. A group contains only requests of the same kind as the oldest
+   * waiting request. After a group is answered, the next group lingers until as many new requests
+   * have arrived as were just answered. Busy callers thus fall into step and share each
+   * transaction. Without lingering, they would split into two halves that take turns.
    *
-   * <p>The answer to a single request delays nothing, unless others wait already. Requests wait for
-   * the answer to others for 200 ms for each kind at most.
+   * <p>The answer to a single request causes no lingering, unless other requests are already
+   * waiting. A request waits for earlier requests at most 200 ms per kind.
    *
    * @param maxSize the maximum number of requests in a group
    * @param kind returns equal values for requests that may be sent together; must not block
-   * @param linger how long to wait for new requests at most; less than a request takes
+   * @param linger the longest time to wait for new requests, which should be shorter than one
+   *     request takes
    * @param store sends a group, as for the constructors
    * @param <Q> a request
    * @param <A> its answer
@@ -156,7 +175,10 @@ public final class RequestGroups<Q, A> {
     return new RequestGroups<>(maxSize, false, store, after(GROUP_TIMEOUT), Optional.of(lockstep));
   }
 
-  /** On the timer's own thread: sending does not block. */
+  /**
+   * Returns an executor that runs delayed tasks on the timer's own thread, which is safe because
+   * sending does not block.
+   */
   private static Executor after(Duration delay) {
     return CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run);
   }
@@ -164,7 +186,7 @@ public final class RequestGroups<Q, A> {
   /**
    * Sends a request, at once or with the next group.
    *
-   * @param queue the queue that it changes
+   * @param queue the queue that the request changes
    * @param request what to send
    * @return its answer, or its failure
    */
@@ -205,7 +227,7 @@ public final class RequestGroups<Q, A> {
         startTimer();
         return;
       }
-      List<Request<Q, A>> taken = take();
+      List<Request<Q, A>> taken = takeWaiting();
       groups = groups(taken);
       sent = new InFlight(taken.size(), new CompletableFuture<>());
       inFlight.add(sent);
@@ -216,13 +238,16 @@ public final class RequestGroups<Q, A> {
     } finally {
       lock.unlock();
     }
-    sent.over().thenRun(() -> next(sent));
+    sent.over().thenRun(() -> finish(sent));
     groups.forEach(group -> send(group, sent.over()));
   }
 
-  /** Takes all requests that wait, or in lockstep those of the oldest one's kind. */
+  /**
+   * Removes and returns all waiting requests. In lockstep mode, it takes only the requests of the
+   * same kind as the oldest request.
+   */
   @GuardedBy("lock")
-  private List<Request<Q, A>> take() {
+  private List<Request<Q, A>> takeWaiting() {
     List<Request<Q, A>> all = waiting;
     waiting = new ArrayList<>();
     if (lockstep.isEmpty()) {
@@ -237,11 +262,14 @@ public final class RequestGroups<Q, A> {
     return taken;
   }
 
-  /** After the delay, requests do not wait any more for those that are in flight now. */
+  /**
+   * Starts the timer after which waiting requests stop waiting for the batches that are in flight
+   * now.
+   */
   @GuardedBy("lock")
   private void startTimer() {
-    if (!timerRuns) {
-      timerRuns = true;
+    if (!timerRunning) {
+      timerRunning = true;
       List<InFlight> awaited = List.copyOf(inFlight);
       groupTimeout.execute(() -> timeOut(awaited));
     }
@@ -250,7 +278,7 @@ public final class RequestGroups<Q, A> {
   private void timeOut(List<InFlight> awaited) {
     lock.lock();
     try {
-      timerRuns = false;
+      timerRunning = false;
     } finally {
       lock.unlock();
     }
@@ -258,7 +286,7 @@ public final class RequestGroups<Q, A> {
     sendWaiting();
   }
 
-  private void next(InFlight over) {
+  private void finish(InFlight over) {
     lock.lock();
     try {
       inFlight.remove(over);
@@ -289,7 +317,8 @@ public final class RequestGroups<Q, A> {
   }
 
   private void send(List<Request<Q, A>> group, CompletableFuture<@Nullable Void> over) {
-    // An exception thrown in a stage fails the group, like one that the store returns.
+    // The store is called inside a stage, so that an exception it throws fails the group in the
+    // same way as a failed future.
     CompletableFuture.completedFuture(group.stream().map(Request::content).toList())
         .thenCompose(store)
         .thenApply(answers -> answers.subList(0, group.size()))
@@ -307,7 +336,8 @@ public final class RequestGroups<Q, A> {
                   request.answer().completeExceptionally(error);
                 }
               }
-              // Afterwards, so that the requests that follow from these answers form one group.
+              // End the group only after completing the answers, so that the follow-up requests
+              // that they trigger form one group.
               if (lingers && !over.isDone()) {
                 lockstep.orElseThrow().linger().execute(() -> over.complete(null));
               } else {
@@ -316,7 +346,10 @@ public final class RequestGroups<Q, A> {
             });
   }
 
-  /** Begins to count the requests that follow from answers; false if that is of no use. */
+  /**
+   * Starts lingering for the follow-up requests that these answers will trigger. Returns false if
+   * only one request is expected, because lingering would then gain nothing.
+   */
   private boolean linger(int answers, CompletableFuture<@Nullable Void> over) {
     lock.lock();
     try {

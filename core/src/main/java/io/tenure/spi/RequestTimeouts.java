@@ -13,26 +13,30 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The timeout of a backend's requests, which is the same for all of them. Thread-safe.
+ * Applies one common timeout to all requests of a backend. This class is thread-safe.
  *
- * <p>There is one timer, for the oldest request. A timer for each would wake another thread twice
- * per request: to start it, and to cancel it. The timer is the JDK's for completable futures.
+ * <p>A single timer runs for the oldest request. A timer per request would wake another thread
+ * twice for each request, once to start the timer and once to cancel it. The timer is the one that
+ * the JDK uses for {@link CompletableFuture}.
  */
 public final class RequestTimeouts {
   private final Duration timeout;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** In the order of their deadlines. Answered ones are removed when they are the oldest. */
+  /**
+   * The requests in the order of their deadlines. An answered request is removed only when it
+   * reaches the front.
+   */
   @GuardedBy("lock")
   private final Queue<Sent> sent = new ArrayDeque<>();
 
   @GuardedBy("lock")
-  private boolean timerRuns;
+  private boolean timerRunning;
 
   private record Sent(CompletableFuture<?> answer, long atNanos) {}
 
   /**
-   * Creates the timeout; starts nothing.
+   * Creates an instance. No timer runs until the first request.
    *
    * @param timeout how long a request may take
    */
@@ -43,8 +47,8 @@ public final class RequestTimeouts {
   /**
    * Limits the time of a request that has just been sent.
    *
-   * @param answer fails with a {@link TimeoutException} if it is not done in time, on the timer's
-   *     thread
+   * @param answer the request's future. If it is not done in time, the timer's thread fails it with
+   *     a {@link TimeoutException}
    * @param <F> its type
    * @return the same future
    */
@@ -53,8 +57,8 @@ public final class RequestTimeouts {
     try {
       removeAnswered();
       sent.add(new Sent(answer, System.nanoTime()));
-      if (!timerRuns) {
-        timerRuns = true;
+      if (!timerRunning) {
+        timerRunning = true;
         startTimer(timeout.toNanos());
       }
     } finally {
@@ -81,11 +85,11 @@ public final class RequestTimeouts {
     lock.lock();
     try {
       long nowNanos = System.nanoTime();
-      timerRuns = false;
-      for (removeAnswered(); !sent.isEmpty() && !timerRuns; removeAnswered()) {
+      timerRunning = false;
+      for (removeAnswered(); !sent.isEmpty() && !timerRunning; removeAnswered()) {
         long leftNanos = timeout.toNanos() - (nowNanos - sent.element().atNanos);
         if (leftNanos > 0) {
-          timerRuns = true;
+          timerRunning = true;
           startTimer(leftNanos);
         } else {
           late.add(sent.remove().answer);

@@ -9,14 +9,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Delays, blocking waits and random numbers: together with the {@link Ticker}, what a test replaces
- * to run the real code with a virtual clock.
+ * Provides delays, blocking waits and random numbers. A test replaces the scheduler and the {@link
+ * Ticker} to run the real code with a virtual clock.
  */
 public interface Scheduler extends AutoCloseable {
   /**
    * Creates a scheduler for production.
    *
-   * @param thread the name of its one daemon thread, which lives only while tasks are scheduled
+   * @param thread the name of the scheduler's single daemon thread, which lives only while tasks
+   *     are scheduled
    * @return the scheduler
    */
   static Scheduler create(String thread) {
@@ -34,7 +35,8 @@ public interface Scheduler extends AutoCloseable {
   Cancellable schedule(Runnable task, long delayNanos);
 
   /**
-   * Waits for a future in the calling thread. Every blocking method of the core ends here.
+   * Waits for a future in the calling thread. Every blocking method of the core waits through the
+   * scheduler.
    *
    * @param future what to wait for
    * @param <T> its type
@@ -47,14 +49,15 @@ public interface Scheduler extends AutoCloseable {
   }
 
   /**
-   * Waits in the calling thread until a future is done, for a time at most. Unlike a task, such a
-   * wait times out even if the scheduler is closed, since its thread is the user's.
+   * Waits in the calling thread until a future is done or a timeout expires. Unlike a scheduled
+   * task, this timeout works even after the scheduler is closed, because it runs on the caller's
+   * thread.
    *
    * @param future what to wait for
-   * @param boundNanos the timeout, in nanoseconds; a future that is already done counts even if it
-   *     is zero
+   * @param boundNanos the timeout in nanoseconds; if the future is already done, the result is true
+   *     even for a timeout of zero
    * @return true if the future is done, however it ended
-   * @throws InterruptedException if the thread is interrupted before
+   * @throws InterruptedException if the thread is interrupted while it waits
    */
   default boolean await(CompletableFuture<?> future, long boundNanos) throws InterruptedException {
     try {
@@ -69,18 +72,18 @@ public interface Scheduler extends AutoCloseable {
   }
 
   /**
-   * Chooses where the client calls the user's executor and thread factory. They may block, so this
-   * is a separate thread.
+   * Chooses where the client calls the application's executor and thread factory. Those calls may
+   * block, so by default they run on a separate thread.
    *
-   * @param thread runs tasks in that thread, in order
-   * @return {@code thread}; a test in which nothing blocks may run them at once
+   * @param thread an executor that runs tasks on the separate thread, in order
+   * @return {@code thread} by default; a test in which nothing blocks may return a direct executor
    */
   default Executor userCode(Executor thread) {
     return thread;
   }
 
   /**
-   * Returns a number to spread retries with.
+   * Returns a random number for adding jitter to retries.
    *
    * @return at least 0, less than 1
    */

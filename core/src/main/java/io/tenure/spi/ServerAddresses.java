@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 /**
  * The servers in a store's address, as in {@code host-1,host-2:2379}.
  *
- * @param servers each a host and a port
- * @param tls whether to speak TLS with them
+ * @param servers the servers, each as {@code host:port}
+ * @param tls whether to connect with TLS
  */
 public record ServerAddresses(List<String> servers, boolean tls) {
   private static final Pattern SERVER =
@@ -26,23 +26,23 @@ public record ServerAddresses(List<String> servers, boolean tls) {
   }
 
   /**
-   * Reads an address: hosts, with or without ports, separated by commas. They may also be written
-   * as URLs; those with {@code https} ask for TLS.
+   * Parses a comma-separated list of hosts, with or without ports. A host may also be written as a
+   * URL, and {@code https} then enables TLS.
    *
    * @param address the address
-   * @param tls whether TLS is asked for elsewhere
-   * @param plainPort of servers without a port
-   * @param tlsPort the same with TLS
+   * @param tls whether another setting enables TLS
+   * @param plainPort the default port without TLS
+   * @param tlsPort the default port with TLS
    * @return the servers
-   * @throws IllegalArgumentException if the address has another form; the message does not repeat
-   *     it
+   * @throws IllegalArgumentException if the address has another form; the message does not quote
+   *     the address
    */
   public static ServerAddresses parse(String address, boolean tls, int plainPort, int tlsPort) {
     List<Matcher> all =
         Stream.of(address.split(",", -1)).map(server -> SERVER.matcher(server.strip())).toList();
     if (!all.stream().allMatch(ServerAddresses::isServer)) {
       throw new IllegalArgumentException(
-          "the servers must be host:port or host:port,host:port, an IPv6 address in brackets");
+          "the servers must be host:port or host:port,host:port, with an IPv6 address in brackets");
     }
     boolean secure = tls || all.stream().anyMatch(server -> server.group("tls") != null);
     if (secure

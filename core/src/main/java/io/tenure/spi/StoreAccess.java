@@ -5,16 +5,17 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a user has set for the clients of a store, besides its address. Everything is optional.
+ * The settings that a user has given for connecting to a store, other than its address. Every
+ * setting is optional.
  *
  * <p>Implementations must not print the password. Later versions may add methods.
  */
 public interface StoreAccess {
-  /** Nothing is set. */
+  /** An instance in which nothing is set. */
   StoreAccess NONE = new StoreAccess() {};
 
   /**
-   * Returns the path of all keys.
+   * Returns the root path under which Tenure stores all its keys.
    *
    * @return the path, or empty for the backend's default
    */
@@ -25,7 +26,8 @@ public interface StoreAccess {
   /**
    * Returns the user's name.
    *
-   * @return the name; without a password only if {@link StoreProvider#hasLoginInAddress} is true
+   * @return the name, which comes with a password unless {@link StoreProvider#hasLoginInAddress} is
+   *     true
    */
   default Optional<String> user() {
     return Optional.empty();
@@ -41,18 +43,18 @@ public interface StoreAccess {
   }
 
   /**
-   * Tells whether to speak TLS.
+   * Tells whether to connect with TLS.
    *
-   * @return false if only the address decides
+   * @return true to require TLS, or false to let the address decide
    */
   default boolean tls() {
     return false;
   }
 
   /**
-   * Returns the authorities to trust. See {@link PemFiles}.
+   * Returns the trusted CA certificates. See {@link PemFiles}.
    *
-   * @return a PEM file, or empty for those of the JVM
+   * @return a PEM file, or empty to trust the JVM's CA certificates
    */
   default Optional<Path> trust() {
     return Optional.empty();
@@ -61,7 +63,8 @@ public interface StoreAccess {
   /**
    * Returns the client certificate.
    *
-   * @return a PEM file with the certificate and its chain; only together with a key
+   * @return a PEM file with the certificate and its chain; it is present only if {@link #key} is
+   *     present
    */
   default Optional<Path> certificate() {
     return Optional.empty();
@@ -70,7 +73,7 @@ public interface StoreAccess {
   /**
    * Returns the key of the client certificate.
    *
-   * @return a PEM file, which may be that of the certificate
+   * @return a PEM file, which may be the same file as the certificate
    */
   default Optional<Path> key() {
     return Optional.empty();

@@ -14,13 +14,13 @@ public final class StoreAddress {
   private static final Pattern URI =
       Pattern.compile("(?<scheme>[A-Za-z][A-Za-z0-9+.-]*):(//)?(?<address>.*)", Pattern.DOTALL);
 
-  /** A user before the first host, or a parameter that looks like a secret. */
+  /** Matches a user name before the first host, or a parameter that looks like a secret. */
   private static final Pattern CREDENTIALS =
       Pattern.compile(
           "(?i)(.*//)?[^/?]*@.*|.*[?&](token|user|username|password|secret|auth)=.*",
           Pattern.DOTALL);
 
-  /** A password after the user, or as a parameter. */
+  /** Matches a password that follows the user name or is given as a parameter. */
   private static final Pattern PASSWORD =
       Pattern.compile(
           "(?i)[^/]*//[^/?:]*:[^/?]*@.*|.*[?&](token|\\w*password|secret|auth)=.*", Pattern.DOTALL);
@@ -37,7 +37,7 @@ public final class StoreAddress {
     Matcher parts = URI.matcher(this.text.replaceFirst("(?i)^jdbc:", ""));
     boolean complete = parts.matches();
     this.scheme = complete ? parts.group("scheme").toLowerCase(Locale.ROOT) : "";
-    // People also write a whole URI for each server.
+    // Some users repeat the scheme for each server, so strip the repetitions.
     this.address =
         complete ? parts.group("address").replaceAll("(?i),\\s*" + scheme + "://", ",") : "";
   }
@@ -46,11 +46,11 @@ public final class StoreAddress {
    * Reads a URI.
    *
    * @param setting the name of the setting, for messages
-   * @param text its value; blanks around it and the case of the scheme do not matter
-   * @param remedy what to do with credentials, for messages
+   * @param text the setting's value; surrounding whitespace and the case of the scheme are ignored
+   * @param remedy advice on where to put credentials instead, for the error message
    * @return the URI
-   * @throws IllegalArgumentException if it contains credentials. The name of a user is allowed if
-   *     the store {@linkplain StoreProvider#hasLoginInAddress has its login in the address}
+   * @throws IllegalArgumentException if the URI contains credentials. A user name is allowed if the
+   *     store {@linkplain StoreProvider#hasLoginInAddress has its login in the address}
    */
   public static StoreAddress parse(String setting, String text, String remedy) {
     StoreAddress parsed = parseConfidential(setting, text, remedy);
@@ -67,9 +67,10 @@ public final class StoreAddress {
    *
    * @param setting the name of the setting, for messages
    * @param text its value, as for {@link #parse}
-   * @param remedy what to do with credentials for other stores, for messages
+   * @param remedy advice on where to put credentials for other stores, for the error message
    * @return the URI
-   * @throws IllegalArgumentException if it contains credentials that the store does not read there
+   * @throws IllegalArgumentException if the URI contains credentials and the store does not take
+   *     its login from the address
    */
   public static StoreAddress parseConfidential(String setting, String text, String remedy) {
     StoreAddress parsed = new StoreAddress(setting, text);
@@ -89,9 +90,9 @@ public final class StoreAddress {
   }
 
   /**
-   * Returns the first part.
+   * Returns the URI's scheme.
    *
-   * @return in lower case; empty if there is none
+   * @return the scheme in lower case, or an empty string if there is none
    */
   public String scheme() {
     return scheme;
@@ -107,12 +108,12 @@ public final class StoreAddress {
   }
 
   /**
-   * Creates a backend. Reads the files that are set, and does no other I/O.
+   * Creates a backend. This method reads the files named in the settings, and does no other I/O.
    *
-   * @param access what else is set
+   * @param access the settings other than the address
    * @return the backend
-   * @throws IllegalArgumentException if there is no provider, or it refuses a setting; the message
-   *     names this setting, and its value as far as that contains no secret
+   * @throws IllegalArgumentException if there is no provider, or the provider refuses a setting;
+   *     the message names this setting and quotes its value with any secret hidden
    */
   public Backend connect(StoreAccess access) {
     StoreProvider store = provider().orElseThrow(() -> unknown(any -> true));
@@ -124,10 +125,10 @@ public final class StoreAddress {
   }
 
   /**
-   * Creates the exception for a URI of a store that cannot be used.
+   * Creates the exception for a URI whose scheme names no usable store.
    *
-   * @param usable selects the stores that can
-   * @return the exception to throw, which lists them
+   * @param usable selects the stores that can be used
+   * @return the exception to throw, which lists the schemes of the usable stores
    */
   public IllegalArgumentException unknown(Predicate<StoreProvider> usable) {
     return new IllegalArgumentException(
@@ -143,7 +144,7 @@ public final class StoreAddress {
         .map(ServiceLoader.Provider::get);
   }
 
-  /** The setting and its value, without what may be a secret. */
+  /** Returns the setting's name and its value, with anything that may be a secret hidden. */
   @Override
   public String toString() {
     // An "@" after a "?" may be inside the password or inside a parameter, so both sides are

@@ -9,21 +9,22 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * A store, as one client sees it: queues of session-bound entries, and versioned cells.
+ * One client's connection to a store. It provides queues, whose entries are bound to sessions, and
+ * versioned cells.
  *
- * <p>No method but {@link #close()} blocks. Stages and callbacks may come on any thread, the
- * caller's included, and the core never blocks that thread. Stages fail with a {@link
- * StoreException}. A connection sets a timeout on each of its requests; it does not retry a write
+ * <p>Only {@link #close()} may block. A backend may complete stages and run callbacks on any
+ * thread, including the caller's, and the core never blocks that thread. Stages fail with a {@link
+ * StoreException}. A connection sets a timeout on each of its requests, and does not retry a write
  * whose outcome is unknown.
  *
- * <p>It exists as long as its client and reconnects after every outage of the store.
+ * <p>A connection lives as long as its client, and reconnects after every outage of the store.
  */
 public interface StoreConnection extends AutoCloseable {
   /**
-   * Opens a session. The newest one serves new requests. Earlier ones may still be open, until they
-   * are closed or while leases need them.
+   * Opens a session. The core uses the newest session for new requests. Earlier sessions may stay
+   * open until the core closes them, for example while leases still need them.
    *
-   * @return the session; after a failure, anything left in the store expires within a TTL
+   * @return the session; if opening fails, anything left in the store expires within one TTL
    */
   CompletionStage<StoreSession> openSession();
 
@@ -31,22 +32,22 @@ public interface StoreConnection extends AutoCloseable {
    * Reads a queue. The view is linearizable: it contains every entry whose enqueue had been
    * answered before this call.
    *
-   * @param queue the queue; one that does not exist reads as empty
+   * @param queue the queue; a queue that does not exist reads as empty
    * @param detail how much of each entry to show
    * @return the view
    */
   CompletionStage<QueueView> read(QueueName queue, Detail detail);
 
   /**
-   * Follows a queue: the present view, then a view after each change. Views may skip states when
-   * changes are quick, but the last state is always shown.
+   * Watches a queue. The watch delivers the current view, and then a view after each change. It may
+   * skip intermediate states when changes are quick, but it always delivers the latest state.
    *
    * @param queue the queue
    * @param detail how much of each entry to show
-   * @param onView takes each view, one at a time
-   * @param onEnd called once if the watch ended without being closed; the core then starts a new
-   *     one
-   * @return closes the watch
+   * @param onView receives each view, one at a time
+   * @param onEnd called once if the watch ends without being closed; the core then starts a new
+   *     watch
+   * @return a subscription that closes the watch
    */
   Subscription watch(
       QueueName queue, Detail detail, Consumer<QueueView> onView, Consumer<Throwable> onEnd);
@@ -62,29 +63,31 @@ public interface StoreConnection extends AutoCloseable {
   /**
    * Writes cells atomically: all or none.
    *
-   * @param writes at least one, at most {@link Traits#maxWritesAtOnce()}, none of them ephemeral,
-   *     no key twice
-   * @return how it ended; never {@link WriteOutcome.HolderGone}
+   * @param writes between one and {@link Traits#maxWritesAtOnce()} mutations with distinct keys,
+   *     none of which is ephemeral
+   * @return the outcome, which is never {@link WriteOutcome.HolderGone}
    */
   CompletionStage<WriteOutcome> write(List<Mutation> writes);
 
   /**
-   * Returns how much one atomic write of several cells may contain.
+   * Returns the size limit for one atomic write of several cells.
    *
-   * @return the bytes of all new and expected values together, by default 256 KiB, and at least 64
-   *     KiB
+   * @return the limit in bytes for all new and expected values together; it is 256 KiB by default
+   *     and must be at least 64 KiB
    */
   default int maxBytesAtOnce() {
     return 256 * 1024;
   }
 
   /**
-   * Tells whether the last enqueue into a queue has found a session that seems to be dead, on a
-   * store where only clients that wait end sessions. A single attempt to acquire then waits to make
-   * sure: there may be no other clients. Does no I/O.
+   * Tells whether the last enqueue into a queue found a session that seems to be dead. This matters
+   * on stores where sessions do not expire on their own, and only waiting clients end them. On such
+   * a store, a single {@code tryAcquire} waits to find out whether the session is dead, because
+   * there may be no other client that would end it. This method does no I/O.
    *
    * @param queue the queue
-   * @return how long it may take until that session is ended; zero if there is none, as by default
+   * @return how long it may take until that session is ended, or zero (the default) if there is no
+   *     such session
    */
   default Duration pendingExpiry(QueueName queue) {
     return Duration.ZERO;
@@ -104,15 +107,15 @@ public interface StoreConnection extends AutoCloseable {
   /**
    * Lists the queues in a directory, for operators.
    *
-   * @param directory the path of the queues without their last segment: {@code prod/billing/lock}
-   * @return the last segments of all queues that have entries, in any order; may include foreign
-   *     keys
+   * @param directory the queues' path without the last segment, such as {@code prod/billing/lock}
+   * @return the last segments of all queues that have entries, in any order; the list may include
+   *     keys that Tenure did not create
    */
   CompletionStage<List<String>> queues(String directory);
 
   /**
-   * Replaces the payload of an entry of any session, or deletes the entry, for operators. Its
-   * position, revision and session stay the same.
+   * Replaces the payload of an entry of any session, or deletes the entry, on behalf of an
+   * operator. Replacing the payload keeps the entry's position, revision and session.
    *
    * @param entry the entry, as {@link #read} returned it
    * @param payload the new payload; empty to delete the entry
@@ -121,8 +124,9 @@ public interface StoreConnection extends AutoCloseable {
   CompletionStage<Boolean> change(Entry entry, Optional<byte[]> payload);
 
   /**
-   * Ends the remaining sessions and watches, and closes the connection's own resources; a store
-   * client of the application stays open. Idempotent, blocks for a bounded time, never throws.
+   * Ends the remaining sessions and watches, and closes the connection's own resources. A store
+   * client that the application owns stays open. This method is idempotent, blocks for a bounded
+   * time, and never throws.
    */
   @Override
   void close();

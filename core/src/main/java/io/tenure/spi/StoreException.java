@@ -13,19 +13,22 @@ public class StoreException extends RuntimeException {
 
   /** What is known about a request that failed. */
   public enum Outcome {
-    /** It was not applied, and a retry may succeed. */
+    /** The request was not applied, and a retry may succeed. */
     NOT_DONE,
-    /** It may have been applied, or may still be. */
+    /** The request may have been applied, or may still be applied later. */
     UNKNOWN,
-    /** It was not applied, because the session no longer exists in the store. */
+    /** The request was not applied, because the session no longer exists in the store. */
     SESSION_GONE,
     /**
-     * The store has lost history since the session was opened: it was restored from an older state,
-     * or replaced by another one. The session has ended; whether the request was applied is
-     * unknown. The message contains the evidence.
+     * The store has lost history since the session was opened, because it was restored from an
+     * older state or replaced. The session has ended, and it is unknown whether the request was
+     * applied. The exception's message contains the evidence.
      */
     STORE_REGRESSED,
-    /** It was not applied, and a retry will be refused too: permissions, form, size. */
+    /**
+     * The request was not applied, and a retry would be refused too, for example because of missing
+     * permissions or the request's form or size.
+     */
     REFUSED
   }
 
@@ -33,7 +36,8 @@ public class StoreException extends RuntimeException {
    * Creates an exception.
    *
    * @param outcome what is known about the request
-   * @param message what failed, in a sentence; the exception makes it {@link Printable}
+   * @param message what failed, in a sentence; the constructor escapes it with {@link
+   *     Printable#line}
    */
   public StoreException(Outcome outcome, String message) {
     super(Printable.line(message));
@@ -62,9 +66,10 @@ public class StoreException extends RuntimeException {
   }
 
   /**
-   * The store has answered, but other work there keeps what the request would change: {@link
-   * Outcome#NOT_DONE}. That is no outage, so the core repeats the request at once, and holds back
-   * no other. A backend reports it only after it has waited for a part of the request's timeout.
+   * Reports that the store answered, but other work in the store has locked the data that the
+   * request would change. The outcome is {@link Outcome#NOT_DONE}. This is not an outage, so the
+   * core retries the request at once and does not delay other requests. A backend reports this
+   * exception only after it has waited for part of the request timeout.
    */
   public static final class InUse extends StoreException {
     private static final long serialVersionUID = 1L;

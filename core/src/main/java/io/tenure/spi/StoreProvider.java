@@ -4,23 +4,26 @@ package io.tenure.spi;
  * Creates backends from the addresses that users write in settings, such as {@code
  * etcd://host:2379}.
  *
- * <p>{@link StoreAddress} finds it with {@link java.util.ServiceLoader}, so an implementation is a
- * public class with a public constructor without parameters, named in {@code
- * META-INF/services/io.tenure.spi.StoreProvider}. Thread-safe.
+ * <p>{@link StoreAddress} finds providers with {@link java.util.ServiceLoader}. An implementation
+ * must therefore be a public class with a public no-argument constructor, and must be listed in
+ * {@code META-INF/services/io.tenure.spi.StoreProvider}. It must be thread-safe.
  */
 public interface StoreProvider {
-  /** What a store asks of its clients. */
+  /** How clients authenticate to a store. */
   enum Login {
-    /** Nothing. */
+    /** The store needs no credentials. */
     NONE,
-    /** A user and a password, if it was set up so. */
+    /** The store takes a user name and a password, if authentication is enabled. */
     USER,
-    /** Only a secret, if it was set up so, which {@link StoreAccess#password} returns. */
+    /**
+     * The store takes only a secret token, if authentication is enabled. {@link
+     * StoreAccess#password} returns the token.
+     */
     TOKEN
   }
 
   /**
-   * Returns the first part of the store's URIs.
+   * Returns the scheme of the store's URIs.
    *
    * @return in lower case, such as {@code etcd}
    */
@@ -53,10 +56,11 @@ public interface StoreProvider {
   }
 
   /**
-   * Creates a backend. Reads the files that are set, and does no other I/O.
+   * Creates a backend. This method reads the files named in the settings, and does no other I/O.
    *
-   * @param address what follows {@code scheme://}, without blanks around it; may be empty
-   * @param access what else is set; only what {@link #login} asks for
+   * @param address the text after {@code scheme://}, without surrounding whitespace; may be empty
+   * @param access the settings other than the address; they include only the credentials that
+   *     {@link #login} asks for
    * @return the backend
    * @throws IllegalArgumentException if a setting is wrong; the message says what is allowed, and
    *     does not repeat the address, which may contain a secret

@@ -10,16 +10,16 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session in the store, which entries are bound to.
+ * A session in the store. Entries are bound to a session and end with it.
  *
- * <p>The entries of a session that was not renewed within its TTL are deleted: by the store or,
- * where the store's own session may go on, as on ZooKeeper, by the backend. The backend returns for
- * how long an answered request guarantees the session, and the core counts that from the moment
- * <em>before</em> it sent the request.
+ * <p>If a session is not renewed within its TTL, its entries are deleted. Usually the store deletes
+ * them. Where the store's own session can outlive the TTL, as on ZooKeeper, the backend deletes
+ * them. For each answered heartbeat, the backend returns how long the session is guaranteed to
+ * live. The core counts that time from the moment <em>before</em> it sent the request.
  */
 public interface StoreSession {
   /**
-   * Returns the store's name for this session.
+   * Returns the session's id in the store.
    *
    * @return never empty
    */
@@ -33,20 +33,21 @@ public interface StoreSession {
   Duration ttl();
 
   /**
-   * Returns for how long the opening of this session guarantees it: the store keeps its entries at
-   * least until the call of {@link StoreConnection#openSession()} plus this duration.
+   * Returns how long the session is guaranteed to live without a heartbeat. The store keeps the
+   * session's entries for at least this long, counted from the call of {@link
+   * StoreConnection#openSession()}.
    *
    * @return positive
    */
   Duration validityFromOpen();
 
   /**
-   * Renews the session and proves that it exists. May be called again while an earlier one is
-   * unanswered; the store need not answer in order.
+   * Renews the session and confirms that it exists. The core may call this method again while an
+   * earlier heartbeat is unanswered, and the store need not answer in order.
    *
-   * @return for how long this heartbeat guarantees the session: the store keeps its entries at
-   *     least until the call of {@code heartbeat()} plus this duration. It may differ from call to
-   *     call, and may be zero if the call proved nothing new
+   * @return how long the store is guaranteed to keep the session's entries, counted from the call
+   *     of {@code heartbeat()}. The duration may differ from call to call, and may be zero if this
+   *     heartbeat guarantees nothing new
    */
   CompletionStage<Duration> heartbeat();
 
@@ -64,23 +65,25 @@ public interface StoreSession {
   }
 
   /**
-   * Adds an entry at the end of a queue: one round trip and one quorum write. Idempotent on the
-   * entry's id within this session, so a request whose answer was lost is sent again.
+   * Adds an entry at the end of a queue, in one round trip and one quorum write. The operation must
+   * be idempotent on the entry's id within this session, because the core resends a request whose
+   * answer was lost.
    *
    * @param queue the queue, created if it does not exist
    * @param spec the entry
-   * @return the new entry, and those ahead of it
+   * @return the new entry and the entries ahead of it
    */
   CompletionStage<Enqueued> enqueue(QueueName queue, EntrySpec spec);
 
   /**
-   * Adds an entry at the end of each of several queues, all or none: one round trip and one quorum
-   * write. Idempotent like {@link #enqueue}. If only a part of the entries still exists when it is
-   * repeated, that part is removed. Then all are created again, or the request fails as not done.
+   * Adds an entry at the end of each of several queues atomically, in one round trip and one quorum
+   * write. The operation is idempotent like {@link #enqueue}. If a repeated request finds only some
+   * of the entries, it removes those entries. It then either creates all entries again or fails
+   * with {@link StoreException.Outcome#NOT_DONE}.
    *
-   * @param specs the entries by their queues, 2 to 16
+   * @param specs the entry for each of 2 to 16 queues
    * @return the answer for each queue, in the map's order. All new entries have the same revision.
-   *     By default the store refuses this
+   *     The default implementation refuses the request
    */
   default CompletionStage<List<Enqueued>> enqueueAll(Map<QueueName, EntrySpec> specs) {
     return CompletableFuture.failedFuture(
@@ -89,18 +92,19 @@ public interface StoreSession {
   }
 
   /**
-   * Removes an entry of this session: one round trip and one quorum write. No other entry is
-   * removed, not even a later one with the same id.
+   * Removes an entry of this session, in one round trip and one quorum write. No other entry is
+   * removed, not even a later entry with the same id.
    *
-   * @param own the entry, as {@link #enqueue} answered it
-   * @return completes when it is definitely gone: with false if the store reports that it was gone
-   *     already, which it need not do
+   * @param own the entry, as {@link #enqueue} returned it
+   * @return a stage that completes when the entry is definitely gone. The result is false if the
+   *     store reports that the entry was already gone, but a store need not report this
    */
   CompletionStage<Boolean> remove(Entry own);
 
   /**
-   * Removes an entry of this session like {@link #remove}. It has waited, and is at the head of its
-   * queue now. A backend may record that for the next waiter; see {@link RemovedHeads}.
+   * Removes an entry of this session, like {@link #remove}, in the case where the entry had to wait
+   * and is now first in its queue. A backend may record this fact for the next waiter; see {@link
+   * RemovedHeads}.
    *
    * @param own the entry
    * @return as for {@link #remove}
@@ -110,13 +114,15 @@ public interface StoreSession {
   }
 
   /**
-   * Finds and removes an entry of this session for which an enqueue was never answered, also if a
-   * repeated one was. After the answer, the store does not apply earlier requests for the entry,
-   * even if they arrive later. The core knows which entries these are, so {@link #remove} need not.
+   * Finds and removes an entry of this session for which an enqueue request was never answered,
+   * even if a retry of that request was answered. Once this method has completed, the store must
+   * not apply earlier requests for the entry, even if they arrive late. The core tracks which
+   * entries need this treatment, so {@link #remove} does not have to guard against late requests.
    *
    * @param queue the queue
    * @param entryId the entry's id
-   * @return true if it was there and is gone, false if it was not there; either is definite
+   * @return true if the entry existed and is now gone, or false if it did not exist; both results
+   *     are definite
    */
   CompletionStage<Boolean> withdraw(QueueName queue, String entryId);
 
@@ -131,41 +137,44 @@ public interface StoreSession {
   CompletionStage<@Nullable Void> update(Entry own, byte[] payload);
 
   /**
-   * Watches any entry until it is deleted. Costs the store no write, and reports no other entries.
+   * Watches an entry of any session until the entry is deleted. The watch causes no write to the
+   * store, and reports no other entries.
    *
    * @param entry the entry
    * @param fromVersion the version of the view that contained the entry; a later deletion is not
    *     missed
-   * @param listener gets the end of the watch, unless it was closed before
-   * @return closes the watch, without blocking
+   * @param listener is notified when the watch ends, unless the watch was closed first
+   * @return a subscription that closes the watch without blocking
    */
   Subscription watch(Entry entry, long fromVersion, EntryListener listener);
 
   /**
-   * Watches an entry of this session like any other, and also reports its revocation and its
-   * {@linkplain EntryListener#woken wake-ups}.
+   * Watches an entry of this session like {@link #watch}, and also reports the entry's revocation
+   * and its {@linkplain EntryListener#woken wake-ups}.
    *
    * @param own the entry
    * @param fromVersion as for {@link #watch}
-   * @param listener also gets the revocation, if there is one. By default it need not, and an
-   *     operator can only delete entries
-   * @return closes the watch, without blocking
+   * @param listener is also notified of a revocation. The default implementation need not report
+   *     revocations, in which case an operator can only delete entries
+   * @return a subscription that closes the watch without blocking
    */
   default Subscription watchOwn(Entry own, long fromVersion, EntryListener listener) {
     return watch(own, fromVersion, listener);
   }
 
   /**
-   * Reads a queue in which an entry of this session waits, after an entry ahead of it has departed.
+   * Reads a queue in which an entry of this session is waiting, after an entry ahead of it has left
+   * the queue.
    *
-   * <p>The view is that of any moment since one's own entry was enqueued. So it shows everything
-   * that is still ahead. It may lack entries that came later, and show some that have departed
-   * since.
+   * <p>The view may show the queue at any moment since {@code own} was enqueued, so it includes
+   * every entry that is still ahead. It may omit entries that arrived later, and it may include
+   * entries that have since left.
    *
    * @param own the entry
-   * @param predecessor the entry directly ahead of it in an earlier view, which may be gone
+   * @param predecessor the entry that was directly ahead of {@code own} in an earlier view, and may
+   *     now be gone
    * @param connection the connection of this session
-   * @return the view, by default a linearizable one of the whole queue
+   * @return the view; the default implementation reads the whole queue linearizably
    */
   default CompletionStage<QueueView> readAgain(
       Entry own, Entry predecessor, StoreConnection connection) {
@@ -177,14 +186,14 @@ public interface StoreSession {
    *
    * @param guard an entry of this session that must still exist for the write to be applied; empty
    *     for an unguarded write that only binds ephemeral cells to this session
-   * @param writes at least one, at most {@link Traits#maxWritesAtOnce()}, no key twice
-   * @return how it ended
+   * @param writes between one and {@link Traits#maxWritesAtOnce()} mutations with distinct keys
+   * @return the outcome
    */
   CompletionStage<WriteOutcome> write(Optional<Entry> guard, List<Mutation> writes);
 
   /**
-   * Ends the session with its watches, and deletes its entries and ephemeral cells, best effort:
-   * the rest is deleted when the TTL has passed. Idempotent.
+   * Ends the session and its watches, and makes a best effort to delete its entries and ephemeral
+   * cells. Anything that remains is deleted when the TTL has passed. This method is idempotent.
    *
    * @return completes when the store has confirmed it, or fails
    */

@@ -1,12 +1,12 @@
 package io.tenure.spi;
 
 /**
- * A monotonic clock, the only one that the core reads.
+ * A monotonic clock. The core computes all deadlines from this clock.
  *
- * <p>Only differences between readings have a meaning; they are compared by subtraction, so that an
- * overflow is harmless. On Linux the system's ticker stops while the machine is suspended: a
- * resumed process may treat a lease as held for too long, and then only the fencing token protects
- * the resource.
+ * <p>Only differences between readings are meaningful. Compare readings by subtraction, so that an
+ * overflow is harmless. On Linux the system's ticker stops while the machine is suspended. A
+ * resumed process may therefore treat a lease as held for too long, and then only the fencing token
+ * protects the resource.
  */
 @FunctionalInterface
 public interface Ticker {

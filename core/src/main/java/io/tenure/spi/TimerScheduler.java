@@ -17,7 +17,8 @@ final class TimerScheduler implements Scheduler {
 
   TimerScheduler(ThreadFactory threads) {
     timer = new ScheduledThreadPoolExecutor(1, threads);
-    // Timeouts of answered requests are cancelled, and would otherwise accumulate.
+    // The timeouts of answered requests are cancelled. Remove them from the queue at once, or they
+    // would accumulate.
     timer.setRemoveOnCancelPolicy(true);
     timer.setKeepAliveTime(IDLE_MILLIS, TimeUnit.MILLISECONDS);
     timer.allowCoreThreadTimeOut(true);
@@ -30,10 +31,10 @@ final class TimerScheduler implements Scheduler {
       Future<?> future = timer.schedule(() -> run(task), delayNanos, TimeUnit.NANOSECONDS);
       return () -> future.cancel(false);
     } catch (RejectedExecutionException e) {
-      log.debug("not scheduled, since the scheduler is closed", e);
+      log.debug("a task was not scheduled, because the scheduler is closed", e);
       return () -> {};
     } catch (OutOfMemoryError e) {
-      log.error("no thread can be started for timers; retrying with the next one", e);
+      log.error("cannot start the timer thread; will try again for the next scheduled task", e);
       // The task is in the queue and runs when a thread can be started.
       return () -> {};
     }
@@ -43,7 +44,7 @@ final class TimerScheduler implements Scheduler {
     try {
       task.run();
     } catch (RuntimeException | Error e) {
-      log.error("a timed task failed; this is a defect of the library", e);
+      log.error("a scheduled task failed; this is a defect of the library", e);
     }
   }
 

@@ -5,14 +5,16 @@ import java.time.Duration;
 /**
  * The properties and limits of a store.
  *
- * @param store the store's name, for messages: "ZooKeeper"
+ * @param store the store's name for messages, such as "ZooKeeper"
  * @param minTtl the shortest time to live that the store accepts
  * @param maxTtl the longest time to live that the store accepts
  * @param defaultTtl the time to live for a client that does not set one
  * @param expiryFactor the longest life of an abandoned session as a multiple of its TTL (Consul: 2)
  * @param expirySlack an additional delay of the expiry, such as a sweep interval
- * @param maxWritesAtOnce how many cells one atomic write may change, not counting the guard
- * @param tokenSource which number of the store becomes the fencing token: "czxid"
+ * @param maxWritesAtOnce how many cells one atomic write may change, not counting the check of the
+ *     guarding entry
+ * @param tokenSource the name of the store's counter that becomes the fencing token, such as
+ *     "czxid"
  */
 public record Traits(
     String store,
@@ -25,9 +27,10 @@ public record Traits(
     String tokenSource) {
 
   /**
-   * Returns how long an abandoned session can block its successors at most, on a healthy store.
-   * Each new leader of etcd or Consul restarts that time, and one of etcd also spreads the ends of
-   * 1,000 sessions or more, by a second for each 750.
+   * Returns the longest time for which an abandoned session can block its successors on a healthy
+   * store. When etcd or Consul elects a new server as its leader, that time starts again. With
+   * 1,000 sessions or more, a new etcd leader also staggers their expiry, by up to one second for
+   * every 750 sessions.
    *
    * @param ttl the session's time to live
    * @return the bound

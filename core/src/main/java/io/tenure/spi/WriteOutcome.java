@@ -14,7 +14,7 @@ public sealed interface WriteOutcome {
    * All mutations were applied.
    *
    * @param versions the new version of each cell, in the order of the mutations; empty for a
-   *     deleted one
+   *     deleted cell
    */
   record Applied(List<OptionalLong> versions) implements WriteOutcome {
     /** Copies the list. */
@@ -26,8 +26,8 @@ public sealed interface WriteOutcome {
   /**
    * Nothing was applied, because the cell of one mutation is not as expected.
    *
-   * @param index the mutation
-   * @param current what the cell holds; empty if it is empty
+   * @param index the position of that mutation in the list
+   * @param current the cell's current content, or empty if the cell does not exist
    */
   record Mismatch(int index, Optional<Versioned> current) implements WriteOutcome {}
 
