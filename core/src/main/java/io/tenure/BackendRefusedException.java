@@ -1,8 +1,8 @@
 package io.tenure;
 
 /**
- * Thrown when the store refused a request and will refuse a retry too: missing permissions, a wrong
- * password, a setting that it does not accept.
+ * Thrown when the store refused a request and would refuse a retry too. Typical causes are missing
+ * permissions, a wrong password, or a setting that the store does not accept.
  */
 public class BackendRefusedException extends CoordinationException {
   private static final long serialVersionUID = 1L;

@@ -3,16 +3,17 @@ package io.tenure;
 import java.util.Map;
 
 /**
- * A contender as read from the store: its identity and the token of its entry.
+ * A client that holds or waits for a lock or an election, as read from the store.
  *
- * <p>The first one of a queue leads; the others have the token that they will hold with. An entry
- * without a valid description has the id "?" and no metadata.
+ * <p>The first candidate in an election's queue is the leader. A waiting candidate already has the
+ * token that its lease will carry. If an entry in the store has no valid description, its candidate
+ * has the id "?" and no metadata.
  *
  * @param id the id that the client was built with
  * @param host the host's name, "?" if unknown
  * @param pid the process id, 0 if unknown
  * @param metadata the client's own metadata, unmodifiable
- * @param token the fencing token of its entry
+ * @param token the fencing token of the client's entry in the queue
  */
 public record Candidate(
     String id, String host, long pid, Map<String, String> metadata, FencingToken token) {

@@ -2,8 +2,8 @@ package io.tenure;
 
 /**
  * The result of a compare-and-swap that the store answered. If the cell is empty but a value or
- * version was expected, an {@link EmptyCellException} is thrown instead; if the answer was lost, an
- * {@link OutcomeUnknownException}.
+ * version was expected, the swap throws an {@link EmptyCellException} instead. If the store's
+ * answer was lost, the swap throws an {@link OutcomeUnknownException}.
  */
 public sealed interface CasResult {
   /**
@@ -25,7 +25,7 @@ public sealed interface CasResult {
   /**
    * The cell is not as expected and was not changed.
    *
-   * @param current what it holds
+   * @param current the cell's current value and version
    */
   record Differs(Versioned current) implements CasResult {}
 }

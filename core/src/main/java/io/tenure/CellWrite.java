@@ -6,8 +6,8 @@ import io.tenure.internal.recipe.CellChange;
 import java.util.Optional;
 
 /**
- * The change of one cell in an atomic write of several: its key, expected content and new value.
- * Immutable. Passed to {@link Cells#writeAll}.
+ * One part of an atomic write of several cells: a cell's key, its expected content and its new
+ * value. Instances are immutable. Pass them to {@link Cells#writeAll}.
  */
 public final class CellWrite {
   static final int MAX_VALUE_BYTES = 64 * 1024;
@@ -38,13 +38,13 @@ public final class CellWrite {
   }
 
   /**
-   * Writes a cell if it is as expected.
+   * Returns a write that sets a cell if the cell has the expected content.
    *
-   * @param key the cell
-   * @param expected what it must hold; {@link Expected#absent()} creates it
+   * @param key the cell's key
+   * @param expected what the cell must hold; use {@link Expected#absent()} to create the cell
    * @param next the new value, copied
-   * @return the part
-   * @throws IllegalArgumentException if the new value or an expected one is longer than 65,536
+   * @return the write
+   * @throws IllegalArgumentException if the new value or the expected value is longer than 65,536
    *     bytes
    */
   public static CellWrite put(String key, Expected expected, byte[] next) {
@@ -53,11 +53,11 @@ public final class CellWrite {
   }
 
   /**
-   * Deletes a cell if it is as expected.
+   * Returns a write that deletes a cell if the cell has the expected content.
    *
-   * @param key the cell
+   * @param key the cell's key
    * @param expected a value or a version
-   * @return the part
+   * @return the write
    * @throws IllegalArgumentException if {@code expected} is {@link Expected#absent()}, or a value
    *     longer than 65,536 bytes
    */
@@ -72,7 +72,7 @@ public final class CellWrite {
   /**
    * Returns the cell's key.
    *
-   * @return as the user gave it
+   * @return the key as the caller gave it
    */
   public String key() {
     return key;

@@ -6,13 +6,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An event of a client, for logs, metrics and alerts, not for control.
+ * An event that a client reports for logs, metrics and alerts. Do not use events to control your
+ * application's work.
  *
- * <p>Events of one client are delivered one at a time and in order, on the client's executor. Minor
- * versions may add new kinds: have a default for unknown ones.
+ * <pre>{@code
+ * client.onEvent(event -> {
+ *   if (event instanceof CoordinationEvent.Lost lost) {
+ *     log.warn("Lost {}: {}", lost.name(), lost.reason());
+ *   }
+ * });
+ * }</pre>
+ *
+ * <p>The events of one client are delivered one at a time and in order, on the client's executor.
+ * Minor versions may add new kinds of event, so give your listener a default branch.
  */
 public sealed interface CoordinationEvent {
-  /** What a lease is for. Locks and elections have separate names. */
+  /** What a lease is for. A lock and an election with the same name are unrelated. */
   enum Kind {
     /** A {@link DistributedLock}. */
     LOCK,
@@ -23,8 +32,8 @@ public sealed interface CoordinationEvent {
   /**
    * A session was opened in the store.
    *
-   * @param session the store's name for it
-   * @param ttl its time to live, as granted
+   * @param session the session's id in the store
+   * @param ttl the time to live that the store granted
    */
   record SessionOpened(String session, Duration ttl) implements CoordinationEvent {}
 
@@ -32,8 +41,8 @@ public sealed interface CoordinationEvent {
    * A session has ended and all its leases are lost. Candidates and waiters enqueue again in a new
    * session.
    *
-   * @param session the store's name for it
-   * @param reason why
+   * @param session the session's id in the store
+   * @param reason why the session ended
    * @param cause the store's message; empty if the session expired or the client was closed
    */
   record SessionLost(String session, LossReason reason, Optional<Throwable> cause)
@@ -42,16 +51,16 @@ public sealed interface CoordinationEvent {
   /**
    * A session was renewed.
    *
-   * @param session the store's name for it
-   * @param remaining how long its leases would have lasted without this renewal
+   * @param session the session's id in the store
+   * @param remaining how long the session's leases would have lasted without this renewal
    */
   record Renewed(String session, Duration remaining) implements CoordinationEvent {}
 
   /**
    * A renewal failed or was not answered in time; nothing is lost yet.
    *
-   * @param session the store's name for the session
-   * @param remaining how long its leases last without a further renewal
+   * @param session the session's id in the store
+   * @param remaining how long the session's leases last without a further renewal
    * @param cause what failed
    */
   record RenewalFailed(String session, Duration remaining, Throwable cause)
@@ -70,13 +79,14 @@ public sealed interface CoordinationEvent {
    * @param kind what was acquired
    * @param name the lock or election
    * @param token the lease's token
-   * @param waited from the call to the grant
+   * @param waited the time from the call to the grant
    */
   record Acquired(Kind kind, String name, FencingToken token, Duration waited)
       implements CoordinationEvent {}
 
   /**
-   * A leader begins to resign: its tasks and listeners drain, then the lease is released.
+   * A leader has begun to resign. Its tasks and listeners get the drain time to stop, and then the
+   * lease is released.
    *
    * @param name the election
    * @param token the term's token
@@ -84,8 +94,8 @@ public sealed interface CoordinationEvent {
   record Resigning(String name, FencingToken token) implements CoordinationEvent {}
 
   /**
-   * A candidate must not lead, according to its fitness function: it leaves the election until it
-   * is fit again, and resigns if it leads.
+   * A candidate's fitness function says that the candidate must not lead. The candidate resigns if
+   * it leads, and leaves the election until it is fit again.
    *
    * @param name the election
    * @param reason for example "its fitness is 0"
@@ -100,7 +110,7 @@ public sealed interface CoordinationEvent {
    * @param kind what was released
    * @param name the lock or election
    * @param token the lease's token
-   * @param held from the grant to the release
+   * @param held the time from the grant to the release
    */
   record Released(Kind kind, String name, FencingToken token, Duration held)
       implements CoordinationEvent {}
@@ -111,26 +121,27 @@ public sealed interface CoordinationEvent {
    * @param kind what was lost
    * @param name the lock or election
    * @param token the lease's token
-   * @param reason why
-   * @param held from the grant to the loss
+   * @param reason why the lease was lost
+   * @param held the time from the grant to the loss
    */
   record Lost(Kind kind, String name, FencingToken token, LossReason reason, Duration held)
       implements CoordinationEvent {}
 
   /**
-   * An application has dropped a lease of a lock without closing it. It is still held, since the
-   * code that it protects may be running, and is renewed until the client is closed.
+   * The application has dropped its reference to a lock's lease without closing the lease. The
+   * lease stays held and is renewed until the client is closed, because the code that it protects
+   * may still be running.
    *
    * @param name the lock
    * @param token the lease's token
-   * @param acquiredBy the thread that acquired it; with the line if the logger {@code
-   *     io.tenure.LeakDetector} is at DEBUG
+   * @param acquiredBy the name of the thread that acquired the lease, followed by the source line
+   *     if the logger {@code io.tenure.LeakDetector} is at DEBUG
    */
   record LeaseLeaked(String name, FencingToken token, String acquiredBy)
       implements CoordinationEvent {}
 
   /**
-   * An attempt of a waiter, candidate, observer or session failed and will be retried.
+   * A request on behalf of a waiter, candidate, observer or session failed and will be retried.
    *
    * @param what the operation, for example "lock 'accounts/42': enqueue"
    * @param pause how long until the next attempt
@@ -139,7 +150,7 @@ public sealed interface CoordinationEvent {
   record Retrying(String what, Duration pause, Throwable cause) implements CoordinationEvent {}
 
   /**
-   * A waiter's entry was deleted externally; the waiter enqueues again at the end.
+   * A waiter's entry was deleted externally, so the waiter joins the end of the queue again.
    *
    * @param kind what the waiter waits for
    * @param name the lock or election
@@ -147,7 +158,7 @@ public sealed interface CoordinationEvent {
   record EntryLost(Kind kind, String name) implements CoordinationEvent {}
 
   /**
-   * A singleton task threw.
+   * A singleton task threw an exception.
    *
    * @param name the election
    * @param token the term's token
@@ -157,8 +168,8 @@ public sealed interface CoordinationEvent {
       implements CoordinationEvent {}
 
   /**
-   * A singleton task returned although its lease was still held. That ends its term: the latch
-   * resigns, and is a candidate again after a pause.
+   * A singleton task returned although its lease was still held. Returning ends the term, so the
+   * latch resigns and enters the election again after a pause.
    *
    * @param name the election
    * @param token the term's token
@@ -168,9 +179,9 @@ public sealed interface CoordinationEvent {
       implements CoordinationEvent {}
 
   /**
-   * A singleton task ignores its interrupt: its term has ended, and it still runs after the drain
-   * time. Only the fencing token protects the data. This process resigns from each further term
-   * until the work has returned.
+   * A singleton task ignores its interrupt: the term has ended, and the task is still running after
+   * the drain time. Only the fencing token protects the data now. This process resigns from each
+   * further term until the work has returned.
    *
    * @param name the election
    * @param token the token of the term that has ended
@@ -187,12 +198,12 @@ public sealed interface CoordinationEvent {
   record DrainTimedOut(String name, FencingToken token) implements CoordinationEvent {}
 
   /**
-   * Due times of a scheduled task passed while it did not run: there was no leader, or an earlier
-   * run took longer. Only the latest is run.
+   * Due times of a scheduled task passed without a run, because there was no leader or an earlier
+   * run took too long. Only the latest missed due time is caught up.
    *
    * @param name the election
-   * @param missed the due times that are not run, the oldest first, 100 at most
-   * @param due the one that is run now
+   * @param missed the due times that are skipped, oldest first; the list has at most 100 elements
+   * @param due the due time that runs now
    */
   record RunsMissed(String name, List<Instant> missed, Instant due) implements CoordinationEvent {
     /** Copies the list. */
@@ -207,23 +218,23 @@ public sealed interface CoordinationEvent {
    *
    * @param name the election
    * @param due the due time
-   * @param starts how often it was started
+   * @param starts how often the run was started
    */
   record RunSkipped(String name, Instant due, int starts) implements CoordinationEvent {}
 
   /**
-   * A run of a scheduled task was interrupted because its replica was stopped or resigned, and is
-   * started again. That is not counted as one of the three starts, so a run that takes longer than
-   * the time between two deployments never finishes.
+   * A run of a scheduled task was interrupted because its replica was stopped or resigned, and the
+   * run is being restarted. Such a restart does not count toward the limit of three attempts, so a
+   * run that takes longer than the time between two deployments never finishes.
    *
    * @param name the election
    * @param due the due time
-   * @param times how often it was interrupted
+   * @param times how often the run was interrupted
    */
   record RunInterrupted(String name, Instant due, int times) implements CoordinationEvent {}
 
   /**
-   * A callback of the user threw.
+   * A callback of the application threw an exception.
    *
    * @param where which callback
    * @param cause what it threw
@@ -231,9 +242,10 @@ public sealed interface CoordinationEvent {
   record CallbackFailed(String where, Throwable cause) implements CoordinationEvent {}
 
   /**
-   * This listener was too slow: more than 1,000 events waited for it, and later ones were dropped.
+   * The listener that receives this event was too slow. More than 1,000 events were queued for it,
+   * and later events were dropped.
    *
-   * @param count how many
+   * @param count how many events were dropped
    */
   record EventsDropped(int count) implements CoordinationEvent {}
 }

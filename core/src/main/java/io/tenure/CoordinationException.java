@@ -1,8 +1,8 @@
 package io.tenure;
 
 /**
- * The superclass of Tenure's exceptions, except for invalid calls, which throw {@link
- * IllegalArgumentException} and {@link IllegalStateException}.
+ * The superclass of Tenure's exceptions. Invalid calls throw {@link IllegalArgumentException} or
+ * {@link IllegalStateException} instead.
  */
 public class CoordinationException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -27,10 +27,11 @@ public class CoordinationException extends RuntimeException {
   }
 
   /**
-   * Tells whether a guarded resource has refused a lease's token because it has seen a newer one.
-   * If that lease is held, no newer holder exists: the store has lost its history.
+   * Tells whether a guarded resource has refused a lease's token because the resource has seen a
+   * newer token. If that lease is still held, no newer holder exists, which means that the store
+   * has lost its history.
    *
-   * @return false, except for the refusals of the guards
+   * @return true only for a refusal by a fencing guard
    */
   public boolean isStaleToken() {
     return false;

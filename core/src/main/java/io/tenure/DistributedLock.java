@@ -13,8 +13,16 @@ import org.jspecify.annotations.Nullable;
  * A lock that at most one client of a namespace holds at a time. {@link #sharedBy} and {@link
  * #shared} return views for several holders.
  *
- * <p>It is not a {@link java.util.concurrent.locks.Lock}: a lease can be lost, has a token, is not
- * bound to a thread, and is not reentrant (pass the lease on instead).
+ * <pre>{@code
+ * DistributedLock lock = client.lock("accounts/42");
+ * try (Lease lease = lock.acquire()) {
+ *   updateAccount(lease.token());   // The database refuses stale tokens.
+ * }
+ * }</pre>
+ *
+ * <p>This is not a {@link java.util.concurrent.locks.Lock}. A lease can be lost, has a token, and
+ * is not bound to a thread. The lock is not reentrant, so pass the lease to nested code instead of
+ * acquiring the lock again.
  *
  * <p>The callers of one client are served in the order of their arrival. Different clients take
  * turns, so no caller starves. There is no global order: callers that wait behind their own client
@@ -24,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * not poll. A waiter that gives up, for any reason, leaves the queue and is never granted the lock
  * later.
  *
- * <p>Thread-safe. Obtained from {@link CoordinationClient#lock}; there is nothing to close.
+ * <p>Instances are thread-safe, come from {@link CoordinationClient#lock}, and need not be closed.
  */
 public interface DistributedLock {
   /**
@@ -48,14 +56,14 @@ public interface DistributedLock {
   /**
    * Returns the lock's name.
    *
-   * @return as the user gave it
+   * @return the name as the caller gave it
    */
   String name();
 
   /**
-   * Waits for the lock without a timeout, also through store outages and lost sessions, which are
-   * reported as events. Does I/O. A lock is not reentrant: a holder that calls this again
-   * deadlocks.
+   * Waits for the lock without a timeout. The wait continues through store outages and lost
+   * sessions, which are reported as events. Does I/O. The lock is not reentrant, so a holder that
+   * calls this method again deadlocks.
    *
    * @return the lease, held at the moment of return
    * @throws InterruptedException if the thread is interrupted; nothing is held and no entry is left
@@ -66,13 +74,14 @@ public interface DistributedLock {
   Lease acquire() throws InterruptedException;
 
   /**
-   * Tries once, without waiting for other holders. Does I/O. On PostgreSQL and Kubernetes, where
-   * nothing expires by itself, it waits for about a TTL if a holder seems to be dead.
+   * Tries to acquire the lock once, without waiting for other holders. Does I/O. On PostgreSQL and
+   * Kubernetes, sessions do not expire on their own, so this method waits for about one TTL if the
+   * holder seems to be dead.
    *
-   * @return the lease, or empty if another entry is ahead
+   * @return the lease, or empty if another holder or waiter is ahead in the queue
    * @throws InterruptedException if the thread is interrupted; nothing is held and no entry is left
    * @throws BackendUnavailableException if the store did not answer within the request timeout
-   * @throws BackendRefusedException if the store refuses for good
+   * @throws BackendRefusedException if the store refuses permanently
    * @throws ClientClosedException if the client is or becomes closed
    */
   Optional<Lease> tryAcquire() throws InterruptedException;
@@ -80,16 +89,17 @@ public interface DistributedLock {
   /**
    * Waits for the lock for a limited time. Does I/O.
    *
-   * <p>A timeout may be shorter than one request to a healthy store. If no answer has come by then,
-   * the result is empty, unless a request has failed or the timeout is as long as the request
-   * timeout.
+   * <p>The timeout may be shorter than one round trip to a healthy store, so a missing answer is
+   * not always a failure. If the store has not answered when the timeout expires, this method
+   * throws if a request has failed, or if the timeout is at least as long as the request timeout.
+   * Otherwise it returns empty.
    *
    * @param timeout how long to wait; zero is the same as {@link #tryAcquire()}
    * @return the lease, or empty if it was not granted in that time
    * @throws InterruptedException if the thread is interrupted; nothing is held and no entry is left
-   * @throws BackendUnavailableException if the store has not answered in that time, and that is a
-   *     failure as described above
-   * @throws BackendRefusedException if the store refuses for good
+   * @throws BackendUnavailableException if the store has not answered in time, under the conditions
+   *     described above
+   * @throws BackendRefusedException if the store refuses permanently
    * @throws ClientClosedException if the client is or becomes closed
    * @throws IllegalArgumentException if {@code timeout} is negative
    */
@@ -135,9 +145,9 @@ public interface DistributedLock {
   }
 
   /**
-   * Waits for the lock without blocking the caller. Cancelling the returned future leaves the
-   * queue; if the lease was granted at that very moment, it is released. If the lease ends before
-   * the executor delivers it, the call waits for the lock again.
+   * Waits for the lock without blocking the caller. Cancelling the returned future withdraws the
+   * request from the queue. If the lease was granted at that very moment, it is released. If the
+   * lease ends before the executor delivers it, the call waits for the lock again.
    *
    * <p><b>Prefer {@link #withLeaseAsync}.</b> A timeout or a cancellation of a <em>derived</em>
    * stage, as in {@code acquireAsync().thenAccept(work).orTimeout(…)}, does not reach this future.
@@ -157,7 +167,8 @@ public interface DistributedLock {
   CompletableFuture<Optional<Lease>> tryAcquireAsync();
 
   /**
-   * Waits for a limited time without blocking the caller. Cancelling the future leaves the queue.
+   * Waits for a limited time without blocking the caller. Cancelling the future withdraws the
+   * request from the queue.
    *
    * @param timeout how long to wait
    * @return the lease or empty, completed on the client's executor; fails like {@link
@@ -167,15 +178,18 @@ public interface DistributedLock {
   CompletableFuture<Optional<Lease>> tryAcquireAsync(Duration timeout);
 
   /**
-   * Returns a view of this lock whose leases several clients can hold at once: a semaphore.
+   * Returns a view of this lock that acts as a semaphore, so that several clients can hold leases
+   * at once.
    *
    * <p><b>The holders do not fence each other.</b> Their tokens are {@linkplain
-   * FencingToken#isShared shared}: a resource can refuse a former holder after an exclusive one
-   * only. Every acquisition takes a permit, even if the same client already has a permit. If views
-   * of one lock disagree on the number, the smallest one among the holders and waiters ahead
-   * applies; {@link CoordinationClient#lock} itself counts as 1.
+   * FencingToken#isShared shared}, so a resource can refuse a former holder only after it has seen
+   * a newer exclusive token. Every acquisition takes a permit, even if the same client already has
+   * a permit. If views of one lock disagree on the number of permits, an acquisition obeys the
+   * smallest number among its own view and the holders and waiters ahead of it. The plain {@link
+   * CoordinationClient#lock} counts as having one permit.
    *
-   * @param holders how many leases there are at most, 1 to 9,999,999; 1 makes them exclusive
+   * @param holders the maximum number of leases, 1 to 9,999,999; a value of 1 makes the leases
+   *     exclusive
    * @return the view; other views of the same lock compete with it
    * @throws IllegalArgumentException if {@code holders} is out of that range
    */
@@ -194,24 +208,24 @@ public interface DistributedLock {
   DistributedLock shared();
 
   /**
-   * Returns a view of this lock whose leases end after a limit, for work that must fit into it. A
-   * lease that is not closed by then blocks the name for another tenth of the limit, at most for
-   * the safety margin. In that time its holder has to stop.
+   * Returns a view of this lock whose leases end after a time limit, for work that must finish
+   * within that limit. If a lease is still open at the limit, the lock stays blocked for another
+   * tenth of the limit, but at most for the safety margin. The holder must stop within that time.
    *
-   * <p>The limit counts from the grant. When it passes, the lease ends with {@link
-   * LossReason#AT_MOST_ELAPSED}: the loss policy acts and the loss is reported first, and the entry
-   * is removed after that, so that the next grant comes after the report. If this process dies or
-   * is disconnected, the lease ends with the session's TTL, as usual. The limit may be shorter or
-   * longer than the TTL.
+   * <p>The limit counts from the grant. When the limit passes, the lease ends with {@link
+   * LossReason#AT_MOST_ELAPSED}. The client first applies the loss policy and reports the loss, and
+   * only then removes the entry, so that the next grant comes after the report. If this process
+   * dies or is disconnected, the lease ends with the session's TTL, as usual. The limit may be
+   * shorter or longer than the TTL.
    *
    * @param limit how long a lease may last, 1 ms or more
    * @return the view; other views of the same lock compete with it as usual
-   * @throws IllegalArgumentException if {@code limit} is shorter than that
+   * @throws IllegalArgumentException if {@code limit} is shorter than 1 ms
    */
   DistributedLock atMostFor(Duration limit);
 
   /**
-   * Returns a view of this lock with another loss policy than the client's.
+   * Returns a view of this lock that overrides the client's loss policy.
    *
    * @param policy what happens when a lease is lost
    * @return the view
@@ -219,10 +233,12 @@ public interface DistributedLock {
   DistributedLock onLoss(LossPolicy policy);
 
   /**
-   * Reads the current holder of the lock, linearizably. Needs no session. The result may be
-   * outdated when it is returned: to act as the holder, use a {@link Lease}. On ZooKeeper it may
-   * miss the newest changes while a replaced leader has not noticed that yet. Does I/O and blocks
-   * for at most the request timeout.
+   * Reads the current holder of the lock, linearizably. The read needs no session. It does I/O and
+   * blocks for at most the request timeout.
+   *
+   * <p>The result may already be outdated when it is returned, so use a {@link Lease} to act as the
+   * holder. On ZooKeeper, the read may miss the newest changes while a deposed ZooKeeper leader has
+   * not yet noticed that it was replaced.
    *
    * @return the holder with its token, or empty
    * @throws InterruptedException if the thread is interrupted

@@ -1,8 +1,8 @@
 package io.tenure;
 
 /**
- * Thrown when a compare-and-swap expected a value or a version but the cell is empty. That is an
- * error, not just a lost race.
+ * Thrown when a compare-and-swap expected a value or a version but the cell is empty. Tenure treats
+ * a missing cell as an error rather than as a lost race.
  */
 public class EmptyCellException extends CoordinationException {
   private static final long serialVersionUID = 1L;
@@ -13,7 +13,7 @@ public class EmptyCellException extends CoordinationException {
    * Creates the exception.
    *
    * @param key the cell's key
-   * @param expected what was expected of it
+   * @param expected what the cell was expected to hold
    */
   public EmptyCellException(String key, Expected expected) {
     super("the cell '" + key + "' is empty, but " + expected + " was expected");
@@ -23,7 +23,7 @@ public class EmptyCellException extends CoordinationException {
   /**
    * Returns the cell's key.
    *
-   * @return as the user gave it
+   * @return the key as the caller gave it
    */
   public String key() {
     return key;

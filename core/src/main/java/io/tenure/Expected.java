@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 public sealed interface Expected {
   /**
-   * The cell must be empty; the swap creates it.
+   * Expects the cell to be empty, so that the swap creates the cell.
    *
    * @return the expectation
    */
@@ -22,7 +22,7 @@ public sealed interface Expected {
   }
 
   /**
-   * The cell must hold exactly these bytes.
+   * Expects the cell to hold exactly these bytes.
    *
    * @param value the bytes, copied
    * @return the expectation
@@ -32,7 +32,7 @@ public sealed interface Expected {
   }
 
   /**
-   * The cell must not have been written since it had this version.
+   * Expects that the cell has not been written since it had this version.
    *
    * @param version a version that an earlier read or write returned
    * @return the expectation
@@ -44,12 +44,12 @@ public sealed interface Expected {
   /**
    * Tells whether a cell is as expected.
    *
-   * @param cell what it holds; empty if there is nothing
-   * @return true if a swap that expects this would be applied
+   * @param cell the cell's content, or empty if the cell does not exist
+   * @return true if a swap with this expectation would be applied
    */
   boolean matches(Optional<Versioned> cell);
 
-  /** The cell is empty. */
+  /** The expectation that the cell is empty. */
   enum Absent implements Expected {
     /** The only instance. */
     INSTANCE;
@@ -61,9 +61,9 @@ public sealed interface Expected {
   }
 
   /**
-   * The cell holds these bytes.
+   * The expectation that the cell holds the given bytes.
    *
-   * @param bytes the bytes; neither this record nor its reader changes them
+   * @param bytes the bytes, which the record copies on the way in and out
    */
   record Value(byte[] bytes) implements Expected {
     /** Copies the bytes. */
@@ -99,9 +99,9 @@ public sealed interface Expected {
   }
 
   /**
-   * The cell has this version.
+   * The expectation that the cell has the given version.
    *
-   * @param version as an earlier read or write returned it
+   * @param version a version that an earlier read or write returned
    */
   record Version(long version) implements Expected {
     @Override

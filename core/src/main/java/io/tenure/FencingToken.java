@@ -1,28 +1,39 @@
 package io.tenure;
 
 /**
- * The number that a resource compares to refuse a former holder: of two acquisitions of one name,
- * the later one has the greater token.
+ * The number that a resource compares in order to refuse a former holder. Each acquisition of a
+ * name has a greater token than all earlier acquisitions of that name.
  *
- * <p>A token protects nothing by itself. It protects a resource that remembers the greatest token
- * it has seen and refuses smaller ones, in the same atomic step as the write (see {@code
- * io.tenure.fencing}).
+ * <p>A token protects nothing by itself. The resource must remember the greatest token that it has
+ * seen and refuse smaller tokens, in the same atomic step as the write. The guards in {@code
+ * io.tenure.fencing} do this for you, and so does one SQL condition:
+ *
+ * <pre>{@code
+ * long token = lease.token().value();
+ * try (PreparedStatement update = connection.prepareStatement(
+ *     "UPDATE account SET balance = 0, fence = ? WHERE id = 42 AND fence <= ?")) {
+ *   update.setLong(1, token);
+ *   update.setLong(2, token);
+ *   boolean applied = update.executeUpdate() == 1;
+ * }
+ * }</pre>
  *
  * <p>The value is one positive {@code long}, so it fits a {@code BIGINT} column. From the highest
  * bit to the lowest:
  *
  * <ul>
- *   <li>8 bits, the operator's <em>generation</em>, raised after a store was restored from a backup
- *       or replaced, because a store's own revision goes back then
- *   <li>{@value #REVISION_BITS} bits, the store's revision of the acquisition's entry; it keeps
- *       growing when the name is deleted and created again
- *   <li>1 bit, set if the lease is shared
+ *   <li>8 bits hold the <em>generation</em>. An operator raises it after a store was restored from
+ *       a backup or replaced, because the store's own revision then goes backwards.
+ *   <li>{@value #REVISION_BITS} bits hold the store's revision of the acquisition's entry. The
+ *       revision keeps growing even if the name is deleted and created again.
+ *   <li>1 bit is set if the lease is shared.
  * </ul>
  *
- * <p><b>Shared leases</b> overlap, so their tokens do not fence each other. A guard keeps the
- * newest exclusive token and the newest token of any kind; it refuses an exclusive token below the
- * second and a shared one below the first. A resource that keeps a single greatest token refuses
- * some valid requests of shared holders, but never accepts a stale one.
+ * <p><b>Shared leases</b> overlap, so their tokens do not fence each other. A guard therefore keeps
+ * two values: the newest exclusive token, and the newest token of any kind. It refuses a shared
+ * token that is older than the newest exclusive token, and an exclusive token that is older than
+ * the newest token of any kind. A resource that keeps only a single greatest token refuses some
+ * valid requests from shared holders, but never accepts a stale request.
  *
  * @param value the token, greater than zero
  */
@@ -49,7 +60,7 @@ public record FencingToken(long value) implements Comparable<FencingToken> {
   }
 
   /**
-   * Returns the token with a {@link #value()}, for example one read from a column.
+   * Returns the token with the given {@link #value()}, for example a value read from a column.
    *
    * @param value a token's value
    * @return the token
@@ -112,8 +123,8 @@ public record FencingToken(long value) implements Comparable<FencingToken> {
   /**
    * Returns the store's revision.
    *
-   * @return etcd's create revision, ZooKeeper's czxid, Consul's CreateIndex, or the memory store's
-   *     counter
+   * @return the number that the store assigned to the entry, such as etcd's create revision,
+   *     ZooKeeper's czxid, Consul's CreateIndex, or the in-memory store's counter
    */
   public long revision() {
     return (value >>> 1) & MAX_REVISION;
@@ -135,7 +146,7 @@ public record FencingToken(long value) implements Comparable<FencingToken> {
     return Long.compare(value, other.value);
   }
 
-  /** Returns the decimal value, as in a column or a log. */
+  /** Returns the value in decimal, as it appears in a database column or a log. */
   @Override
   public String toString() {
     return Long.toString(value);

@@ -5,11 +5,13 @@ import static java.util.Objects.requireNonNull;
 import io.tenure.spi.Backend;
 
 /**
- * The generation of a namespace: the upper part of every {@link FencingToken}.
+ * Reads and raises the generation of a namespace, which forms the high bits of every {@link
+ * FencingToken}.
  *
  * <p>Each call opens a connection to the store and closes it again. Thread-safe.
  *
- * @deprecated {@link Operator} does the same, with one connection for several requests
+ * @deprecated use {@link Operator}, which does the same and reuses one connection for several
+ *     requests
  */
 @Deprecated(since = "0.1.0")
 public final class Generation {
@@ -23,10 +25,11 @@ public final class Generation {
   }
 
   /**
-   * What raising did.
+   * The result of raising the generation.
    *
-   * @param before the earlier generation
-   * @param now the current one, equal to {@code before} if that was enough
+   * @param before the previous generation
+   * @param now the current generation, equal to {@code before} if the generation was already high
+   *     enough
    */
   public record Raised(int before, int now) {
     private static Raised of(Operator.Raised raised) {
@@ -35,7 +38,7 @@ public final class Generation {
   }
 
   /**
-   * Names the generation of a namespace. Does no I/O.
+   * Returns a handle to the generation of a namespace. Does no I/O.
    *
    * @param backend the store, with an operator's permissions
    * @param namespace as in {@link ClientBuilder#namespace}
@@ -47,9 +50,9 @@ public final class Generation {
   }
 
   /**
-   * Reads it; see {@link Operator#generation()}.
+   * Reads the generation; see {@link Operator#generation()}.
    *
-   * @return 0 if none was ever set
+   * @return the generation, or 0 if none was ever set
    * @throws InterruptedException if the thread is interrupted
    */
   public int read() throws InterruptedException {
@@ -59,10 +62,10 @@ public final class Generation {
   }
 
   /**
-   * Raises it by one; see {@link Operator#raiseGeneration()}.
+   * Raises the generation by one; see {@link Operator#raiseGeneration()}.
    *
-   * @return what it did
-   * @throws InterruptedException if the thread is interrupted; it may have been raised
+   * @return the generation before and after the call
+   * @throws InterruptedException if the thread is interrupted; the generation may have been raised
    */
   public Raised raise() throws InterruptedException {
     try (Operator operator = Operator.create(backend, namespace)) {
@@ -71,11 +74,11 @@ public final class Generation {
   }
 
   /**
-   * Raises it to at least a number; see {@link Operator#raiseGeneration(int)}.
+   * Raises the generation to at least the given number; see {@link Operator#raiseGeneration(int)}.
    *
    * @param least 0 to {@link FencingToken#MAX_GENERATION}
-   * @return what it did
-   * @throws InterruptedException if the thread is interrupted; it may have been raised
+   * @return the generation before and after the call
+   * @throws InterruptedException if the thread is interrupted; the generation may have been raised
    */
   public Raised raiseTo(int least) throws InterruptedException {
     try (Operator operator = Operator.create(backend, namespace)) {

@@ -8,13 +8,14 @@ import java.util.Optional;
  * A client's health at one moment, computed from the clock without I/O.
  *
  * @param status the summary
- * @param session the store's name for the present session
+ * @param session the current session's id in the store, or empty without a session
  * @param remaining how long the session's leases last without a further renewal; zero without a
  *     session
  * @param sinceRenewal how long ago the newest successful renewal was sent; zero without a session
  * @param held how many leases are held
- * @param waiting how many acquisitions and candidacies wait
- * @param cleaning how many removals are being retried until they are definite
+ * @param waiting how many acquisitions and candidacies are waiting
+ * @param cleaning how many removals from the store are being retried because their outcome is not
+ *     yet known
  * @param problems one sentence for each problem, for example why the client is {@link Status#DOWN},
  *     or work that does not stop
  */
@@ -42,9 +43,9 @@ public record Health(
     /** The newest renewal failed or is overdue; leases are still held. */
     SUSPECT,
     /**
-     * The client needs something of the store and does not get it: a session, a place in a queue, a
-     * removal, the record of a schedule. Except for sessions and refusals, this is reported after a
-     * request timeout.
+     * The client needs something from the store and cannot get it: a session, a place in a queue,
+     * the removal of an entry, or a schedule's record. A missing session or a refusal by the store
+     * is reported at once. Any other failure is reported after one request timeout.
      */
     DOWN,
     /** The client is closed. */

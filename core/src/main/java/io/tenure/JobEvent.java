@@ -20,7 +20,7 @@ public interface JobEvent {
   String name();
 
   /**
-   * An attempt has ended in this replica, or this replica has given up a run.
+   * An attempt has ended in this replica, or this replica has given up on a run.
    *
    * @param name the job's name
    * @param run the attempt and its outcome
@@ -28,7 +28,8 @@ public interface JobEvent {
   record RunEnded(String name, JobRun run) implements JobEvent {}
 
   /**
-   * This replica's term has begun, or the job's plan has changed.
+   * This replica has become the job's leader, or the job's last success, next due time or pause
+   * state has changed.
    *
    * @param name the job's name
    * @param lastSuccess when a run last succeeded, in any replica

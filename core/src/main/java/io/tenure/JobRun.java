@@ -6,13 +6,15 @@ import java.util.Optional;
 
 /**
  * One attempt of a scheduled job that has ended. An attempt whose process died leaves no record.
- * All times come from the clock of the replica that ran it.
+ * One finished attempt of a scheduled job. An attempt whose process died leaves no record. All
+ * times come from the clock of the replica that ran the attempt.
  *
  * @param due the due time; for a manual run, the time of the request
  * @param started when the attempt began
  * @param duration how long the attempt took
  * @param replica the candidate id of the client that ran it
- * @param attempt counted from 1. An interruption by a shutdown does not count
+ * @param attempt the attempt's number, counted from 1. An attempt that a shutdown interrupted does
+ *     not count
  * @param manual whether an operator has requested the run
  * @param outcome how it ended
  * @param error the class name of the exception, if the work threw. The message is not stored,

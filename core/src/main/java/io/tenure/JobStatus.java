@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the store says about a scheduled job. The parts are read one after the other, so they may
- * not fit together while a run begins or ends.
+ * The status of a scheduled job as read from the store. The parts are read one after the other, so
+ * they may be inconsistent while a run begins or ends.
  *
  * @param name the job's name, which is also the name of its election
  * @param leader the replica that runs the job; empty if no replica is a candidate
@@ -14,11 +14,12 @@ import java.util.Optional;
  * @param lastSuccess when a run last succeeded
  * @param nextDue the due time of the next unfinished run, which is in the past while that run is in
  *     progress or overdue. Empty if no leader has recorded it, or if the schedule has ended
- * @param running the due time of a run that has started and has not finished, also between attempts
+ * @param running the due time of a run that has started and has not finished; it stays set between
+ *     attempts
  * @param requested the time of a request for a manual run that has not finished
  * @param pausedSince when an operator paused the job; empty if it is not paused
- * @param outdatedReplicas the ids of the candidates that are too old to obey commands. Such a
- *     replica runs the job when it leads, even during a pause
+ * @param outdatedReplicas the ids of the candidates whose version of Tenure is too old to obey
+ *     commands. Such a replica runs the job when it leads, even during a pause
  */
 public record JobStatus(
     String name,

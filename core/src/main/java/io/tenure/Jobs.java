@@ -9,14 +9,20 @@ import java.util.Optional;
  * Shows and controls the {@linkplain SingletonTask#schedule scheduled jobs} of a namespace, in
  * whichever replica they run. Get it from {@link CoordinationClient#jobs} or {@link Operator#jobs}.
  *
+ * <pre>{@code
+ * Jobs jobs = client.jobs();
+ * Instant due = jobs.runNow("nightly-report");
+ * Optional<JobRun.Outcome> outcome = jobs.awaitRun("nightly-report", due, Duration.ofMinutes(5));
+ * }</pre>
+ *
  * <p>Each method blocks the calling thread, and does not retry a failed request. It throws a {@link
  * BackendUnavailableException} if nothing was changed, and an {@link OutcomeUnknownException} if
  * something may have been changed. Repeating a command is safe. Thread-safe.
  *
  * <p>A command takes effect within one renewal of the leader's session, or when a run in progress
- * has ended. {@link #runNow} and {@link #pause} throw an {@link IllegalStateException} that names
- * the replicas if any candidate is too old to obey. All commands throw an {@link
- * IllegalStateException} if there is no such job.
+ * has ended. If any candidate's version of Tenure is too old to obey commands, {@link #runNow} and
+ * {@link #pause} throw an {@link IllegalStateException} that names those replicas. All commands
+ * throw an {@link IllegalStateException} if there is no such job.
  */
 public interface Jobs {
   /**
@@ -37,9 +43,9 @@ public interface Jobs {
   Optional<JobStatus> status(String name) throws InterruptedException;
 
   /**
-   * Asks the leader for an extra run, also during a pause. The run does not overlap another run,
-   * may start up to three times, and does not shift the schedule. While an earlier request has not
-   * finished, this adds no second run.
+   * Asks the leader for an extra run, even if the job is paused. The run does not overlap another
+   * run, gets up to three attempts, and does not shift the schedule. While an earlier request has
+   * not finished, this method adds no second run.
    *
    * @param name the job's name
    * @return the run's due time, which is the time of the request
@@ -64,8 +70,8 @@ public interface Jobs {
       throws InterruptedException;
 
   /**
-   * Stops the job from starting scheduled runs, also after restarts and failovers. This does not
-   * interrupt a run in progress.
+   * Stops the job from starting scheduled runs. The pause survives restarts and failovers, and does
+   * not interrupt a run in progress.
    *
    * @param name the job's name
    * @throws InterruptedException if the thread is interrupted

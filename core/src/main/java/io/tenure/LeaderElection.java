@@ -8,16 +8,23 @@ import java.util.function.Consumer;
 /**
  * An observer's view of an election: the leader, its token, and the waiting candidates.
  *
- * <p>Observing needs no candidacy and no session, and writes nothing. The result may be outdated
- * when it is read: to act as the leader, use the {@link Lease} of a {@link LeaderLatch}.
+ * <pre>{@code
+ * LeaderElection election = client.election("reports");
+ * Subscription subscription = election.observe(
+ *     leader -> log.info("Leader: {}", leader.map(Candidate::id).orElse("none")));
+ * }</pre>
  *
- * <p>Thread-safe. Obtained from {@link CoordinationClient#election}.
+ * <p>An observer need not be a candidate, needs no session, and writes nothing. A result may
+ * already be outdated when you read it, so use the {@link Lease} of a {@link LeaderLatch} to act as
+ * the leader.
+ *
+ * <p>Instances are thread-safe, and come from {@link CoordinationClient#election}.
  */
 public interface LeaderElection {
   /**
    * Returns the election's name, which is also the name of its {@link LeaderLatch}.
    *
-   * @return as the user gave it
+   * @return the name as the caller gave it
    */
   String name();
 
@@ -41,7 +48,7 @@ public interface LeaderElection {
    * Reads the queue: the leader first, then the waiting candidates in order. Does I/O and blocks
    * for at most the request timeout.
    *
-   * @return unmodifiable
+   * @return an unmodifiable list
    * @throws InterruptedException if the thread is interrupted
    * @throws BackendUnavailableException if the store did not answer within the request timeout
    */
@@ -55,22 +62,23 @@ public interface LeaderElection {
   CompletableFuture<List<Candidate>> queueAsync();
 
   /**
-   * Follows the leader: the present one first, then every change. Calls come one at a time, in
-   * order, on the client's executor. Intermediate changes may be skipped, but not the last one. The
-   * observation recovers from disruptions.
+   * Reports the current leader to the observer, and then every change of leader. Calls come one at
+   * a time, in order, on the client's executor. Intermediate changes may be skipped, but the latest
+   * state is always reported. The observation recovers from store outages.
    *
-   * @param observer takes the leader, or empty while there is none; an exception it throws is
-   *     logged and ends nothing
-   * @return ends the observation
+   * @param observer receives the leader, or empty while there is none; an exception that it throws
+   *     is logged and does not end the observation
+   * @return a subscription that ends the observation when it is closed
    * @throws ClientClosedException if the client is closed
    */
   Subscription observe(Consumer<Optional<Candidate>> observer);
 
   /**
-   * Follows the whole queue in the same way. Each change causes a read of the whole queue.
+   * Observes the whole queue in the same way as {@link #observe}. Each change causes a read of the
+   * whole queue.
    *
-   * @param observer takes the queue, the leader first
-   * @return ends the observation
+   * @param observer receives the queue, with the leader first
+   * @return a subscription that ends the observation when it is closed
    * @throws ClientClosedException if the client is closed
    */
   Subscription observeQueue(Consumer<List<Candidate>> observer);

@@ -7,20 +7,36 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 
 /**
- * A candidate in an election until it is closed: it leads, or waits as a standby, and after every
- * loss it enters the queue again at the end.
+ * A candidate in a leader election. Until it is closed, the latch either leads or waits as a
+ * standby. Whenever it loses leadership, it joins the end of the queue again.
  *
- * <p>There is no failback: an old leader that recovers is a standby. Every error is retried with
- * backoff and reported as {@link CoordinationEvent.Retrying}.
+ * <pre>{@code
+ * try (LeaderLatch latch = client.leaderLatch("reports").start()) {
+ *   while (true) {
+ *     Lease lease = latch.await();
+ *     while (lease.isHeld()) {
+ *       writeNextReport(lease.token());
+ *     }
+ *   }
+ * }
+ * }</pre>
  *
- * <p>To run a task while leading, give the latch to a {@link SingletonTask}. Thread-safe. Obtained
- * from {@link CoordinationClient#leaderLatch}; close it when the candidacy ends.
+ * <p>A <em>term</em> is one period of leadership, with its own {@link Lease} and token. When a term
+ * ends in an orderly way, the latch first <em>drains</em>: it waits up to the {@linkplain
+ * #drainWithin drain time} for its listeners and tasks to stop, and only then releases the lease.
+ *
+ * <p>There is no failback, so a former leader that recovers becomes a standby. Every error is
+ * retried with backoff and reported as {@link CoordinationEvent.Retrying}.
+ *
+ * <p>To run a task while leading, give the latch to a {@link SingletonTask}. Latches are
+ * thread-safe, and come from {@link CoordinationClient#leaderLatch}. Close the latch to leave the
+ * election.
  */
 public interface LeaderLatch extends AutoCloseable {
   /**
    * Returns the election's name.
    *
-   * @return as the user gave it
+   * @return the name as the caller gave it
    */
   String name();
 
@@ -81,11 +97,11 @@ public interface LeaderLatch extends AutoCloseable {
   }
 
   /**
-   * Tells where this candidate stands in the election, and why it does not lead. Does no I/O: the
-   * first call starts to follow the queue, so the leader's name and the position are known about
-   * one round trip later.
+   * Tells where this candidate stands in the election, and why it does not lead. This method does
+   * no blocking I/O. The first call starts watching the queue, so the leader's name and this
+   * candidate's position become known about one round trip later.
    *
-   * @return the present standing, for people and for health checks
+   * @return the current standing, for status pages and health checks
    */
   Standing standing();
 
@@ -93,50 +109,52 @@ public interface LeaderLatch extends AutoCloseable {
    * Adds a listener. If this candidate leads now, the listener is notified immediately.
    *
    * @param listener notified of every term
-   * @return removes the listener
+   * @return a subscription that removes the listener when it is closed
    */
   Subscription addListener(LeadershipListener listener);
 
   /**
-   * Replaces the metadata that others read about this candidate in this election, for example the
-   * address to send requests to. The candidate keeps its place in the queue and its lease. Does not
-   * block: the store has the metadata about one round trip later, and failures are retried as long
-   * as the latch is in the election. Later terms have it too.
+   * Replaces the metadata that other clients read about this candidate in this election, for
+   * example the address to send requests to. The candidate keeps its place in the queue and its
+   * lease. This method does not block. The store has the new metadata about one round trip later,
+   * and failures are retried as long as the latch is in the election. The metadata also applies to
+   * later terms.
    *
-   * @param metadata as in {@link ClientBuilder#metadata}, which it replaces
+   * @param metadata the new metadata, which replaces {@link ClientBuilder#metadata} for this latch
+   *     and follows the same rules
    * @throws IllegalArgumentException like {@link ClientBuilder#metadata}, or if the metadata is too
    *     long
    */
   void updateMetadata(Map<String, String> metadata);
 
   /**
-   * Ends the present term in an orderly way and enters the queue again at the end: listeners and
-   * tasks drain, then the lease is released. Does nothing if this candidate does not lead.
+   * Ends the current term in an orderly way, and joins the end of the queue again. Listeners and
+   * tasks drain before the lease is released. Does nothing if this candidate does not lead.
    *
    * @return completes on the client's executor when the entry is known to be gone
    */
   CompletableFuture<Void> resignAsync();
 
   /**
-   * Like {@link #resignAsync()}, and waits for at most the drain time and the request timeout. It
-   * does not wait if it is called by a listener of this latch or by the work of its task, to avoid
-   * a deadlock.
+   * Resigns like {@link #resignAsync()}, and waits for at most the drain time plus the request
+   * timeout. To avoid a deadlock, this method does not wait if it is called by a listener of this
+   * latch or by the work of the latch's task.
    *
    * @throws InterruptedException if the thread is interrupted; the resignation continues
    */
   void resign() throws InterruptedException;
 
   /**
-   * Returns an unstarted latch for the same election with another loss policy than the client's.
+   * Returns an unstarted latch for the same election that overrides the client's loss policy.
    *
-   * @param policy what happens when a term is lost; {@link LossPolicy#interruptScope()} concerns
-   *     {@link SingletonTask}s, which are always interrupted
+   * @param policy what happens when a term is lost. {@link LossPolicy#interruptScope()} would
+   *     affect only {@link SingletonTask}s, and those are interrupted under every policy.
    * @return the latch
    */
   LeaderLatch onLoss(LossPolicy policy);
 
   /**
-   * Returns an unstarted latch for the same election with another drain time than the default of 10
+   * Returns an unstarted latch for the same election with a different drain time. The default is 10
    * seconds.
    *
    * @param bound how long an orderly end waits for listeners and tasks to return
@@ -147,18 +165,20 @@ public interface LeaderLatch extends AutoCloseable {
 
   /**
    * Returns an unstarted latch for the same election whose candidate leads only while it is fit,
-   * and lets fitter ones lead. This is a preference, not a guarantee: a fitter candidate may wait
-   * for some TTLs, candidates without a fitness function keep their places, and while no candidate
-   * is fit, none leads.
+   * and gives way to fitter candidates. Fitness is a preference, not a guarantee: a fitter
+   * candidate may wait for several TTLs, and candidates without a fitness function keep their
+   * places. While no candidate is fit, nobody leads.
    *
-   * <p>The function is called in a thread of its own as often as the session is renewed. It returns
-   * a positive number, the greater the fitter, or 0 if this candidate must not lead. If it returns
-   * 0 or less, throws, or does not return within one TTL, a leader resigns as {@link
-   * #resignAsync()} does; {@link #standing()} and {@link CoordinationClient#health()} tell why.
+   * <p>The function is called in its own thread, as often as the session is renewed. It returns a
+   * positive number, where greater means fitter, or 0 if this candidate must not lead. If the
+   * function returns 0 or less, throws, or does not return within one TTL, a leader resigns as with
+   * {@link #resignAsync()}. {@link #standing()} and {@link CoordinationClient#health()} then report
+   * the reason.
    *
-   * <p>When a term ends, the fittest waiting candidate leads next. A leader resigns for a fitter
-   * candidate when that has waited for three TTLs, and not earlier than three TTLs after its
-   * election. Each change of the number is written to the store, so return a few different ones.
+   * <p>When a term ends, the fittest waiting candidate leads next. A leader resigns in favour of a
+   * fitter candidate once that candidate has waited for three TTLs and the leader has led for at
+   * least three TTLs. Each change of the number is written to the store, so return only a few
+   * distinct values.
    *
    * @param function for example {@code () -> databaseResponds() ? buildNumber : 0}
    * @return the latch
@@ -166,14 +186,15 @@ public interface LeaderLatch extends AutoCloseable {
   LeaderLatch fitness(IntSupplier function);
 
   /**
-   * Ends the candidacy in an orderly way: drains as {@link #resignAsync()} does, releases and
-   * leaves the queue. No listener is called after it has returned, unless an interrupt ended the
-   * waiting. Idempotent, never throws, blocks for the drain time and the request timeout at most;
-   * an interrupt ends the waiting, not the closing, and stays in the thread's flag.
+   * Leaves the election in an orderly way. The latch drains as in {@link #resignAsync()}, releases
+   * its lease and leaves the queue. No listener is called after this method has returned, unless an
+   * interrupt ended the wait. This method is idempotent, never throws, and blocks for at most the
+   * drain time plus the request timeout. An interrupt ends the wait and leaves the thread's
+   * interrupt flag set, while closing continues.
    *
-   * <p>If it is called by a listener of this latch or by the work of its task, it does not wait, to
-   * avoid a deadlock: closing continues after the listener has returned, and notifies it until the
-   * term has ended.
+   * <p>To avoid a deadlock, this method does not wait if it is called by a listener of this latch
+   * or by the work of the latch's task. Closing then continues after the listener has returned, and
+   * the listener keeps receiving calls until the term has ended.
    */
   @Override
   void close();

@@ -1,43 +1,53 @@
 package io.tenure;
 
 /**
- * Is notified of each term of leadership of a {@link LeaderLatch}.
+ * Receives the start and the end of each term of leadership of a {@link LeaderLatch}.
+ *
+ * <pre>{@code
+ * latch.addListener(new LeadershipListener() {
+ *   public void elected(Lease lease) { consumer.start(lease.token()); }
+ *   public void resigning(Lease lease) { consumer.stop(); }
+ *   public void lost(Lease lease, LossReason reason) { consumer.stop(); }
+ * });
+ * }</pre>
  *
  * <p>For each lease the order is {@code elected}, then {@code resigning} if the end is orderly,
- * then exactly one of {@code released} and {@code lost}; the next lease's {@code elected} comes
- * after that. Calls come one at a time on the client's executor, never on a store's thread and
- * never under a lock of the library; they may block without delaying renewals or other listeners.
- * Exceptions are logged and reported as events. Calls may be late, but {@link Lease#isHeld()} of
- * the given lease is always accurate.
+ * then exactly one of {@code released} and {@code lost}. The next lease's {@code elected} comes
+ * after these calls. Calls come one at a time on the client's executor, never on a store's thread
+ * and never while Tenure holds an internal lock. A listener may block without delaying renewals or
+ * other listeners. Exceptions are logged and reported as events. Calls may be late, but {@link
+ * Lease#isHeld()} of the given lease is always accurate.
  */
 public interface LeadershipListener {
   /**
-   * This candidate leads.
+   * Called when this candidate has become the leader.
    *
    * @param lease the term's lease
    */
   default void elected(Lease lease) {}
 
   /**
-   * The term is about to end in an orderly way; the lease is still held. Stop the work here: the
-   * entry is removed when every listener has returned from this call, or after the drain time.
+   * Called when the term is about to end in an orderly way, while the lease is still held. Stop the
+   * work here. The lease is released when every listener has returned from this call, or after the
+   * drain time.
    *
    * @param lease the term's lease
    */
   default void resigning(Lease lease) {}
 
   /**
-   * The term has ended in an orderly way; the entry is being removed.
+   * Called when the term has ended in an orderly way and the candidate's entry is being removed
+   * from the store.
    *
    * @param lease the term's lease, no longer held
    */
   default void released(Lease lease) {}
 
   /**
-   * The term was lost: stop the work at once. The latch continues as a standby.
+   * Called when leadership was lost. Stop the work at once. The latch continues as a standby.
    *
    * @param lease the term's lease, no longer held
-   * @param reason why
+   * @param reason why the lease was lost
    */
   default void lost(Lease lease, LossReason reason) {}
 }

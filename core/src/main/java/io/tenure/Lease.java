@@ -6,28 +6,38 @@ import java.util.concurrent.CompletionStage;
 /**
  * The temporary ownership of a lock or leadership, until it is released or lost.
  *
- * <p><b>What it does not promise.</b> The process may be paused right after {@link #isHeld()} has
- * returned true. While clocks keep their rate, no two leases of one name are held at the same
- * instant; after a pause, only the {@link #token()} protects a resource, and only if the resource
- * checks it.
+ * <pre>{@code
+ * try (Lease lease = client.lock("import").acquire()) {
+ *   for (Batch batch : batches) {
+ *     lease.ensureHeld(Duration.ofSeconds(2));   // Throws if the lease is lost or nearly over.
+ *     write(batch, lease.token());
+ *   }
+ * }
+ * }</pre>
  *
- * <p><b>While it is held</b>, the client's session is renewed in the background, and the store
- * grants the name to no other client. <b>It ends</b> by {@link #close()} or {@link
- * #releaseAsync()}, or it is lost for one {@link LossReason}. A loss is noticed before another
- * client can hold the name (except if the entry or the session is removed externally), is reported
- * once through {@link #lost()}, and is final: the next acquisition is another lease with a greater
- * token.
+ * <p><b>What a lease does not promise.</b> The process may be paused right after {@link #isHeld()}
+ * has returned true. As long as all clocks run at the same rate, no two exclusive leases on one
+ * name are held at the same instant. But a paused process may still write after its lease has
+ * ended. Only the {@link #token()} protects a resource against such a write, and only if the
+ * resource checks the token.
  *
- * <p>Thread-safe. A lease is not bound to a thread. <b>A lease that is never closed is renewed
- * until its client is closed</b>, since the code that it protects may still be running. If the
- * handle of a lock's lease is garbage-collected before that, the client warns once and {@link
+ * <p><b>While a lease is held</b>, the client renews its session in the background, and the store
+ * grants the name to no other client. <b>A lease ends</b> when you call {@link #close()} or {@link
+ * #releaseAsync()}, or when it is lost for a {@link LossReason}. The client notices a loss before
+ * another client can hold the name, unless the entry or the session is removed externally. A loss
+ * is reported once through {@link #lost()}, and is final. The next acquisition creates a new lease
+ * with a greater token.
+ *
+ * <p>A lease is thread-safe and is not bound to a thread. <b>A lease that is never closed is
+ * renewed until its client is closed</b>, because the code that it protects may still be running.
+ * If a lock's lease is garbage-collected while it is still open, the client warns once and {@link
  * CoordinationClient#health()} names the lock.
  */
 public interface Lease extends AutoCloseable {
   /**
-   * Returns the name that was locked or is being led.
+   * Returns the name of the lock or election.
    *
-   * @return as the user gave it
+   * @return the name as the caller gave it
    */
   String name();
 
@@ -57,7 +67,7 @@ public interface Lease extends AutoCloseable {
    * Returns this lease if enough time remains. Call it right before a step that must not begin
    * late. Does no I/O.
    *
-   * @param atLeast the minimal {@link #remaining()} time
+   * @param atLeast the minimum {@link #remaining()} time
    * @return this lease
    * @throws LeaseLostException if the lease has ended, or less than {@code atLeast} is left; the
    *     message says which
@@ -66,17 +76,18 @@ public interface Lease extends AutoCloseable {
   Lease ensureHeld(Duration atLeast);
 
   /**
-   * Completes when the lease is lost, once, on the client's executor. After a release it never
-   * completes.
+   * Returns a stage that completes on the client's executor when the lease is lost. If the lease is
+   * released instead, the stage never completes.
    *
-   * @return the loss
+   * @return the reason for the loss
    */
   CompletionStage<LossReason> lost();
 
   /**
-   * Releases the lease without blocking: {@link #isHeld()} is false at once, then the entry is
-   * removed from the store. If the removal fails it is retried in the background until it is
-   * definite or the session has ended, so a successor waits for one TTL at most.
+   * Releases the lease without blocking. {@link #isHeld()} returns false at once, and then the
+   * entry is removed from the store. If the removal fails, the client retries it in the background
+   * until the entry is known to be gone or the session has ended, so a successor waits for one TTL
+   * at most.
    *
    * @return completes on the client's executor when the entry or its session is gone, or if the
    *     lease had been lost before; never fails

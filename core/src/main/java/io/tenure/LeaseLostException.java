@@ -3,9 +3,9 @@ package io.tenure;
 import java.util.Optional;
 
 /**
- * Thrown if a lease is required but not held, or not for long enough.
+ * Thrown if an operation requires a lease that is no longer held, or that has too little time left.
  *
- * <p>The work that depends on it must stop; the next acquisition has another token.
+ * <p>The work that depends on the lease must stop. The next acquisition has a new token.
  */
 public class LeaseLostException extends CoordinationException {
   private static final long serialVersionUID = 1L;
@@ -19,7 +19,7 @@ public class LeaseLostException extends CoordinationException {
    *
    * @param name the lease's name
    * @param token the lease's token
-   * @param reason why it was lost; empty if it was released, or is held for too short a time
+   * @param reason why the lease was lost; empty if it was released, or has too little time left
    * @param detail the rest of the sentence that begins with "the lease on 'name' (token n) "
    */
   public LeaseLostException(
@@ -33,7 +33,7 @@ public class LeaseLostException extends CoordinationException {
   /**
    * Returns the lease's name.
    *
-   * @return as the user gave it
+   * @return the name as the caller gave it
    */
   public String name() {
     return name;
@@ -51,7 +51,8 @@ public class LeaseLostException extends CoordinationException {
   /**
    * Returns why the lease was lost.
    *
-   * @return empty if it was released by its owner, or is still held but not for long enough
+   * @return the reason, or empty if the lease was released by its owner, or is still held but has
+   *     too little time left
    */
   public Optional<LossReason> reason() {
     return reason;

@@ -3,14 +3,19 @@ package io.tenure;
 import static java.util.Objects.requireNonNull;
 
 /**
- * What happens in this process when a lease is lost, in addition to the report.
+ * What this process does when a lease is lost, in addition to reporting the loss.
+ *
+ * <pre>{@code
+ * DistributedLock lock = client.lock("import").onLoss(LossPolicy.interruptScope());
+ * }</pre>
  *
  * <p>The policy acts at the moment the loss is noticed, before any listener runs, and does not
  * depend on the user's executor.
  */
 public sealed interface LossPolicy {
   /**
-   * Only reports the loss: {@link Lease#lost()}, listeners, events. The default.
+   * Returns the default policy, which only reports the loss through {@link Lease#lost()}, listeners
+   * and events.
    *
    * @return the policy
    */
@@ -19,10 +24,10 @@ public sealed interface LossPolicy {
   }
 
   /**
-   * Also interrupts the thread that acquired the lease by a blocking call, as long as it has not
-   * closed the lease. The thread is never interrupted after {@link Lease#close()} has returned; an
-   * interrupt that came before stays in the thread's flag. A lease that was acquired asynchronously
-   * has no such thread and is only reported.
+   * Returns a policy that also interrupts the thread that acquired the lease with a blocking call,
+   * unless the lease is already closed. The thread is never interrupted after {@link Lease#close()}
+   * has returned, but an earlier interrupt stays in the thread's interrupt flag. A lease that was
+   * acquired asynchronously has no such thread, so its loss is only reported.
    *
    * @return the policy
    */
@@ -31,9 +36,10 @@ public sealed interface LossPolicy {
   }
 
   /**
-   * Also ends the process at once, without shutdown hooks, so that its orchestrator restarts it as
-   * a standby: for work that cannot be interrupted. A loss by {@link LossReason#CLIENT_CLOSED} does
-   * not halt it, since this process has closed the client.
+   * Returns a policy that also halts the process at once, without running shutdown hooks, so that
+   * an orchestrator restarts the process as a standby. Use this policy for work that cannot be
+   * interrupted. A loss with {@link LossReason#CLIENT_CLOSED} does not halt the process, because
+   * the process closed the client itself.
    *
    * @param exitCode the process's exit code, 1 to 255
    * @param message written to the log and to standard error
@@ -44,23 +50,23 @@ public sealed interface LossPolicy {
     return new HaltProcess(exitCode, message);
   }
 
-  /** Only report. */
+  /** The policy that only reports the loss. */
   enum Report implements LossPolicy {
     /** The only instance. */
     INSTANCE
   }
 
-  /** Report, and interrupt the acquiring thread. */
+  /** The policy that reports the loss and interrupts the acquiring thread. */
   enum InterruptScope implements LossPolicy {
     /** The only instance. */
     INSTANCE
   }
 
   /**
-   * Halt the process.
+   * The policy that halts the process.
    *
    * @param exitCode the process's exit code
-   * @param message logged before
+   * @param message the message that is logged before the process halts
    */
   record HaltProcess(int exitCode, String message) implements LossPolicy {
     /** Checks the exit code. */

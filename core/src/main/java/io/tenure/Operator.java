@@ -35,22 +35,35 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * An operator's access to a namespace: shows who holds and who waits, takes leases away, controls
- * jobs, and raises the generation. {@code tenure-cli} is its command line.
+ * Administrative access to a namespace. An operator shows who holds and who waits, revokes leases,
+ * controls jobs, and raises the generation. The {@code tenure} CLI offers the same operations.
  *
- * <p>Locks and elections have names with their kind in front: {@code lock/accounts}, {@code
- * election/reports}.
+ * <pre>{@code
+ * try (Operator operator = Operator.create(backend, "prod/billing")) {
+ *   for (Operator.Contender contender : operator.queue("election/reports")) {
+ *     if (contender.isHolder()) {
+ *       operator.revoke("election/reports", contender.candidate().token());
+ *     }
+ *   }
+ * }
+ * }</pre>
  *
- * <p>It has one connection to the store and no session. Each method blocks until its requests are
- * answered, for 20 seconds at most, and throws a {@link BackendRefusedException} if the store
- * refused or holds something else than a generation, a {@link BackendUnavailableException} if
- * nothing was written, and an {@link OutcomeUnknownException} if something may have been written.
- * Thread-safe.
+ * <p>Names in this class carry the prefix {@code lock/} or {@code election/}, as in {@code
+ * lock/accounts} and {@code election/reports}.
+ *
+ * <p>An operator is thread-safe, and has one connection to the store and no session. Each method
+ * blocks until its requests are answered, for 20 seconds at most. A method throws {@link
+ * BackendRefusedException} if the store refused a request or the stored generation is invalid.
+ * After any other failure it throws {@link BackendUnavailableException} if nothing was written, and
+ * {@link OutcomeUnknownException} if something may have been written.
  */
 public final class Operator implements AutoCloseable {
-  private static final int ATTEMPTS = 10;
+  private static final int MAX_ATTEMPTS = 10;
 
-  /** Longer than a client's, since an operator would only start the program again. */
+  /**
+   * This is longer than a client's request timeout, because after a timeout a person would just run
+   * the command again.
+   */
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final StoreConnection store;
@@ -79,13 +92,15 @@ public final class Operator implements AutoCloseable {
   /**
    * A client in the queue of a lock or an election.
    *
-   * @param candidate who it is, with the token of its entry
-   * @param isHolder whether it holds the lock, or leads
-   * @param isRevoked whether an operator has revoked its entry, which it has not removed yet
-   * @param since when it entered the queue, by its own clock; empty if unknown
-   * @param ttl the time to live of its session, after which it cannot hold a lease any more
-   * @param takeover for how long it can block the next ones at most, on a healthy store, if its
-   *     process dies now
+   * @param candidate the client's identity and the token of its entry
+   * @param isHolder whether the client holds the lock or leads the election
+   * @param isRevoked whether an operator has revoked the entry and the client has not removed it
+   *     yet
+   * @param since when the client entered the queue, by its own clock; empty if unknown
+   * @param ttl the time to live of the client's session, which limits how long the client can hold
+   *     a lease without a renewal
+   * @param takeover the longest time for which the client can block its successors if its process
+   *     dies now, assuming a healthy store
    */
   public record Contender(
       Candidate candidate,
@@ -96,19 +111,20 @@ public final class Operator implements AutoCloseable {
       Duration takeover) {}
 
   /**
-   * The result of a raise.
+   * The result of raising the generation.
    *
    * @param before the previous generation
-   * @param now the present one; equal to {@code before} if that was high enough
+   * @param now the current generation, equal to {@code before} if the generation was already high
+   *     enough
    */
   public record Raised(int before, int now) {}
 
   /**
-   * Creates an operator's access. Does no I/O.
+   * Creates an operator for a namespace. Does no I/O.
    *
    * @param backend the store
-   * @param namespace as clients have it in {@link ClientBuilder#namespace}
-   * @return the access, to be closed
+   * @param namespace the namespace that the clients set with {@link ClientBuilder#namespace}
+   * @return the operator, which the caller must close
    * @throws IllegalArgumentException if a segment of the namespace is not allowed, saying why
    */
   public static Operator create(Backend backend, String namespace) {
@@ -118,7 +134,7 @@ public final class Operator implements AutoCloseable {
   /**
    * Lists the locks and elections that are held or waited for.
    *
-   * @return their names with the kind in front, sorted
+   * @return the sorted names, each with the prefix {@code lock/} or {@code election/}
    * @throws InterruptedException if the thread is interrupted
    */
   public List<String> names() throws InterruptedException {
@@ -136,7 +152,7 @@ public final class Operator implements AutoCloseable {
   /**
    * Reads who holds a lock or leads an election, and who waits.
    *
-   * @param name with its kind in front
+   * @param name the name with the prefix {@code lock/} or {@code election/}
    * @return everybody in the queue, in order
    * @throws IllegalArgumentException if the name is not allowed
    * @throws InterruptedException if the thread is interrupted
@@ -146,7 +162,7 @@ public final class Operator implements AutoCloseable {
     return request(
         "reading '" + name + "'",
         () -> {
-          int generation = GenerationCell.of(cell());
+          int generation = GenerationCell.of(readGenerationCell());
           return contenders(
               requests.read(() -> store.read(queue, Detail.PAYLOADS)).entries(), generation);
         });
@@ -164,7 +180,7 @@ public final class Operator implements AutoCloseable {
     return request(
         "reading all queues",
         () -> {
-          int generation = GenerationCell.of(cell());
+          int generation = GenerationCell.of(readGenerationCell());
           Map<String, List<Contender>> queues = new LinkedHashMap<>();
           requests
               .readAll(inUse, name -> store.read(names.queue(name), Detail.PAYLOADS))
@@ -205,19 +221,20 @@ public final class Operator implements AutoCloseable {
   }
 
   /**
-   * Asks a client to give up its place. A holder's lease ends with {@link LossReason#REVOKED}
-   * within one renewal, and its entry is removed when it is closed, or after the safety margin;
-   * only then can another client hold the name. A waiting client goes to the end of the queue.
-   * Either may enter again: stop it first if it should not.
+   * Asks a client to give up its place in a queue. A holder's lease ends with {@link
+   * LossReason#REVOKED} within one renewal. The holder removes its entry when the lease is closed,
+   * or after the safety margin, and only then can another client hold the name. A waiting client
+   * moves to the end of the queue. In both cases the client may contend again, so stop the client
+   * first if it should not.
    *
-   * <p>This needs the client. If its process hangs or is cut off from the store, nothing happens
-   * until its session has ended.
+   * <p>Revoking requires the client's cooperation. If the client's process hangs or is cut off from
+   * the store, nothing happens until its session has ended.
    *
-   * @param name with its kind in front
+   * @param name the name with the prefix {@code lock/} or {@code election/}
    * @param token the token of the client's entry, so that a successor is not revoked by mistake
    * @return false if there is no such entry any more
    * @throws IllegalArgumentException if the name is not allowed
-   * @throws InterruptedException if the thread is interrupted; it may have been revoked
+   * @throws InterruptedException if the thread is interrupted; the entry may have been revoked
    */
   public boolean revoke(String name, FencingToken token) throws InterruptedException {
     return change(name, token, payload -> payload.map(EntrySpec::revoke));
@@ -225,14 +242,15 @@ public final class Operator implements AutoCloseable {
 
   /**
    * Deletes a client's entry without asking the client. <b>Two clients can then hold the name</b>
-   * until the former holder notices it, at most for {@link Contender#ttl()}: only fencing tokens
-   * protect the data. Prefer {@link #revoke}, or stop the process.
+   * until the former holder notices the deletion, which takes at most {@link Contender#ttl()}.
+   * During that time only fencing tokens protect the data. Prefer {@link #revoke}, or stop the
+   * process.
    *
-   * @param name with its kind in front
+   * @param name the name with the prefix {@code lock/} or {@code election/}
    * @param token the token of the client's entry
    * @return false if there is no such entry any more
    * @throws IllegalArgumentException if the name is not allowed
-   * @throws InterruptedException if the thread is interrupted; it may have been deleted
+   * @throws InterruptedException if the thread is interrupted; the entry may have been deleted
    */
   public boolean delete(String name, FencingToken token) throws InterruptedException {
     return change(name, token, payload -> Optional.empty());
@@ -254,35 +272,35 @@ public final class Operator implements AutoCloseable {
   }
 
   /**
-   * Reads the generation, linearizably: the upper part of every {@link FencingToken}. On ZooKeeper
-   * this and the other reads may miss the newest writes while a replaced leader has not noticed
-   * that yet.
+   * Reads the generation, which forms the high bits of every {@link FencingToken}. The read is
+   * linearizable. On ZooKeeper, however, every read of this class may miss the newest writes while
+   * a deposed ZooKeeper leader has not yet noticed that it was replaced.
    *
-   * @return 0 if none was ever set
+   * @return the generation, or 0 if none was ever set
    * @throws InterruptedException if the thread is interrupted
    */
   public int generation() throws InterruptedException {
-    return request("reading " + generationName(), () -> GenerationCell.of(cell()));
+    return request("reading " + generationName(), () -> GenerationCell.of(readGenerationCell()));
   }
 
   /**
-   * Raises the generation by one, after the store was restored from a backup, has lost its data, or
-   * was replaced: tokens are then greater than all from before. <b>Stop all clients of the
-   * namespace before the restore, and start them after raising it.</b> A session keeps the
-   * generation that it was opened with.
+   * Raises the generation by one, so that new tokens are greater than all earlier tokens. Call this
+   * method after the store was restored from a backup, has lost its data, or was replaced. <b>Stop
+   * all clients of the namespace before the restore, and start them after raising the
+   * generation</b>, because a session keeps the generation that it was opened with.
    *
-   * <p>Concurrent calls raise it once; a repeated call raises it again.
+   * <p>Concurrent calls raise the generation only once, but each later call raises it again.
    *
-   * @return what it did
-   * @throws IllegalStateException if it is {@value FencingToken#MAX_GENERATION}; the message says
-   *     what to do then
-   * @throws InterruptedException if the thread is interrupted; it may have been raised
+   * @return the generation before and after the call
+   * @throws IllegalStateException if the generation is already {@value
+   *     FencingToken#MAX_GENERATION}; the message says what to do then
+   * @throws InterruptedException if the thread is interrupted; the generation may have been raised
    */
   public Raised raiseGeneration() throws InterruptedException {
     return request(
         "raising " + generationName(),
         () -> {
-          int before = GenerationCell.of(cell());
+          int before = GenerationCell.of(readGenerationCell());
           if (before < FencingToken.MAX_GENERATION) {
             return new Raised(before, raiseTo(before + 1).now());
           }
@@ -297,14 +315,14 @@ public final class Operator implements AutoCloseable {
   }
 
   /**
-   * Raises the generation to at least a number. Idempotent, so it can be repeated after any
-   * failure. A restored store may contain an old generation: use one more than the highest that was
-   * ever used. It is never lowered.
+   * Raises the generation to at least the given number, and never lowers it. This method is
+   * idempotent, so you can repeat it after any failure. A restored store may contain an old
+   * generation, so pass one more than the highest generation that was ever used.
    *
    * @param least 0 to {@value FencingToken#MAX_GENERATION}
-   * @return what it did
+   * @return the generation before and after the call
    * @throws IllegalArgumentException if {@code least} is out of its range
-   * @throws InterruptedException if the thread is interrupted; it may have been raised
+   * @throws InterruptedException if the thread is interrupted; the generation may have been raised
    */
   public Raised raiseGeneration(int least) throws InterruptedException {
     if (least < 0 || least > FencingToken.MAX_GENERATION) {
@@ -315,15 +333,16 @@ public final class Operator implements AutoCloseable {
   }
 
   /**
-   * Each write is conditional on the cell that was read, whose generation is below {@code least}.
-   * So a late write cannot lower it, and a write whose answer was lost can be retried.
+   * Raises the generation with a compare-and-swap loop. Each write is conditional on a cell whose
+   * generation is below {@code least}. A late write therefore cannot lower the generation, and a
+   * write whose answer was lost can be retried.
    */
   private Raised raiseTo(int least) throws InterruptedException {
     int before = -1;
     Optional<StoreException> unknown = Optional.empty();
-    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       try {
-        Optional<Versioned> cell = cell();
+        Optional<Versioned> cell = readGenerationCell();
         int found = GenerationCell.of(cell);
         before = before < 0 ? found : before;
         if (found >= least || write(cell, least) instanceof WriteOutcome.Applied) {
@@ -331,7 +350,7 @@ public final class Operator implements AutoCloseable {
         }
       } catch (StoreException e) {
         if (e.outcome() != Outcome.UNKNOWN) {
-          // The unknown result of an earlier write is more important.
+          // If an earlier write may have been applied, report that rather than this failure.
           throw unknown.isPresent() ? unknown.get() : e;
         }
         unknown = Optional.of(e);
@@ -341,7 +360,7 @@ public final class Operator implements AutoCloseable {
         () -> new StoreException(Outcome.NOT_DONE, "concurrent writes changed it each time"));
   }
 
-  private Optional<Versioned> cell() throws InterruptedException {
+  private Optional<Versioned> readGenerationCell() throws InterruptedException {
     return requests.read(() -> store.get(names.generation()));
   }
 

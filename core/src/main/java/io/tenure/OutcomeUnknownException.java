@@ -1,8 +1,8 @@
 package io.tenure;
 
 /**
- * Thrown when a write was sent and its answer was lost: it may have been applied, or may still be.
- * Read the cell before deciding what to do.
+ * Thrown when a write was sent and its answer was lost. The write may have been applied, or may
+ * still be applied later. Read the cell before deciding what to do.
  */
 public class OutcomeUnknownException extends CoordinationException {
   private static final long serialVersionUID = 1L;

@@ -9,32 +9,41 @@ import java.time.ZoneId;
 import java.util.function.UnaryOperator;
 
 /**
- * When a {@linkplain SingletonTask#schedule scheduled task} is due: a function from a moment to the
- * next due time.
+ * Defines when a {@linkplain SingletonTask#schedule scheduled task} is due, as a function from any
+ * instant to the next due time.
  *
- * <p>It must be deterministic and the same in all replicas, since they do not exchange due times.
- * After a change of the schedule only the times count that follow the first leader that has it. Any
- * cron library fits: {@link #inZone} makes a schedule of it. Thread-safe.
+ * <pre>{@code
+ * Schedule hourly = Schedule.every(Duration.ofHours(1));
+ *
+ * // Cron comes from the optional module tenure-cron.
+ * Schedule nightly = Cron.schedule("0 3 * * *", ZoneId.of("Europe/Berlin"));
+ * }</pre>
+ *
+ * <p>A schedule must be thread-safe, deterministic and the same in all replicas, because replicas
+ * do not exchange due times. A changed schedule takes effect when the first replica with the new
+ * schedule becomes the leader, and its earlier due times are not caught up. {@link #inZone} turns
+ * any cron library into a schedule.
  */
 @FunctionalInterface
 public interface Schedule {
   /**
-   * Returns the first due time after a moment.
+   * Returns the first due time after the given instant.
    *
-   * @param after any moment, also in the past
-   * @return a later one; {@link Instant#MAX} if none follows
+   * @param after any instant, which may be in the past
+   * @return a later instant, or {@link Instant#MAX} if no due time follows
    */
   Instant next(Instant after);
 
   /**
-   * Returns a schedule that is due by the clock of a time zone, also on the days when that clock is
-   * changed. A job that is due in each hour of the day keeps its interval. Any other runs once for
-   * each time of day: a time that the clock shows twice is due the first time, and one that it
-   * skips is due as much later as the clock is put forward.
+   * Returns a schedule that follows the local time of a time zone, including daylight saving
+   * changes. A job that is due in every hour of the day keeps its interval across a change. Any
+   * other job runs once for each local due time. If the clocks go back and a time occurs twice, the
+   * job is due at the first occurrence. If the clocks go forward and skip a time, the job is
+   * delayed by the length of the gap.
    *
-   * @param zone the same in all replicas
-   * @param next returns the first due time after any other, as a cron library does; {@link
-   *     LocalDateTime#MAX} if none follows
+   * @param zone the time zone, which must be the same in all replicas
+   * @param next returns the first due time after a given local time, as a cron library does, or
+   *     {@link LocalDateTime#MAX} if no due time follows
    * @return the schedule
    * @throws IllegalArgumentException if nothing is due after 1970, such as on 30 February
    */
@@ -47,23 +56,25 @@ public interface Schedule {
   }
 
   /**
-   * Returns the schedule that switches a task off in this replica, which is no candidate then.
-   * While other replicas have the task switched on, they run it. Otherwise the times that pass are
-   * not made up for when it is switched on again, unless that is within a minute.
+   * Returns the schedule that disables a task in this replica, which then stays out of the
+   * election. Replicas that still have the task enabled keep running it. Once the task is disabled
+   * everywhere, missed runs are dropped rather than caught up, unless an enabled replica returns
+   * within a minute.
    *
-   * @return the same in each call
+   * @return the same instance on every call
    */
   static Schedule never() {
     return ZonedSchedule.NEVER;
   }
 
   /**
-   * Returns a schedule that is due at each multiple of an interval since 1970-01-01T00:00:00Z:
-   * {@code every(Duration.ofHours(1))} at each full hour.
+   * Returns a schedule that is due at each multiple of an interval since 1970-01-01T00:00:00Z. For
+   * example, {@code every(Duration.ofHours(1))} is due at each full hour.
    *
    * @param interval whole seconds, at least one
    * @return the schedule
-   * @throws IllegalArgumentException if the interval is shorter, or has a part of a second
+   * @throws IllegalArgumentException if the interval is shorter than a second, or includes a
+   *     fraction of a second
    */
   static Schedule every(Duration interval) {
     long seconds = requireNonNull(interval, "interval").toSeconds();

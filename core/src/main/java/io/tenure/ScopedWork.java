@@ -20,7 +20,8 @@ final class ScopedWork<T extends @Nullable Object> {
       CompletableFuture<Lease> request,
       Function<? super Lease, ? extends CompletionStage<T>> work) {
     ScopedWork<T> scoped = new ScopedWork<>(work);
-    // Cancelling has no effect after the grant.
+    // If the caller gives up, withdraw the request. After the grant, cancelling the request has no
+    // effect.
     scoped.result.whenComplete((value, error) -> request.cancel(false));
     request.whenComplete(
         (lease, error) -> {
@@ -43,7 +44,7 @@ final class ScopedWork<T extends @Nullable Object> {
           .whenComplete(
               (value, error) -> lease.releaseAsync().thenRun(() -> complete(value, error)));
     } catch (Throwable e) {
-      // Kotlin throws checked exceptions from functions that declare none.
+      // Catch everything, because Kotlin code can throw checked exceptions without declaring them.
       lease.releaseAsync().thenRun(() -> result.completeExceptionally(e));
     }
   }

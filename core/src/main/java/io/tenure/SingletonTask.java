@@ -10,72 +10,82 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A task that runs in one of many processes: the one whose {@link LeaderLatch} leads.
+ * A task that runs in only one of many processes: the process whose {@link LeaderLatch} leads.
  *
- * <p><b>Work that returns gives up leadership</b>, so do not start background work and return. The
- * latch resigns, another candidate leads, and this one enters the election again after a pause of 1
- * s, doubled each time up to one TTL; a term longer than a TTL resets it. To keep leading, loop
- * while {@link Lease#isHeld()}.
+ * <pre>{@code
+ * SingletonTask task = SingletonTask.start(client.leaderLatch("outbox"), lease -> {
+ *   while (lease.isHeld()) {
+ *     relayNextBatch(lease.token());
+ *     Thread.sleep(100);
+ *   }
+ * });
+ * }</pre>
  *
- * <p>Each term runs the work in a new thread, with the term's lease. On loss the thread is
- * interrupted at once. On an orderly end (this task, the latch or the client is closed, or the
- * latch resigns) it is interrupted, and the lease is released after the work has returned or the
- * latch's drain time has passed.
+ * <p><b>Work that returns gives up leadership</b>, so do not start background work and return. To
+ * keep leading, loop while {@link Lease#isHeld()}. If the work returns, the latch resigns so that
+ * another candidate can lead, and enters the election again after a pause. The pause starts at 1 s
+ * and doubles each time, up to one TTL. A term that lasts longer than a TTL resets the pause.
+ *
+ * <p>Each term runs the work in a new thread, with the term's lease. If the lease is lost, the
+ * thread is interrupted at once. The thread is also interrupted when the term ends in an orderly
+ * way, because the latch resigns or because this task, the latch or the client is closed. In that
+ * case the lease is released after the work has returned or the latch's drain time has passed.
  *
  * <p>Work that ignores its interrupt continues while another process leads, and then only the
- * fencing token protects its data. Two runs of one task never overlap: until such work has
- * returned, this process resigns from each further term, reports {@link
- * CoordinationEvent.TaskStuck}, and lists the problem in {@link Health#problems()}. The health also
- * lists work that has failed three times in a row.
+ * fencing token protects its data. Two runs of one task never overlap within a process. Until the
+ * stuck work has returned, this process resigns from each further term, reports {@link
+ * CoordinationEvent.TaskStuck}, and lists the problem in {@link Health#problems()}. That list also
+ * includes work that has failed three times in a row.
  */
 public interface SingletonTask extends AutoCloseable {
-  /** The user's work. */
+  /** The application code that runs while this process leads. */
   @FunctionalInterface
   interface Work {
     /**
      * Does the work of one term. Returning while the lease is held ends the term.
      *
      * @param lease the term's lease, with the token for guarded writes
-     * @throws InterruptedException if it was interrupted, which is the normal end of a term
-     * @throws Exception if it failed; see {@link OnFailure}
+     * @throws InterruptedException if the work was interrupted, which is the normal end of a term
+     * @throws Exception if the work failed; see {@link OnFailure}
      */
     void run(Lease lease) throws Exception;
   }
 
-  /** The user's work in a {@linkplain #schedule scheduled} task. */
+  /** The application code of a {@linkplain #schedule scheduled} task. */
   @FunctionalInterface
   interface DueWork {
     /**
-     * Does the work of one due time. Returning normally means that it is done, so throw an
-     * exception if the work was interrupted before its end.
+     * Does the work for one due time. Returning normally marks the run as done, so throw an
+     * exception if the work was interrupted before it finished.
      *
      * @param lease the term's lease, with the token for guarded writes
-     * @param due the due time, the same in each start of one run
-     * @throws InterruptedException if it was interrupted, because the term ends
-     * @throws Exception if it failed; it is started again, twice at most
+     * @param due the due time, which is the same in every attempt of one run
+     * @throws InterruptedException if the work was interrupted because the term is ending
+     * @throws Exception if the work failed; the run is then retried, at most twice
      */
     void run(Lease lease, Instant due) throws Exception;
   }
 
-  /** The user's work in a {@linkplain #startShards sharded} task. */
+  /** The application code of a {@linkplain #startShards sharded} task. */
   @FunctionalInterface
   interface ShardWork {
     /**
      * Does the work of one shard, until it is interrupted.
      *
      * @param lease the shard's lease, with the token for guarded writes
-     * @param shard its number, counted from 0
-     * @throws InterruptedException if it was interrupted, because the shard moves or was lost
-     * @throws Exception if it failed; it is run again after a pause
+     * @param shard the shard's number, counted from 0
+     * @throws InterruptedException if the work was interrupted because the shard is moving or was
+     *     lost
+     * @throws Exception if the work failed; it then runs again after a pause
      */
     void run(Lease lease, int shard) throws Exception;
   }
 
   /** What happens when the work throws while its lease is held. */
   enum OnFailure {
-    /** It is run again in the same term, after a growing, jittered pause. The default. */
+    /** The work runs again in the same term, after a backoff with jitter. This is the default. */
     RETRY,
-    /** The latch resigns, so that another process can try; this one becomes a standby. */
+    /** The latch resigns, so that another process can try, and this process becomes a standby. */
     RESIGN,
     /** The latch is closed, and {@link SingletonTask#completion()} fails. */
     FAIL
@@ -84,11 +94,11 @@ public interface SingletonTask extends AutoCloseable {
   /**
    * Runs the work whenever the latch leads, with {@link OnFailure#RETRY}.
    *
-   * @param latch the candidacy; if it was not started, this starts it, and {@link #close()} closes
-   *     it
+   * @param latch the latch. If it was not started, the task starts it, and {@link #close()} closes
+   *     it.
    * @param work the work
    * @return the running task
-   * @throws IllegalArgumentException if the latch is not this library's own
+   * @throws IllegalArgumentException if the latch was not created by Tenure
    * @throws ClientClosedException if the latch or its client is closed
    */
   static SingletonTask start(LeaderLatch latch, Work work) {
@@ -98,12 +108,12 @@ public interface SingletonTask extends AutoCloseable {
   /**
    * Runs the work whenever the latch leads.
    *
-   * @param latch the candidacy; if it was not started, this starts it, and {@link #close()} closes
-   *     it
+   * @param latch the latch. If it was not started, the task starts it, and {@link #close()} closes
+   *     it.
    * @param onFailure what happens when the work throws
    * @param work the work
    * @return the running task
-   * @throws IllegalArgumentException if the latch is not this library's own
+   * @throws IllegalArgumentException if the latch was not created by Tenure
    * @throws ClientClosedException if the latch or its client is closed
    */
   static SingletonTask start(LeaderLatch latch, OnFailure onFailure, Work work) {
@@ -113,37 +123,49 @@ public interface SingletonTask extends AutoCloseable {
   /**
    * Runs the work once for each due time, in the replica that leads.
    *
-   * <p><b>A run can be started more than once</b>, with the same due time and a greater token: when
-   * its process died or lost the lease before the end was recorded, or when the work threw. For
-   * exactly once, store the due time in the work's own guarded transaction. A run that was recorded
-   * as finished is not repeated. After three starts without a finish the due time is skipped and
-   * reported as {@link CoordinationEvent.RunSkipped}.
+   * <pre>{@code
+   * SingletonTask job = SingletonTask.schedule(
+   *     client.leaderLatch("hourly-report"),
+   *     Schedule.every(Duration.ofHours(1)),
+   *     (lease, due) -> writeReport(due, lease.token()));
+   * }</pre>
    *
-   * <p>In an orderly close, a run that has begun may finish: it is interrupted when half of the
-   * latch's {@linkplain LeaderLatch#drainWithin drain time} has passed, 5 seconds by default. Then
-   * the next leader starts it again, and this one does not count as a start. A run that needs
-   * longer each time never finishes; {@link CoordinationEvent.RunInterrupted} and {@link
-   * Health#problems()} tell.
+   * <p><b>A run can be started more than once</b>, with the same due time. This happens if the work
+   * threw, or if the process died or lost the lease before the end of the run was recorded. An
+   * attempt in a later term has a greater token. To get an exactly-once effect, store the due time
+   * in the work's own guarded transaction. A run that was recorded as finished is not repeated.
+   * After three unfinished attempts, the due time is skipped and reported as {@link
+   * CoordinationEvent.RunSkipped}.
+   *
+   * <p>During an orderly close, a run in progress gets time to finish. The run is interrupted when
+   * half of the latch's {@linkplain LeaderLatch#drainWithin drain time} has passed, which is 5
+   * seconds by default. The next leader then restarts the run, and the interrupted attempt does not
+   * count toward the limit of three. A run that is interrupted every time therefore never finishes.
+   * Tenure reports this as {@link CoordinationEvent.RunInterrupted} and in {@link
+   * Health#problems()}.
    *
    * <p>Runs do not overlap. Due times that pass during a run, or while no replica leads, are
-   * missed: the latest of them is run, and {@link CoordinationEvent.RunsMissed} lists the others.
-   * Nothing is due before the first leader has started with this schedule, so a changed one runs at
-   * its next time. {@link Schedule#never()} switches the task off.
+   * missed. Tenure catches up only the latest missed due time, and {@link
+   * CoordinationEvent.RunsMissed} lists the earlier due times. Nothing is due before the first
+   * leader has started with this schedule, so a changed schedule first runs at its next due time.
+   * {@link Schedule#never()} disables the task.
    *
-   * <p>The clocks of the hosts may differ by less than the interval. A replica whose clock is
-   * further behind refuses to run, resigns, and lists the problem in {@link Health#problems()}.
+   * <p>The clocks of the hosts must differ by less than the schedule's interval. A replica whose
+   * clock is further behind refuses to run, resigns, and lists the problem in {@link
+   * Health#problems()}.
    *
    * <p>{@link Jobs} shows the last run, and can pause the job or start an extra run. The state is
    * in {@linkplain Cells cells} whose keys end in {@code :<election>}. A run costs about three
    * reads and three writes of the store.
    *
-   * @param latch a new candidacy, which this starts and {@link #close()} closes; its name has 246
-   *     bytes at most
-   * @param schedule when the work is due, the same in all replicas; one that has ended is accepted
+   * @param latch an unstarted latch whose name has at most 246 bytes. The task starts the latch,
+   *     and {@link #close()} closes it.
+   * @param schedule when the work is due, which must be the same in all replicas. A schedule
+   *     without further due times is accepted.
    * @param work the work
    * @return the running task
-   * @throws IllegalArgumentException if the latch is not this library's own, its name is too long,
-   *     or the schedule returns no later time
+   * @throws IllegalArgumentException if the latch was not created by Tenure, its name is too long,
+   *     or the schedule returns a time that is not later than its argument
    * @throws IllegalStateException if the latch was started already
    * @throws ClientClosedException if the latch or its client is closed
    */
@@ -153,27 +175,38 @@ public interface SingletonTask extends AutoCloseable {
   }
 
   /**
-   * Divides work among all replicas: each of a number of shards runs in one of them.
+   * Divides work into a fixed number of shards, and runs each shard in one of the replicas.
    *
-   * <p><b>A shard can have no owner for a while</b>: after a crash until the TTL of the dead
-   * replica has passed, and while it moves until its work has stopped, for the latch's drain time
-   * at most. It never has two owners, in the sense of every {@link Lease}.
+   * <pre>{@code
+   * SingletonTask task = SingletonTask.startShards(client.leaderLatch("mail"), 16, (lease, shard) -> {
+   *   while (lease.isHeld()) {
+   *     sendNextBatch(shard, lease.token());
+   *   }
+   * });
+   * }</pre>
    *
-   * <p>The replicas have the same number of shards each, or one more. The remainders of several
-   * tasks are spread over the replicas. When a replica joins or leaves, only the shards move that
-   * have to, and each is released after its work has returned. A shard whose work ignores its
-   * interrupt does not run in the same process again until that work has returned. Each shard has a
-   * thread and an entry in the store, but all share the client's session. The owner of shard 3 of
-   * 16 is the leader of the election {@code <name>/16/3}.
+   * <p><b>A shard can be without an owner for a while.</b> After a crash, the dead replica's shards
+   * wait until its TTL has passed. Before a shard moves, Tenure waits up to the latch's drain time
+   * for the shard's work to stop. A shard never has two owners, within the limits described in
+   * {@link Lease}.
    *
-   * @param latch a new candidacy, which is not started itself: it names the task, and has the drain
-   *     time and loss policy of each shard. While its {@linkplain LeaderLatch#fitness fitness} is
-   *     0, this replica has no shards; all other values count the same
-   * @param shards 1 to 4,096; replicas with another number are another task
+   * <p>The replicas' shard counts differ by at most one, and the leftover shards of several tasks
+   * are spread over the replicas. When a replica joins or leaves, Tenure moves as few shards as
+   * possible, and releases each shard after its work has returned. If a shard's work ignores its
+   * interrupt, the shard does not run in the same process again until that work has returned. Each
+   * shard has its own thread and its own entry in the store, but all shards share the client's
+   * session. The owner of shard 3 of 16 is the leader of the election {@code <name>/16/3}.
+   *
+   * @param latch an unstarted latch that serves only as a template and is never started. It
+   *     provides the task's name, and the drain time and loss policy of each shard. While its
+   *     {@linkplain LeaderLatch#fitness fitness} is 0, this replica gets no shards. All other
+   *     fitness values are treated alike.
+   * @param shards 1 to 4,096; replicas that pass a different number form a separate task
    * @param work the work of one shard
-   * @return the running task; {@link #close()} stops the work, and the others take over its shards
-   * @throws IllegalArgumentException if the latch is not this library's own, the number of shards
-   *     is out of range, or the name or the client's metadata are too long
+   * @return the running task; {@link #close()} stops the work, and the other replicas take over its
+   *     shards
+   * @throws IllegalArgumentException if the latch was not created by Tenure, the number of shards
+   *     is out of range, or the name or the client's metadata is too long
    * @throws IllegalStateException if the latch was started already
    * @throws ClientClosedException if the client is closed
    */
@@ -193,19 +226,22 @@ public interface SingletonTask extends AutoCloseable {
   }
 
   /**
-   * Completes when the task has ended: normally after {@link #close()}, or with the work's
-   * exception under {@link OnFailure#FAIL}. Completed on the client's executor.
+   * Returns a stage that completes on the client's executor when the task has ended. The stage
+   * completes normally after {@link #close()}, or fails with the work's exception under {@link
+   * OnFailure#FAIL}.
    *
-   * @return the end
+   * @return the stage
    */
   CompletionStage<Void> completion();
 
   /**
-   * Interrupts the work and waits for it to return, for the latch's drain time at most. Closes the
-   * latch too if {@link #start} has started it; otherwise the latch stays in the election and leads
-   * without this task. Idempotent, never throws; an interrupt of the caller ends the waiting and
-   * stays in its flag. Does not wait if it is called by the work itself or by a listener of the
-   * latch.
+   * Interrupts the work and waits for it to return, for at most the latch's drain time. If {@link
+   * #start} started the latch, this method closes the latch too. Otherwise the latch stays in the
+   * election and can lead without this task.
+   *
+   * <p>This method is idempotent and never throws. An interrupt ends the wait and leaves the
+   * caller's interrupt flag set. The method does not wait if it is called by the work itself or by
+   * a listener of the latch.
    */
   @Override
   void close();

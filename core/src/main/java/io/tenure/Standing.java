@@ -5,17 +5,16 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Where a candidate stands in its election, and why it does not lead. {@link #toString()} is one
- * sentence for people.
+ * Where a candidate stands in its election, and why it does not lead. {@link #toString()} returns a
+ * human-readable summary.
  *
  * @param election the election's name
  * @param leading whether the candidate leads
- * @param since for how long it has led or waited; zero if it does neither
- * @param position its position in the queue, 1 for the leader; 0 if it is not in the queue, or not
- *     seen there yet
+ * @param since how long the candidate has led or waited; zero if it does neither
+ * @param position the candidate's position in the queue, where 1 is the leader; 0 if the candidate
+ *     is not in the queue, or its position is not known yet
  * @param leader the present leader; empty if there is none, or if it is not known yet
- * @param takeover how long it takes at most until another candidate leads after the leader has
- *     crashed, if the store is healthy
+ * @param takeover the longest failover time after a crash of the leader, assuming a healthy store
  * @param problem what keeps the candidate out of the queue; empty if it leads or waits
  */
 public record Standing(
@@ -26,7 +25,9 @@ public record Standing(
     Optional<Candidate> leader,
     Duration takeover,
     Optional<String> problem) {
-  /** Returns a sentence, such as "waits in election 'reports', number 2 behind billing-3 (…)". */
+  /**
+   * Returns a summary, such as "waits in election 'reports' for …, number 2, behind billing-3 …".
+   */
   @Override
   public String toString() {
     if (problem.isPresent()) {

@@ -1,11 +1,10 @@
 package io.tenure;
 
 /**
- * A running observation, until it is closed.
+ * A handle to a registered listener or observer. Closing the handle stops the callbacks.
  *
  * <p>Closing is idempotent, does no blocking I/O and never throws. A callback that is already
- * running when {@code close()} is called may still be running when it returns; none begins after
- * it.
+ * running may still be running when {@code close()} returns, but no new callback begins afterwards.
  */
 public interface Subscription extends AutoCloseable {
   @Override

@@ -9,7 +9,7 @@ import java.util.Arrays;
  * What a cell held when it was read: its bytes and their version.
  *
  * @param value the bytes
- * @param version a number that no other write of the same cell has, also after the cell was deleted
+ * @param version a number that is unique among all writes to this cell, even if the cell is deleted
  *     and created again
  */
 public record Versioned(byte[] value, long version) {

@@ -5,9 +5,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The result of an atomic write of several cells that the store answered. Other results are
- * exceptions: {@link EmptyCellException} if a cell is empty but a value or version was expected,
- * {@link LeaseLostException}, and {@link OutcomeUnknownException} if the answer was lost.
+ * The result of an atomic write of several cells that the store answered. The write throws in all
+ * other cases: {@link EmptyCellException} if a cell is empty but a value or version was expected,
+ * {@link LeaseLostException} if the guarding lease has ended, and {@link OutcomeUnknownException}
+ * if the answer was lost.
  */
 public sealed interface WriteResult {
   /**
@@ -22,8 +23,8 @@ public sealed interface WriteResult {
   /**
    * Every cell was as expected, and all have been written.
    *
-   * @param versions the new version of each cell by its key, in the order of the writes; 0 for one
-   *     that was deleted
+   * @param versions the new version of each cell by its key, in the order of the writes; 0 for a
+   *     deleted cell
    */
   record Applied(Map<String, Long> versions) implements WriteResult {
     /** Copies the map and keeps its order. */
@@ -49,10 +50,10 @@ public sealed interface WriteResult {
   }
 
   /**
-   * A cell is not as expected, and none was written. Others may differ as well.
+   * A cell is not as expected, so no cell was written. Other cells may differ as well.
    *
    * @param key the cell
-   * @param current what it holds
+   * @param current the cell's current value and version
    */
   record Differs(String key, Versioned current) implements WriteResult {}
 }

@@ -13,14 +13,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Due times by the clock on the wall, also on the days when that is changed.
+ * A schedule in the local time of a time zone that handles daylight saving changes.
  *
- * <p>As in Debian's cron, a job that is due in each hour of the day follows the clock, so that its
- * interval stays the same. Any other is due once for each time of day: the first time if the clock
- * shows it twice, and after the change if the clock skips it.
+ * <p>As in Debian's cron, a job that is due in every hour of the day follows the clock, so that its
+ * interval stays the same. Any other job is due once for each local due time. If that time occurs
+ * twice, the job is due at the first occurrence. If the clock skips that time, the job is due after
+ * the change.
  */
 record ZonedSchedule(ZoneId zone, UnaryOperator<LocalDateTime> times) implements Schedule {
-  /** Of no zone: the schedule that switches a task off, compared by identity. */
+  /** The schedule that disables a task. It has no time zone, and is recognized by identity. */
   static final Schedule NEVER = after -> Instant.MAX;
 
   static final LocalDateTime FIRST = LocalDateTime.of(1970, 1, 1, 0, 0);
@@ -29,16 +30,16 @@ record ZonedSchedule(ZoneId zone, UnaryOperator<LocalDateTime> times) implements
 
   @Override
   public Instant next(Instant after) {
-    Instant shown = shown(after);
-    Optional<ZoneOffsetTransition> repeated = repeating(shown);
+    Instant shown = nextOnLocalClock(after);
+    Optional<ZoneOffsetTransition> repeated = overlapAt(shown);
     if (repeated.isPresent() && !isDueEachHour(local(shown))) {
-      shown = shown(end(repeated.get()).minusNanos(1));
+      shown = nextOnLocalClock(endOfOverlap(repeated.get()).minusNanos(1));
     }
     Instant next = shown;
-    return Stream.of(latest(after), zone.getRules().nextTransition(after))
+    return Stream.of(latestTransition(after), zone.getRules().nextTransition(after))
         .flatMap(Stream::ofNullable)
         .filter(change -> change.isGap() && change.getInstant().isBefore(next))
-        .flatMap(gap -> skipped(gap, after).stream())
+        .flatMap(gap -> dueInGap(gap, after).stream())
         .filter(next::isAfter)
         .findFirst()
         .orElse(next);
@@ -48,17 +49,17 @@ record ZonedSchedule(ZoneId zone, UnaryOperator<LocalDateTime> times) implements
     return LocalDateTime.ofInstant(time, zone.getRules().getOffset(time));
   }
 
-  private @Nullable ZoneOffsetTransition latest(Instant time) {
+  private @Nullable ZoneOffsetTransition latestTransition(Instant time) {
     return zone.getRules().previousTransition(time.plusNanos(1));
   }
 
-  /** When the clock shows again what it would show without the change. */
-  private static Instant end(ZoneOffsetTransition change) {
+  /** Returns the end of the period in which local times repeat because the clocks went back. */
+  private static Instant endOfOverlap(ZoneOffsetTransition change) {
     return change.getInstant().plus(change.getDuration().abs());
   }
 
-  /** The next time that the clock shows. */
-  private Instant shown(Instant after) {
+  /** Returns the next instant at which the local clock actually shows a due time. */
+  private Instant nextOnLocalClock(Instant after) {
     LocalDateTime due = times.apply(local(after));
     ZoneOffset offset = zone.getRules().getOffset(after);
     for (ZoneOffsetTransition change = zone.getRules().nextTransition(after);
@@ -72,16 +73,22 @@ record ZonedSchedule(ZoneId zone, UnaryOperator<LocalDateTime> times) implements
     return due.equals(LocalDateTime.MAX) ? Instant.MAX : due.toInstant(offset);
   }
 
-  /** The change because of which the clock shows a time again. */
-  private Optional<ZoneOffsetTransition> repeating(Instant shown) {
+  /**
+   * Returns the transition that makes this instant the second occurrence of its local time, if
+   * there is one.
+   */
+  private Optional<ZoneOffsetTransition> overlapAt(Instant shown) {
     return shown.equals(Instant.MAX)
         ? Optional.empty()
-        : Optional.ofNullable(latest(shown))
-            .filter(change -> change.isOverlap() && shown.isBefore(end(change)));
+        : Optional.ofNullable(latestTransition(shown))
+            .filter(change -> change.isOverlap() && shown.isBefore(endOfOverlap(change)));
   }
 
-  /** The next due time that the clock skips, as late as the clock would show it otherwise. */
-  private Optional<Instant> skipped(ZoneOffsetTransition gap, Instant after) {
+  /**
+   * Returns the next due time that falls into the gap, as the instant at which it would have
+   * occurred without the clock change.
+   */
+  private Optional<Instant> dueInGap(ZoneOffsetTransition gap, Instant after) {
     Instant from = after.isBefore(gap.getInstant()) ? gap.getInstant().minusNanos(1) : after;
     LocalDateTime due = times.apply(LocalDateTime.ofInstant(from, gap.getOffsetBefore()));
     return due.isBefore(gap.getDateTimeAfter()) && !isDueEachHour(due)
