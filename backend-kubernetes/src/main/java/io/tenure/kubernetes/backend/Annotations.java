@@ -11,15 +11,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The annotations of the store's Lease: one for each session, queue and cell.
+ * The annotations of the store's Lease. Each session, queue and cell has one annotation.
  *
- * <p>What belongs to a session counts only as long as the session's own annotation exists. So one
- * step ends a session with all that it has, and the next change of a queue removes what is left.
+ * <p>A session's entries and ephemeral cells count only as long as the session's own annotation
+ * exists. Removing that annotation therefore ends the session and everything it owns in one step.
+ * The next change of a queue removes the leftover entries.
  *
- * @param texts by annotation, without those of others
+ * <p>Every change of a queue or cell gets a growing <i>number</i>, which serves as fencing token
+ * and version.
+ *
+ * @param texts the text of each of Tenure's annotations, by name
  */
 record Annotations(Map<String, String> texts) {
-  /** The owner of what does not end with a session. */
+  /** The placeholder owner of data that does not end with a session. */
   static final String EVERYONE = "-";
 
   private static final int WORDS = 3;
@@ -28,47 +32,52 @@ record Annotations(Map<String, String> texts) {
     return id.equals(EVERYONE) || texts.containsKey(Keys.session(id));
   }
 
-  /** The sessions' ids. */
+  /** Returns the ids of all sessions. */
   Stream<String> sessions() {
     return texts.keySet().stream()
         .filter(name -> name.startsWith(Keys.SESSION_PREFIX))
         .map(name -> name.substring(Keys.SESSION_PREFIX.length()));
   }
 
-  /** A queue with the entries that count; one that is missing has none. */
+  /**
+   * Returns a queue without the entries of ended sessions. A missing queue is returned as empty.
+   */
   StoredQueue queue(String path) {
-    return living(
+    return withoutEndedSessions(
         read(Keys.queue(path), StoredQueue::parse).orElse(new StoredQueue(path, 0, List.of())));
   }
 
-  private StoredQueue living(StoredQueue queue) {
+  private StoredQueue withoutEndedSessions(StoredQueue queue) {
     return queue.only(stored -> hasSession(stored.session()));
   }
 
-  /** A cell; one that is missing has no value. */
+  /** Returns a cell. A cell that is missing, or whose session has ended, has no value. */
   StoredCell cell(String path) {
-    return living(
+    return withoutEndedSessions(
         read(Keys.cell(path), StoredCell::parse)
             .orElse(new StoredCell(path, 0, EVERYONE, Optional.empty())));
   }
 
-  private StoredCell living(StoredCell cell) {
+  private StoredCell withoutEndedSessions(StoredCell cell) {
     return hasSession(cell.session())
         ? cell
         : new StoredCell(cell.path(), cell.last(), EVERYONE, Optional.empty());
   }
 
-  /** All queues, those without an entry too. */
+  /** Returns all queues, including empty queues. */
   Stream<StoredQueue> queues() {
-    return all(Keys.QUEUE_PREFIX, StoredQueue::parse).map(this::living);
+    return all(Keys.QUEUE_PREFIX, StoredQueue::parse).map(this::withoutEndedSessions);
   }
 
-  /** All cells, those without a value too. */
+  /** Returns all cells, including cells without a value. */
   Stream<StoredCell> cells() {
-    return all(Keys.CELL_PREFIX, StoredCell::parse).map(this::living);
+    return all(Keys.CELL_PREFIX, StoredCell::parse).map(this::withoutEndedSessions);
   }
 
-  /** The annotations that are kept only for their numbers. */
+  /**
+   * Returns the annotations of empty queues and deleted cells, which are kept only to remember
+   * their last number.
+   */
   List<String> empty() {
     return Stream.concat(
             queues()
@@ -79,7 +88,7 @@ record Annotations(Map<String, String> texts) {
         .toList();
   }
 
-  /** At least every number that was ever given out, as far as the Lease knows. */
+  /** Returns an upper bound on all numbers that this Lease has ever given out. */
   long greatestNumber() {
     return Stream.of(
             all(Keys.FLOOR, Long::parseLong),
@@ -90,8 +99,8 @@ record Annotations(Map<String, String> texts) {
   }
 
   /**
-   * Returns the number of an annotation's last change. For a deleted annotation that is the floor,
-   * which was raised above it.
+   * Returns the number of an annotation's last change. For a deleted annotation it returns the
+   * {@linkplain Keys#FLOOR floor}, which was raised above that number.
    */
   long number(String annotation) {
     return Optional.ofNullable(texts.get(annotation))
@@ -110,19 +119,22 @@ record Annotations(Map<String, String> texts) {
         .collect(Collectors.toSet());
   }
 
-  /** Returns about as many bytes as etcd needs for these annotations. */
+  /** Returns the approximate number of bytes that etcd needs for these annotations. */
   long size() {
     return texts.entrySet().stream()
         .mapToLong(annotation -> annotation.getKey().length() + annotation.getValue().length())
         .sum();
   }
 
-  /** The second word ends at a space or a semicolon. */
+  /**
+   * Parses the number of a queue or cell, which is the second word and ends at a space or a
+   * semicolon.
+   */
   private static long secondWord(String text) {
     return Long.parseLong(text.split("[ ;]", WORDS)[1]);
   }
 
-  /** What people have edited, so that it cannot be read, is left out. */
+  /** Parses all annotations with a prefix, and skips any that a manual edit has made unreadable. */
   private <T> Stream<T> all(String prefix, Function<String, T> form) {
     return texts.entrySet().stream()
         .filter(annotation -> annotation.getKey().startsWith(prefix))

@@ -28,8 +28,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * One client's requests for the Leases of a namespace. They never block, and fail with a {@link
- * StoreException}.
+ * Sends one client's requests for the Leases of a namespace. No method blocks, and the futures fail
+ * with a {@link StoreException}.
  */
 final class ApiServer {
   private static final String MERGE_PATCH = "merge-patch+json";
@@ -50,22 +50,28 @@ final class ApiServer {
     this.timeouts = new RequestTimeouts(timeout);
   }
 
-  /** The latest time that an answer had, in microseconds since 1970; 0 before the first. */
+  /**
+   * Returns the latest {@code Date} header of any answer, in microseconds since 1970. It is 0
+   * before the first answer.
+   */
   long micros() {
     return micros.get();
   }
 
-  /** Reads a Lease as it is in etcd. */
+  /** Reads a Lease from etcd, bypassing the API server's cache. */
   CompletableFuture<Reply> get(String lease) {
     return send("GET", "/" + lease, "json", "");
   }
 
-  /** The same as a list of at most one, whose version is the cluster's newest. */
+  /**
+   * Reads a Lease as a list of at most one item. The list's version is the cluster's newest
+   * version.
+   */
   CompletableFuture<Reply> list(String lease) {
     return send("GET", BY_NAME + lease, "json", "");
   }
 
-  /** Reads the sessions' Leases from the API server's memory, which may be behind. */
+  /** Reads the sessions' Leases from the API server's cache, which may be stale. */
   CompletableFuture<Reply> listSessions() {
     String label = URLEncoder.encode(Keys.STORE + "=" + settings.name(), UTF_8);
     return send("GET", "?resourceVersion=0&labelSelector=" + label, "json", "");
@@ -79,12 +85,15 @@ final class ApiServer {
     return send("PATCH", "/" + lease, MERGE_PATCH, Json.write(change));
   }
 
-  /** Applies all steps, or none if a test among them fails. */
+  /** Applies all steps of a JSON Patch, or none if one of its {@code test} steps fails. */
   CompletableFuture<Reply> patch(String lease, List<Map<String, Object>> steps) {
     return send("PATCH", "/" + lease, JSON_PATCH, Json.write(steps));
   }
 
-  /** Deletes a Lease if it has these values; the server ignores them in the address. */
+  /**
+   * Deletes a Lease if the preconditions hold. They are sent in the body, because the server
+   * ignores them in the URL.
+   */
   CompletableFuture<Reply> delete(String lease, Map<String, Object> preconditions) {
     Map<String, Object> options =
         Map.of("apiVersion", "v1", "kind", "DeleteOptions", "preconditions", preconditions);
@@ -133,7 +142,10 @@ final class ApiServer {
     return settings.denials().filter(verb, reply);
   }
 
-  /** Only on the executor, since callers must not wait: the token and the authorities are files. */
+  /**
+   * Must run on the executor, because it reads the token and the CA certificates from files, and
+   * callers must not block.
+   */
   private <T> CompletableFuture<HttpResponse<T>> request(
       String method, String path, String type, String body, BodyHandler<T> handler) {
     String leases = "/apis/coordination.k8s.io/v1/namespaces/" + settings.namespace() + "/leases";
@@ -148,7 +160,7 @@ final class ApiServer {
     }
   }
 
-  /** A request, which is sent again if the server was too busy to begin with it. */
+  /** A request that is sent again if the server was too busy to start processing it. */
   private final class Call {
     private final String what;
     private final Supplier<CompletableFuture<HttpResponse<String>>> request;
@@ -175,7 +187,7 @@ final class ApiServer {
       reply.whenComplete(
           (done, error) -> {
             if (error instanceof TimeoutException) {
-              // Closes the connection, which may be dead without telling so.
+              // Cancelling closes the connection, which may have died silently.
               sent.cancel(true);
             }
           });
@@ -189,7 +201,10 @@ final class ApiServer {
           });
     }
 
-    /** A busy server gets the pause that it asks for, if that leaves time for the answer. */
+    /**
+     * Handles a response. A busy server's {@code Retry-After} is honoured if the pause leaves
+     * enough time for another attempt.
+     */
     private void received(HttpResponse<String> response) {
       noteTime(response);
       Duration left = timeout.minusNanos(System.nanoTime() - begunNanos).dividedBy(2);
@@ -209,7 +224,7 @@ final class ApiServer {
     try {
       return Json.parse(text);
     } catch (IllegalArgumentException e) {
-      // From something in between: its status says what is known.
+      // The answer probably comes from a proxy, so only its status is meaningful.
       return Map.of();
     }
   }
@@ -223,7 +238,7 @@ final class ApiServer {
           .ifPresent(
               date -> micros.accumulateAndGet(date.toEpochSecond() * MICROS_PER_SECOND, Math::max));
     } catch (DateTimeException e) {
-      // Another answer has it.
+      // A malformed date is ignored, because a later answer will provide the time.
     }
   }
 }

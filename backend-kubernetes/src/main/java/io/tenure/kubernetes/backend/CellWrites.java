@@ -14,10 +14,11 @@ final class CellWrites {
   private CellWrites() {}
 
   /**
-   * Applies a write.
+   * Applies a write to a transaction.
    *
-   * @param guard must exist
-   * @param session owns the ephemeral cells that are created; it exists
+   * @param guard the entry that must exist for the write to be applied, if any
+   * @param session the owner of any ephemeral cells that are created. The caller has checked that
+   *     it exists
    */
   static WriteOutcome apply(
       Transaction transaction, Optional<Entry> guard, List<Mutation> writes, String session) {
@@ -48,7 +49,10 @@ final class CellWrites {
     return new WriteOutcome.Applied(versions);
   }
 
-  /** Also a test of the session's annotation, with which the entry would end. */
+  /**
+   * Returns whether the guard's entry exists. The session is checked too, because entries end with
+   * their session.
+   */
   private static boolean exists(Transaction transaction, Entry guard) {
     return transaction.hasSession(guard.locator())
         && transaction.queue(guard.queue().path()).find(guard).isPresent();

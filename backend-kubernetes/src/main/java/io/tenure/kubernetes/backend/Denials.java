@@ -9,10 +9,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tells a missing permission from an API server that is starting. Such a server denies every
- * request until it has read the RoleBindings, which can take minutes in a large cluster. So a verb
- * that has worked before counts as unavailable first. All clients of a backend share an instance.
- * Thread-safe.
+ * Distinguishes a missing permission from an API server that is starting. A starting server denies
+ * every request until it has read the RoleBindings, which can take minutes in a large cluster. If a
+ * verb has worked before, its denials therefore count as an outage for a grace period. All clients
+ * of a backend share one instance. This class is thread-safe.
  */
 final class Denials {
   static final Duration GRACE = Duration.ofMinutes(5);
@@ -22,10 +22,10 @@ final class Denials {
   private final Ticker ticker;
   private final Set<String> worked = ConcurrentHashMap.newKeySet();
 
-  /** By verb. */
+  /** The current series of denials for each verb. */
   private final Map<String, Series> denied = new ConcurrentHashMap<>();
 
-  /** Denials without a success in between. */
+  /** The times of the first and the last of several denials with no success in between. */
   private record Series(long firstNanos, long lastNanos) {}
 
   Denials(Ticker ticker) {
@@ -33,10 +33,11 @@ final class Denials {
   }
 
   /**
-   * Takes the answer to a request.
+   * Records the answer to a request, and turns a denial that may be temporary into an exception.
    *
-   * @return the same answer, unless it is a denial that may be temporary
-   * @throws StoreException as not done, in that case
+   * @return the same answer
+   * @throws StoreException with the outcome "not done", if the answer is a denial that may be
+   *     temporary
    */
   Reply filter(String verb, Reply reply) {
     if (!isDenial(reply)) {
@@ -63,7 +64,10 @@ final class Denials {
     return reply;
   }
 
-  /** A starting server's admission plugins also answer 403 while they fill their caches. */
+  /**
+   * Also matches "not yet ready", because a starting server's admission plugins answer 403 while
+   * they fill their caches.
+   */
   private static boolean isDenial(Reply reply) {
     return reply.status() == UNAUTHORIZED
         || (reply.status() == ErrorMapper.FORBIDDEN

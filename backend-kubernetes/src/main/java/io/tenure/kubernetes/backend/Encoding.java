@@ -4,10 +4,10 @@ import java.io.ByteArrayOutputStream;
 import java.util.Base64;
 
 /**
- * Bytes as a word of an annotation: readable where that is not longer than Base64.
+ * Encodes bytes as one word of an annotation. The word is readable text, unless Base64 is shorter.
  *
- * <p>The API server compares the escaped form of texts, so a word has no character that any JSON
- * library escapes.
+ * <p>The API server compares strings in their escaped form, so a word must not contain a character
+ * that any JSON library escapes.
  */
 final class Encoding {
   private static final char READABLE = '\'';
@@ -19,7 +19,7 @@ final class Encoding {
   private Encoding() {}
 
   static String encode(byte[] bytes) {
-    int longest = 1 + (bytes.length + 2) / 3 * 4;
+    int base64Length = 1 + (bytes.length + 2) / 3 * 4;
     StringBuilder word = new StringBuilder().append(READABLE);
     for (byte b : bytes) {
       if (b > ' ' && b < Byte.MAX_VALUE && ESCAPED.indexOf(b) < 0) {
@@ -27,7 +27,7 @@ final class Encoding {
       } else {
         word.append('%').append(DIGITS.charAt((b & 0xff) / HEX)).append(DIGITS.charAt(b & 0xf));
       }
-      if (word.length() > longest) {
+      if (word.length() > base64Length) {
         return BASE64 + Base64.getEncoder().encodeToString(bytes);
       }
     }
@@ -35,9 +35,9 @@ final class Encoding {
   }
 
   /**
-   * Reads a word.
+   * Decodes a word.
    *
-   * @throws IllegalArgumentException if it has another form
+   * @throws IllegalArgumentException if the word is malformed
    */
   static byte[] decode(String word) {
     if (word.charAt(0) == BASE64) {

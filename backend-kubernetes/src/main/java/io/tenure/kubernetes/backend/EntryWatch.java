@@ -25,7 +25,7 @@ final class EntryWatch extends EntrySubscription {
   static EntryWatch start(
       WatchStream watchStream, Entry entry, long fromVersion, EntryListener listener) {
     EntryWatch watch = new EntryWatch(entry, fromVersion, listener);
-    // Ends at once if the entry is gone already.
+    // If the entry is already gone, the watch ends during this call.
     watch.following.complete(watchStream.follow(watch::accept));
     return watch;
   }

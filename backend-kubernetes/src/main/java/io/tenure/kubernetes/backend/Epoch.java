@@ -5,12 +5,15 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A period in which the store loses no history. It ends, together with its sessions, when the
- * cluster's etcd is restored or the store's Lease is overwritten. Compared by identity.
+ * cluster's etcd is restored or the store's Lease is overwritten. Epochs are compared by identity.
  */
 final class Epoch {
   private final CompletableFuture<StoreException> end = new CompletableFuture<>();
 
-  /** Completes with the evidence; never fails. */
+  /**
+   * Returns a future that completes with a description of the loss when this epoch ends. It never
+   * fails.
+   */
   CompletableFuture<StoreException> end() {
     return end;
   }

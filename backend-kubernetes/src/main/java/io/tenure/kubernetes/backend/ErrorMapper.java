@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionException;
 import javax.net.ssl.SSLHandshakeException;
 
-/** Maps the API server's answers and missing answers to the outcome of a request. */
+/** Maps error replies and connection failures to the outcome of a request. */
 final class ErrorMapper {
   static final int FORBIDDEN = 403;
   private static final int CONFLICT = 409;
@@ -21,10 +21,11 @@ final class ErrorMapper {
   private ErrorMapper() {}
 
   /**
-   * Returns a reply that says something about the object: 200, 201, 404, 409, or 422 if a test of a
-   * patch has failed or the object has another uid. Fails for every other reply.
+   * Returns the reply if it says something about the object, and throws otherwise. That applies to
+   * the statuses 200, 201, 404 and 409, and to 422 if a patch's test failed or the object has a
+   * different uid.
    *
-   * @param isRead whether it changes nothing
+   * @param isRead whether the request changes nothing
    * @throws StoreException with the API server's reason
    */
   static Reply checked(Reply answer, boolean isRead) {
@@ -45,16 +46,17 @@ final class ErrorMapper {
     }
     if (answer.isMissing() && !Json.text(details, "kind").equals("namespaces")) {
       if (Json.text(details, "name").isEmpty()) {
-        // From a server that is starting and does not know Leases yet, or from a proxy.
+        // A 404 without a name comes from a proxy, or from a starting server that does not serve
+        // Leases yet.
         throw new StoreException(Outcome.NOT_DONE, answer.text());
       }
       return answer;
     }
-    // A failed test of a patch has no details; what the server finds invalid does.
+    // A failed test of a patch has no details, whereas a validation error does.
     if (status == INVALID && (details.isEmpty() || concernsUid(details))) {
       return answer;
     }
-    // Like a full disk, a full quota passes: the sessions of dead clients are about to be deleted.
+    // An exceeded quota is temporary, because the sessions of dead clients are about to be deleted.
     if (status == FORBIDDEN && answer.message().contains("exceeded quota")) {
       throw new StoreException(Outcome.NOT_DONE, answer.text());
     }
@@ -66,7 +68,7 @@ final class ErrorMapper {
         .anyMatch(cause -> Json.text(Json.object(cause), "field").equals("metadata.uid"));
   }
 
-  /** Maps a missing answer. */
+  /** Maps the failure of a request that received no answer. */
   static StoreException lost(String what, boolean isRead, Throwable error) {
     Throwable cause = unwrap(error);
     if (cause instanceof StoreException known) {
@@ -77,12 +79,12 @@ final class ErrorMapper {
 
   private static Outcome outcome(boolean isRead, Throwable cause) {
     if (cause instanceof SSLHandshakeException) {
-      return isDistrust(cause) ? Outcome.REFUSED : Outcome.NOT_DONE;
+      return isUntrustedCertificate(cause) ? Outcome.REFUSED : Outcome.NOT_DONE;
     }
     return isRead || cause instanceof ConnectException ? Outcome.NOT_DONE : Outcome.UNKNOWN;
   }
 
-  private static boolean isDistrust(Throwable error) {
+  private static boolean isUntrustedCertificate(Throwable error) {
     for (Throwable cause = error; cause != null; cause = cause.getCause()) {
       if (cause instanceof CertificateException || cause instanceof CertPathValidatorException) {
         return true;

@@ -25,18 +25,20 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends the sessions of clients that have died, since the API server expires nothing.
+ * Ends the sessions of clients that have died, because the API server expires nothing itself.
  *
  * <p>{@link ExpiryRule} decides which sessions are dead. This class then deletes exactly the
- * version of the session's Lease that it has read, so either the deletion or a renewal fails.
+ * version of the session's Lease that it has read, so a deletion and a concurrent renewal cannot
+ * both succeed.
  *
- * <p>It lists the sessions while this client waits for other clients, and otherwise until it has
- * seen each session renewed or ended. In a large store, a waiter near the head of its queue reads
- * only the sessions ahead of it, because the cost of all lists grows with the square of their size.
+ * <p>It polls the sessions in rounds while this client waits for other clients, and otherwise until
+ * it has seen each session renewed or ended. In a large store, a waiter near the head of its queue
+ * reads only the sessions ahead of it, because the total cost of listing all sessions grows with
+ * the square of the number of clients.
  */
 final class Expiry {
   private static final ClientLog log = ClientLog.of(Expiry.class);
-  private static final int LOOKS_PER_TTL = 4;
+  private static final int CHECKS_PER_TTL = 4;
   private static final int FEW_SESSIONS = 10;
   private static final int MAX_SINGLE_READS = 3;
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -49,34 +51,38 @@ final class Expiry {
 
   private final ExpiryRule<String> rule = new ExpiryRule<>(Ticker.system());
 
-  /** By session. */
+  /** The latest observation of each session, by session id. */
   private final Map<String, Observation> observed = new ConcurrentHashMap<>();
 
-  /** The sessions of the last call of {@link #look} that were not seen renewed since. */
+  /**
+   * The sessions that existed at the last call of {@link #requestCheck} and have not been seen
+   * renewed since.
+   */
   private final Set<String> undecided = ConcurrentHashMap.newKeySet();
 
   private final Map<Object, Optional<String>> waits = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
   @GuardedBy("this")
-  private boolean asked;
+  private boolean requested;
 
   @GuardedBy("this")
   private boolean running;
 
-  /** The sessions of the last round, whose TTLs have determined the pause after it. */
+  /** The sessions of the last round. Their TTLs determined the pause after that round. */
   private volatile Set<String> known = Set.of();
 
   private volatile CompletableFuture<Boolean> pause = completedFuture(true);
 
   /**
-   * What is known of a session.
+   * What this client knows about a session.
    *
-   * @param wasRenewed whether an earlier renewal was seen here, so that no hint is needed
+   * @param wasRenewed whether this client has seen the session renewed, in which case it ignores
+   *     the wall-clock time in the Lease
    * @param isDead the rule's verdict on this state of the Lease
    */
   private record Observation(SessionLease lease, boolean wasRenewed, boolean isDead) {
-    boolean isLate() {
+    boolean isOverdue() {
       return !wasRenewed && lease.seemsLate();
     }
   }
@@ -85,14 +91,14 @@ final class Expiry {
     this.server = server;
     this.writer = writer;
     this.cache = cache;
-    this.usualPauseNanos = ttl.toNanos() / LOOKS_PER_TTL;
+    this.usualPauseNanos = ttl.toNanos() / CHECKS_PER_TTL;
   }
 
-  /** Looks until each session was seen renewed or has ended. */
-  void look() {
+  /** Starts polling, which continues until each session has been seen renewed or has ended. */
+  void requestCheck() {
     boolean wasRunning;
     synchronized (this) {
-      asked = true;
+      requested = true;
       wasRunning = running;
       running = true;
     }
@@ -103,18 +109,25 @@ final class Expiry {
     }
   }
 
-  /** Their TTLs may be much shorter than the pause. */
+  /**
+   * Ends the pause if there are new sessions, because their TTLs may be much shorter than the
+   * pause.
+   */
   private void wakeForNewSessions() {
     if (!cache.newest().annotations().sessions().allMatch(known::contains)) {
       pause.complete(true);
     }
   }
 
-  /** Looks until the subscription is closed, while this client waits for a session, or any. */
-  Subscription lookWhileWaiting(Optional<String> session) {
+  /**
+   * Keeps polling until the subscription is closed.
+   *
+   * @param session the session that this client waits for, or empty if it depends on all sessions
+   */
+  Subscription pollWhileWaiting(Optional<String> session) {
     Object wait = new Object();
     waits.put(wait, session);
-    look();
+    requestCheck();
     return () -> waits.remove(wait);
   }
 
@@ -122,31 +135,32 @@ final class Expiry {
     if (closed) {
       return;
     }
-    boolean wasAsked;
+    boolean wasRequested;
     synchronized (this) {
-      wasAsked = asked;
-      asked = false;
+      wasRequested = requested;
+      requested = false;
     }
-    // Sessions that are added after this are not missing in the list.
+    // The expected sessions are noted before the request, so that a session that is opened later is
+    // not mistaken for a session that is missing from the list.
     Set<String> expected = Set.copyOf(cache.newest().annotations().sessions().toList());
     Set<Optional<String>> awaited = Set.copyOf(waits.values());
     Set<String> ahead = sessionsUpTo(awaited.stream().flatMap(Optional::stream).collect(toSet()));
     boolean needsAll =
-        wasAsked || !undecided.isEmpty() || awaited.contains(Optional.<String>empty());
+        wasRequested || !undecided.isEmpty() || awaited.contains(Optional.<String>empty());
     CompletableFuture<?> read =
         needsAll || expected.size() <= FEW_SESSIONS || ahead.size() > MAX_SINGLE_READS
             ? server
                 .listSessions()
                 .thenCompose(
-                    reply -> checkAll(Json.list(reply.body(), "items"), expected, wasAsked))
+                    reply -> checkAll(Json.list(reply.body(), "items"), expected, wasRequested))
             : checkOnly(ahead);
     read.whenComplete(
         (done, error) -> {
           if (error != null) {
-            failed(error);
-            look();
+            logFailure(error);
+            requestCheck();
             after(Math.min(usualPauseNanos, RETRY_NANOS)).execute(this::round);
-          } else if (goesOn()) {
+          } else if (continueOrStop()) {
             pauseUntilNextRound();
           }
         });
@@ -184,32 +198,33 @@ final class Expiry {
             ? usualPauseNanos
             : Math.min(usualPauseNanos, RETRY_NANOS);
     for (Observation seen : observed.values()) {
-      nanos = Math.min(nanos, seen.lease().ttl().toNanos() / LOOKS_PER_TTL);
+      nanos = Math.min(nanos, seen.lease().ttl().toNanos() / CHECKS_PER_TTL);
       long leftNanos = leftNanos(seen);
       nanos = Math.min(nanos, leftNanos > 0 ? leftNanos : RETRY_NANOS);
     }
     pause = new CompletableFuture<Boolean>().completeOnTimeout(true, nanos, TimeUnit.NANOSECONDS);
     pause.thenRunAsync(this::round, after(0));
-    if (asked) {
+    if (requested) {
       wakeForNewSessions();
     }
   }
 
-  private synchronized boolean goesOn() {
-    running = asked || !waits.isEmpty() || !undecided.isEmpty();
+  private synchronized boolean continueOrStop() {
+    running = requested || !waits.isEmpty() || !undecided.isEmpty();
     if (!running) {
       retainAll(Set.of());
     }
     return running;
   }
 
-  /** On the timer's own thread: sending does not block. */
+  /** Runs a task on the timer's own thread, which is safe because sending does not block. */
   private static Executor after(long nanos) {
     return CompletableFuture.delayedExecutor(
         nanos + MIN_PAUSE_NANOS, TimeUnit.NANOSECONDS, Runnable::run);
   }
 
-  private CompletableFuture<Void> checkAll(List<?> leases, Set<String> expected, boolean wasAsked) {
+  private CompletableFuture<Void> checkAll(
+      List<?> leases, Set<String> expected, boolean wasRequested) {
     Set<String> all = new HashSet<>(expected);
     Set<String> suspects = new HashSet<>(expected);
     for (Object item : leases) {
@@ -224,7 +239,7 @@ final class Expiry {
     known = all;
     retainAll(all);
     undecided.retainAll(all);
-    undecided.addAll(wasAsked ? all : suspects);
+    undecided.addAll(wasRequested ? all : suspects);
     return checkEach(suspects);
   }
 
@@ -236,10 +251,13 @@ final class Expiry {
 
   private CompletableFuture<Void> checkEach(Collection<String> sessions) {
     return CompletableFuture.allOf(
-        sessions.stream().map(this::check).toArray(CompletableFuture<?>[]::new));
+        sessions.stream().map(this::endIfDead).toArray(CompletableFuture<?>[]::new));
   }
 
-  /** A list may be older than the one before, since servers have memories of their own. */
+  /**
+   * Records the state of a session. A listed Lease may be older than a Lease that was seen before,
+   * because each API server has its own cache.
+   */
   private Observation observe(SessionLease lease, boolean mayBeStale) {
     return observed.compute(
         lease.id(),
@@ -261,11 +279,12 @@ final class Expiry {
   }
 
   /**
-   * Reads a session from etcd, which has the last word, and ends it if it is dead.
+   * Reads a session from etcd, which is authoritative, and ends the session if it is dead.
    *
-   * @return whether it has ended; never fails, since the next look tries again
+   * @return whether the session has ended. The future never fails, because the next round tries
+   *     again
    */
-  private CompletableFuture<Boolean> check(String session) {
+  private CompletableFuture<Boolean> endIfDead(String session) {
     return server
         .get(session)
         .thenCompose(
@@ -273,7 +292,7 @@ final class Expiry {
                 reply.isMissing()
                     ? end(session)
                     : expire(observe(SessionLease.of(reply.body()), false)))
-        .exceptionally(Expiry::failed);
+        .exceptionally(Expiry::logFailure);
   }
 
   private CompletableFuture<Boolean> expire(Observation seen) {
@@ -305,62 +324,72 @@ final class Expiry {
             });
   }
 
-  /** An outage is reported by the renewals, but a right that was taken away only here. */
-  private static boolean failed(Throwable error) {
+  /**
+   * Logs a failed check. Only a refusal is a warning: the renewals already report an outage, but a
+   * revoked permission shows up nowhere else.
+   */
+  private static boolean logFailure(Throwable error) {
     if (ErrorMapper.unwrap(error) instanceof StoreException e && e.outcome() == Outcome.REFUSED) {
       log.warn("the sessions of dead clients cannot be ended: {}", Causes.message(e));
     } else {
-      log.debug("the sessions of others cannot be checked; trying again", error);
+      log.debug("the sessions of other clients cannot be checked; trying again", error);
     }
     return false;
   }
 
   /**
-   * Waits for the end of a session if it seems to be dead. A single attempt to acquire its lock
-   * would otherwise end at once, and if there are only such attempts, nothing would end the
-   * session.
+   * Waits for the end of a session that seems to be dead. Without this wait, a single attempt to
+   * acquire the session's lock would fail at once, and if clients made only such attempts, nobody
+   * would ever end the session.
    *
-   * @return whether it has ended within the patience; never fails
+   * @return whether the session ended within the timeout. The future never fails
    */
-  CompletableFuture<Boolean> awaitEnd(String session, long patienceNanos) {
+  CompletableFuture<Boolean> awaitEnd(String session, long maxWaitNanos) {
     Observation before = observed.get(session);
-    look();
-    if (before != null && !before.isLate()) {
+    requestCheck();
+    if (before != null && !before.isOverdue()) {
       return completedFuture(false);
     }
-    return check(session)
+    return endIfDead(session)
         .thenCompose(
             ended -> {
               Observation seen = observed.get(session);
-              if (ended || seen == null || !seen.isLate()) {
+              if (ended || seen == null || !seen.isOverdue()) {
                 return completedFuture(ended);
               }
-              return leftNanos(seen) > patienceNanos
+              return leftNanos(seen) > maxWaitNanos
                   ? new CompletableFuture<Boolean>()
-                  : completedFuture(session).thenComposeAsync(this::check, after(leftNanos(seen)));
+                  : completedFuture(session)
+                      .thenComposeAsync(this::endIfDead, after(leftNanos(seen)));
             })
-        .completeOnTimeout(false, patienceNanos, TimeUnit.NANOSECONDS);
+        .completeOnTimeout(false, maxWaitNanos, TimeUnit.NANOSECONDS);
   }
 
-  /** How long it may take to end a session; empty unless it seems to be dead. */
+  /** Returns how long it may take to end a session that seems to be dead, and otherwise empty. */
   Optional<Duration> pending(String session) {
     return Optional.ofNullable(observed.get(session))
-        .filter(Observation::isLate)
+        .filter(Observation::isOverdue)
         .map(seen -> seen.lease().ttl());
   }
 
-  /** Stops looking, and leaves what this client has seen of late sessions to the next one. */
+  /**
+   * Stops polling. For each overdue session, it writes the observed silence into the session's
+   * Lease, so that the next client can continue the count.
+   */
   CompletableFuture<?> close() {
     closed = true;
     pause.cancel(false);
     return CompletableFuture.allOf(
         observed.values().stream()
-            .filter(Observation::isLate)
+            .filter(Observation::isOverdue)
             .map(this::noteSilence)
             .toArray(CompletableFuture<?>[]::new));
   }
 
-  /** If the rule has seen a later renewal meanwhile, the Lease's version refuses the note. */
+  /**
+   * The write is conditional on the Lease's version, so it fails if the session has been renewed
+   * since this observation.
+   */
   private CompletableFuture<Reply> noteSilence(Observation seen) {
     SessionLease lease = seen.lease();
     return server.merge(lease.id(), lease.noteSilence(rule.silence(lease.id())));

@@ -13,19 +13,28 @@ import java.util.regex.Pattern;
 final class Keys {
   static final String PREFIX = "tenure.io/";
 
-  /** The version of all other annotations' form. */
+  /** The annotation that holds the version of the storage format. */
   static final String FORMAT = PREFIX + "format";
 
-  /** Above every number of annotations that were deleted. */
+  /**
+   * The annotation that holds the floor, a number greater than the numbers of all deleted
+   * annotations.
+   */
   static final String FLOOR = PREFIX + "floor";
 
-  /** The label of sessions' Leases, with the store's name. */
+  /** The label on each session's Lease that names the store. */
   static final String STORE = PREFIX + "store";
 
-  /** Of a session's Lease: a counter, since a write that changes nothing makes no new version. */
+  /**
+   * A counter in a session's Lease. It makes every renewal a change, because a write that changes
+   * nothing creates no new version.
+   */
   static final String RENEWALS = PREFIX + "renewals";
 
-  /** Of a session's Lease: a version, and the milliseconds in which others saw no renewal of it. */
+  /**
+   * An annotation on a session's Lease. It holds a version of the Lease and the milliseconds for
+   * which other clients have seen no renewal after that version.
+   */
   static final String SILENT = PREFIX + "silent";
 
   static final String SESSION_PREFIX = PREFIX + "s.";
@@ -34,9 +43,9 @@ final class Keys {
 
   private static final Pattern STORE_NAME = Pattern.compile("[a-z]([-a-z0-9]{0,28}[a-z0-9])?");
   private static final Pattern NAMESPACE = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
-  private static final int LONGEST = 63;
+  private static final int MAX_NAME_LENGTH = 63;
   private static final int HASH_BYTES = 20;
-  private static final int LONGEST_CANDIDATE = 14;
+  private static final int MAX_CANDIDATE_LENGTH = 14;
   private static final int RANDOM_DIGITS = 12;
 
   private Keys() {}
@@ -61,10 +70,14 @@ final class Keys {
     return SESSION_PREFIX + id;
   }
 
-  /** The path if it can be a name. Its dots are unambiguous, since a path has none. */
+  /**
+   * Encodes a path for an annotation's name, or hashes the path if the result would not be a valid
+   * name. The dots are unambiguous, because a path contains none.
+   */
   private static String annotation(String path) {
     String name = "." + path.replace("%", "..").replace('/', '.');
-    if (name.length() < LONGEST && Character.isLetterOrDigit(name.charAt(name.length() - 1))) {
+    if (name.length() < MAX_NAME_LENGTH
+        && Character.isLetterOrDigit(name.charAt(name.length() - 1))) {
       return name;
     }
     try {
@@ -75,10 +88,13 @@ final class Keys {
     }
   }
 
-  /** A new name for a session's Lease, which shows people whose it is. */
+  /**
+   * Returns a new name for a session's Lease. It includes the candidate, so that operators can see
+   * who owns the Lease.
+   */
   static String newSession(String store, String candidate) {
     String readable = candidate.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
-    String start = readable.substring(0, Math.min(readable.length(), LONGEST_CANDIDATE));
+    String start = readable.substring(0, Math.min(readable.length(), MAX_CANDIDATE_LENGTH));
     String random = UUID.randomUUID().toString().replace("-", "").substring(0, RANDOM_DIGITS);
     return (store + "-" + start + "-" + random).replaceAll("-+", "-");
   }

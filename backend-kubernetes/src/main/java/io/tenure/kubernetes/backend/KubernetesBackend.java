@@ -18,16 +18,25 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A backend that keeps everything in objects of the kind {@code Lease} of a Kubernetes cluster, for
+ * A backend that keeps everything in the {@code Lease} objects of a Kubernetes cluster. It suits
  * elections, scheduled jobs and occasional locks.
  *
- * <p>A store is one Lease, which has an annotation for each queue; the fencing token is a number in
- * there. Each session has a Lease of its own, which its client renews. All of a store's changes go
- * to one object, and the cluster's etcd keeps every version of it for minutes. Stay below about one
- * acquisition a second and 32 KiB of cells, and use another store for more.
+ * <pre>{@code
+ * // In a pod, this uses the pod's namespace and service account.
+ * Backend backend = KubernetesBackend.inCluster();
+ * try (CoordinationClient client = CoordinationClient.create(backend)) {
+ *   // Use the client's locks and elections here.
+ * }
+ * }</pre>
  *
- * <p>Clients may do everything with Leases of the namespace: get, list, watch, create, patch and
- * delete them.
+ * <p>A store is one Lease with an annotation for each queue, and the fencing token is a number in
+ * that annotation. Each session has its own Lease, which its client renews. All of a store's
+ * changes go to one object, and the cluster's etcd keeps every version of that object for minutes.
+ * Stay below about one acquisition per second and 32 KiB of cells, and use another store if you
+ * need more.
+ *
+ * <p>Clients need the permissions get, list, watch, create, patch and delete on the Leases of the
+ * namespace.
  *
  * <p>A session ends when the cluster's etcd is restored, or when the Lease is overwritten with an
  * older copy, because its tokens are then no longer valid.
@@ -36,7 +45,10 @@ public final class KubernetesBackend implements Backend {
   static final Duration MAX_TTL = Duration.ofHours(1);
   private static final Duration MIN_TTL = Duration.ofSeconds(2);
 
-  /** A session is looked at every quarter of a TTL, and its TTL counts from the first look. */
+  /**
+   * Expiry takes up to 1.25 TTLs, because other clients check a session every quarter of a TTL and
+   * count its TTL from the check that first sees a renewal.
+   */
   private static final Traits TRAITS =
       new Traits(
           "Kubernetes",
@@ -56,8 +68,8 @@ public final class KubernetesBackend implements Backend {
   }
 
   /**
-   * Creates a backend for a pod, with the store {@code tenure} in its namespace and the files of
-   * its service account.
+   * Creates a backend for a pod. It uses the store {@code tenure} in the pod's namespace, and the
+   * files of the pod's service account.
    *
    * @return the backend
    * @throws IllegalStateException if this process does not run in a pod
@@ -67,8 +79,9 @@ public final class KubernetesBackend implements Backend {
   }
 
   /**
-   * Returns a builder for a backend in a pod. Reads the namespace of its service account, whose
-   * folder {@code TENURE_SERVICE_ACCOUNT} in the environment names if it is not the usual one.
+   * Returns a builder for a backend in a pod. It reads the namespace from the files of the pod's
+   * service account. If those files are not in the usual directory, name their directory in the
+   * environment variable {@code TENURE_SERVICE_ACCOUNT}.
    *
    * @return the builder
    * @throws IllegalStateException if this process does not run in a pod
@@ -78,7 +91,7 @@ public final class KubernetesBackend implements Backend {
   }
 
   /**
-   * Returns a builder for a backend outside the cluster, or for another one.
+   * Returns a builder for a backend that runs outside the cluster, or that uses another cluster.
    *
    * @param server the API server's address, for example {@code http://127.0.0.1:8001} for {@code
    *     kubectl proxy}
@@ -126,7 +139,7 @@ public final class KubernetesBackend implements Backend {
       this.ownCluster = ownCluster;
     }
 
-    /** The builder of a pod with this environment and the files of this service account. */
+    /** Returns the builder for a pod with the given environment and service account directory. */
     static Builder inPod(Map<String, String> environment, Path account) {
       try {
         Pod pod = Pod.of(environment, account);
@@ -160,20 +173,20 @@ public final class KubernetesBackend implements Backend {
           return address;
         }
       } catch (IllegalArgumentException e) {
-        // Not repeated, since it may contain a secret.
+        // The exception below does not repeat the address, because it may contain a secret.
       }
       throw new IllegalArgumentException(
           "the API server's address must be like https://host:6443 or http://127.0.0.1:8001");
     }
 
     /**
-     * Sets the store's name, {@code tenure} by default, which is that of its Lease. Locks in
-     * different stores do not slow each other down, and cannot be taken together.
+     * Sets the store's name, {@code tenure} by default, which is also the name of its Lease. Locks
+     * in different stores do not slow each other down, but they cannot be acquired together.
      *
-     * @param store 1 to 30 of {@code a-z 0-9 -}, beginning with a letter and not ending with a
-     *     hyphen
+     * @param store 1 to 30 characters of {@code a-z 0-9 -}, beginning with a letter and not ending
+     *     with a hyphen
      * @return this builder
-     * @throws IllegalArgumentException if the name is something else
+     * @throws IllegalArgumentException if the name is not valid
      */
     public Builder named(String store) {
       if (!Keys.isStore(store)) {
@@ -188,11 +201,12 @@ public final class KubernetesBackend implements Backend {
     }
 
     /**
-     * Sets the namespace of the Leases: by default that of the pod, or {@code default} outside.
+     * Sets the namespace of the Leases. The default is the pod's namespace, or {@code default}
+     * outside a pod.
      *
      * @param of the namespace's name
      * @return this builder
-     * @throws IllegalArgumentException if no namespace can have this name
+     * @throws IllegalArgumentException if the name is not a valid namespace name
      */
     public Builder namespace(String of) {
       if (!Keys.isNamespace(of)) {
@@ -227,10 +241,10 @@ public final class KubernetesBackend implements Backend {
     }
 
     /**
-     * Sets the trusted authorities, instead of those of the JVM. The file may be replaced while
-     * clients run.
+     * Sets the trusted CA certificates, which replace the JVM's trust store. The file may be
+     * replaced while clients run.
      *
-     * @param certificates a PEM file with certificates of authorities
+     * @param certificates a PEM file with CA certificates
      * @return this builder
      */
     public Builder trust(Path certificates) {
@@ -239,11 +253,11 @@ public final class KubernetesBackend implements Backend {
     }
 
     /**
-     * Sets the client certificate, for users that have one instead of a token. The files may be
-     * replaced while clients run.
+     * Sets the client certificate, for users who authenticate with a certificate instead of a
+     * token. The files may be replaced while clients run.
      *
      * @param certificates a PEM file with the certificate chain
-     * @param key a PEM file with the private key, not encrypted
+     * @param key a PEM file with the unencrypted private key
      * @return this builder
      */
     public Builder identity(Path certificates, Path key) {
@@ -251,7 +265,7 @@ public final class KubernetesBackend implements Backend {
       return this;
     }
 
-    /** Sets the beginning of the threads' names. */
+    /** Sets the prefix of the threads' names. */
     Builder threads(String prefix) {
       this.threads = prefix;
       return this;

@@ -28,13 +28,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** A session: a Lease of its own that its client renews, and an annotation of the store's Lease. */
+/**
+ * A session, which consists of its own Lease that the client renews, and an annotation in the
+ * store's Lease.
+ */
 final class KubernetesSession implements StoreSession {
   private final Store store;
   private final String id;
   private final String uid;
   private final Duration ttl;
-  private final long patienceNanos;
+  private final long maxWaitNanos;
   private final Epoch epoch;
   private final Renewals renewals;
   private final AtomicLong writes = new AtomicLong();
@@ -44,17 +47,17 @@ final class KubernetesSession implements StoreSession {
   private volatile boolean hasEnqueued;
 
   /**
-   * Takes a session that exists.
+   * Wraps a session that has been created.
    *
-   * @param uid that of its Lease
-   * @param epoch ends the session
+   * @param uid the uid of the session's Lease
+   * @param epoch the current epoch, whose end also ends the session
    */
   KubernetesSession(Store store, String id, String uid, ClientSpec spec, Epoch epoch) {
     this.store = store;
     this.id = id;
     this.uid = uid;
     this.ttl = spec.ttl();
-    this.patienceNanos = spec.requestTimeout().toNanos() / 2;
+    this.maxWaitNanos = spec.requestTimeout().toNanos() / 2;
     this.epoch = epoch;
     this.renewals = new Renewals(spec, Ticker.system(), this::renew);
     epoch.end().thenAccept(ended::complete);
@@ -93,7 +96,8 @@ final class KubernetesSession implements StoreSession {
 
   private CompletableFuture<?> renew() {
     long count = writes.incrementAndGet();
-    // Without a watch, nothing would show that a restored copy has brought a released entry back.
+    // Without a watch, only this periodic read can reveal that a restored copy of the Lease has
+    // brought back a released entry.
     if (hasEnqueued && count % 2 == 0 && !store.watchStream().isRunning()) {
       store.cache().read().thenRun(this::endIfGone);
     }
@@ -138,7 +142,7 @@ final class KubernetesSession implements StoreSession {
 
   @Override
   public CompletionStage<List<Enqueued>> enqueueAll(Map<QueueName, EntrySpec> specs) {
-    long endNanos = System.nanoTime() + patienceNanos;
+    long endNanos = System.nanoTime() + maxWaitNanos;
     hasEnqueued = true;
     return store
         .writer()
@@ -182,7 +186,10 @@ final class KubernetesSession implements StoreSession {
     return stored.session().equals(id) && stored.hasId(entryId);
   }
 
-  /** Instead of an earlier one, if others of the same call are missing. */
+  /**
+   * Appends an entry. It replaces an entry with the same id from an earlier attempt, which happens
+   * when only some of the entries of one call still exist.
+   */
   private void add(Transaction transaction, QueueName queue, EntrySpec spec, long number) {
     StoredEntry stored =
         new StoredEntry(spec.toString(), number, id, Encoding.encode(spec.payload()));
@@ -199,7 +206,10 @@ final class KubernetesSession implements StoreSession {
     return entries.subList(0, own + 1);
   }
 
-  /** Without the entries of sessions that have ended, which does not change a queue's text. */
+  /**
+   * Builds the result of an enqueue. It leaves out the entries of ended sessions, because ending a
+   * session does not remove them from the queue's annotation.
+   */
   private Enqueued enqueued(List<Entry> upToOwn) {
     Entry own = upToOwn.get(upToOwn.size() - 1);
     Snapshot newest = store.cache().newest();
@@ -218,7 +228,10 @@ final class KubernetesSession implements StoreSession {
     return store.change(own, Optional.empty());
   }
 
-  /** Changes the queue also if the entry is not there: then a late enqueue fails. */
+  /**
+   * Writes the queue even if the entry does not exist, so that the patch of a delayed enqueue
+   * fails.
+   */
   @Override
   public CompletionStage<Boolean> withdraw(QueueName queue, String entryId) {
     return store
@@ -247,7 +260,7 @@ final class KubernetesSession implements StoreSession {
 
   @Override
   public Subscription watch(Entry entry, long fromVersion, EntryListener listener) {
-    Subscription looking = store.expiry().lookWhileWaiting(Optional.of(entry.locator()));
+    Subscription polling = store.expiry().pollWhileWaiting(Optional.of(entry.locator()));
     EntryWatch watch =
         EntryWatch.start(
             store.watchStream(),
@@ -257,19 +270,19 @@ final class KubernetesSession implements StoreSession {
               @Override
               public void deleted() {
                 endIfGone();
-                looking.close();
+                polling.close();
                 listener.deleted();
               }
 
               @Override
               public void failed(Throwable cause) {
-                looking.close();
+                polling.close();
                 listener.failed(cause);
               }
             });
     return () -> {
       watch.close();
-      looking.close();
+      polling.close();
     };
   }
 
@@ -303,14 +316,21 @@ final class KubernetesSession implements StoreSession {
         });
   }
 
-  /** Before a departure is reported, which may be that of the whole Lease, and no turn of ours. */
+  /**
+   * Ends this session if its annotation is gone. This runs before the departure of an entry is
+   * reported, because the whole Lease may have been deleted, and that must not look like this
+   * client's turn.
+   */
   private void endIfGone() {
     if (!store.cache().newest().annotations().hasSession(id)) {
       ended.complete(gone());
     }
   }
 
-  /** Without a request if the departure is known. */
+  /**
+   * Answers from the cache, without a request, if the cache already shows that the predecessor
+   * left.
+   */
   @Override
   public CompletionStage<QueueView> readAgain(
       Entry own, Entry predecessor, StoreConnection connection) {

@@ -7,10 +7,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads {@code kubernetes:} in a pod, and {@code kubernetes://host:port} elsewhere; {@code
- * kubernetes:/namespace} and {@code kubernetes://host:port/namespace} name the Leases' namespace.
- * Without TLS only for {@code kubectl proxy} on this machine. Found by {@link
- * io.tenure.spi.StoreAddress}; programs use {@link KubernetesBackend}.
+ * Creates a backend from the address {@code kubernetes:} in a pod, or {@code
+ * kubernetes://host:port} elsewhere. The forms {@code kubernetes:/namespace} and {@code
+ * kubernetes://host:port/namespace} also name the namespace of the Leases. The connection always
+ * uses TLS, except to {@code kubectl proxy} on this machine. {@link io.tenure.spi.StoreAddress}
+ * finds this provider through the service loader. Applications use {@link KubernetesBackend}
+ * instead.
  */
 public final class KubernetesStoreProvider implements StoreProvider {
   private static final Pattern ADDRESS =

@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Notices that the store's Lease was overwritten with an older copy, as a backup tool does. The
- * Lease's version grows then too, but the numbers inside it do not.
+ * Detects that the store's Lease was overwritten with an older copy, for example by a backup tool.
+ * The Lease's resource version still grows in that case, but the numbers inside it go backwards.
  */
 final class OlderCopies {
   private OlderCopies() {}
@@ -22,8 +22,9 @@ final class OlderCopies {
   }
 
   /**
-   * Another client may have changed the restored queue since, which hides its old number. But a new
-   * entry always has a greater number than its queue had, so an old entry still shows.
+   * Returns whether a removed entry has reappeared. Another client may have changed the restored
+   * queue since, which hides the queue's old number. But a new entry always has a greater number
+   * than its queue had before, so an unknown entry with a lower number must be a restored entry.
    */
   private static boolean cameBack(String name, Annotations earlier, Annotations later) {
     if (!name.startsWith(Keys.QUEUE_PREFIX)) {

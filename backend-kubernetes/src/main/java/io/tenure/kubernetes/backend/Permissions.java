@@ -7,24 +7,28 @@ import io.tenure.spi.StoreException.Outcome;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Checks, before a backend's first session, the rights that only work in the background needs. A
- * Role without them would seem to do until the leader crashes and nobody takes over.
+ * Checks, before a backend's first session, the permissions that only background work needs. A Role
+ * without them would appear to work until the leader crashes and nobody takes over.
  */
 final class Permissions {
-  /** The server checks the right first, and then rejects this selector instead of reading. */
-  private static final String NOTHING = "?timeoutSeconds=1&fieldSelector=tenure.check%3Drights";
+  /**
+   * An invalid selector. The server checks the permission first, and then rejects the selector
+   * without reading anything.
+   */
+  private static final String INVALID_SELECTOR =
+      "?timeoutSeconds=1&fieldSelector=tenure.check%3Drights";
 
   private volatile boolean granted;
 
-  /** Fails as refused, with the API server's words for the missing right. */
+  /** Fails with the outcome "refused" and the API server's message if a permission is missing. */
   CompletableFuture<Boolean> check(ApiServer server) {
     if (granted) {
       return completedFuture(true);
     }
-    // No Lease can have a name with an underscore.
+    // This request cannot delete anything, because no Lease can have an underscore in its name.
     return check(server.probe("DELETE", "/tenure_check"))
-        .thenCompose(allowed -> check(server.probe("GET", NOTHING)))
-        .thenCompose(allowed -> check(server.probe("GET", NOTHING + "&watch=1")))
+        .thenCompose(allowed -> check(server.probe("GET", INVALID_SELECTOR)))
+        .thenCompose(allowed -> check(server.probe("GET", INVALID_SELECTOR + "&watch=1")))
         .whenComplete((allowed, error) -> granted = error == null);
   }
 

@@ -4,7 +4,10 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 
-/** Notices that the cluster has lost history, by the versions in the API server's answers. */
+/**
+ * Detects that the cluster has lost history, from the resource versions in the API server's
+ * answers.
+ */
 final class RegressionDetector {
   private final Runnable onLoss;
 
@@ -15,17 +18,17 @@ final class RegressionDetector {
   private long greatest;
 
   /**
-   * What was known when a request was sent.
+   * What the client knew when it sent a request.
    *
-   * @param epoch the present one then
-   * @param version every write from then on has a greater one
+   * @param epoch the epoch at that time
+   * @param version the highest version seen so far. Every later write has a greater version
    */
   record Mark(Epoch epoch, long version) {}
 
   /**
-   * Begins with nothing known.
+   * Creates a detector that has not seen any version yet.
    *
-   * @param onLoss called at a loss, before the epoch's end is reported
+   * @param onLoss called when history is lost, before the end of the epoch is reported
    */
   RegressionDetector(Runnable onLoss) {
     this.onLoss = onLoss;
@@ -36,20 +39,21 @@ final class RegressionDetector {
   }
 
   /**
-   * Takes the version that an answer has.
+   * Checks and records the version of an answer.
    *
-   * @param least the answer's is not smaller, unless history was lost after the mark
-   * @throws StoreException if it was, here or in another answer
+   * @param minVersion the lowest version that the answer can have if no history was lost
+   * @throws StoreException if this answer or another answer shows that history was lost since the
+   *     mark
    */
-  void check(Mark mark, long least, long version) {
-    boolean isNews;
+  void check(Mark mark, long minVersion, long version) {
+    boolean isFirstToNotice;
     synchronized (this) {
-      if (mark.epoch() == epoch && version >= least) {
+      if (mark.epoch() == epoch && version >= minVersion) {
         greatest = Math.max(greatest, version);
         return;
       }
-      isNews = mark.epoch() == epoch;
-      if (isNews) {
+      isFirstToNotice = mark.epoch() == epoch;
+      if (isFirstToNotice) {
         epoch = new Epoch();
         greatest = version;
       }
@@ -60,8 +64,8 @@ final class RegressionDetector {
             "the cluster's etcd was restored or replaced: the API server is at version "
                 + version
                 + ", and has been at "
-                + Math.max(least, mark.version()));
-    if (isNews) {
+                + Math.max(minVersion, mark.version()));
+    if (isFirstToNotice) {
       onLoss.run();
       mark.epoch().end().complete(lost);
     }
@@ -71,7 +75,7 @@ final class RegressionDetector {
   /**
    * Begins a new epoch, because the store's Lease was replaced by an older copy.
    *
-   * @return reports the end of the former epoch; run it without holding a lock
+   * @return a task that reports the end of the previous epoch. Run it without holding a lock
    */
   synchronized Runnable overwritten(String lease, String annotation) {
     Epoch former = epoch;
@@ -82,7 +86,9 @@ final class RegressionDetector {
     return () -> former.end().complete(new StoreException(Outcome.STORE_REGRESSED, evidence));
   }
 
-  /** Tells whether no history was lost since an epoch began. */
+  /**
+   * Returns whether the given epoch is still current, which means that no history was lost in it.
+   */
   synchronized boolean isCurrent(Epoch other) {
     return epoch == other;
   }

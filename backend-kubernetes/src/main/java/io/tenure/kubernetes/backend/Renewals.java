@@ -10,12 +10,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the core's heartbeats with as few writes as the TTL allows, and one write at a time.
+ * Answers the core's heartbeats with as few writes as the TTL allows, and with one write at a time.
  *
- * <p>Two writes of one Lease collide in the API server, which then repeats the later write with its
- * admission webhooks. So a heartbeat that finds a write in flight waits for that write. A write
- * that is only slow is no failure: its heartbeat proves nothing, and a later heartbeat reports the
- * result. Thread-safe.
+ * <p>Two concurrent writes of one Lease conflict in the API server, which then repeats the later
+ * write, including its admission webhooks. A heartbeat that finds a write in flight therefore waits
+ * for that write. A slow write is not a failure: its heartbeat guarantees no validity, and a later
+ * heartbeat reports the result. This class is thread-safe.
  */
 final class Renewals {
   private static final int RENEWALS_PER_TTL = 4;
@@ -28,7 +28,10 @@ final class Renewals {
   /** A write that has taken this long may be lost, and the next write does not wait for it. */
   private final long overdueNanos;
 
-  /** The core counts a heartbeat as failed when the next heartbeat is due. */
+  /**
+   * How long a heartbeat waits for its write. It must answer before the next heartbeat is due, or
+   * the core counts it as failed.
+   */
   private final long answerNanos;
 
   @GuardedBy("this")
@@ -40,7 +43,8 @@ final class Renewals {
     this.send = send;
     this.ticker = ticker;
     this.ttl = spec.ttl();
-    // After a skipped heartbeat, one write may be lost, and the next must have time for its answer.
+    // Skipping a heartbeat must leave enough time for one lost write and for the answer to the
+    // write after it.
     Duration spare = ttl.minus(spec.safetyMargin()).minus(spec.renewEvery().multipliedBy(3));
     this.skipNanos = Math.min(ttl.toNanos() / RENEWALS_PER_TTL, spare.toNanos());
     this.overdueNanos = ttl.toNanos() / 3;

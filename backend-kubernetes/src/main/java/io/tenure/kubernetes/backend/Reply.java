@@ -7,13 +7,13 @@ import java.util.Map;
  * An answer of the API server.
  *
  * @param status the HTTP status; see {@link ErrorMapper#checked}
- * @param body the object, or the reason
- * @param request for messages
+ * @param body the object, or the reason for a failure
+ * @param request a description of the request, for messages
  */
 record Reply(int status, Map<String, Object> body, String request) {
   static final int NOT_FOUND = 404;
 
-  /** For messages: what was asked, and how it was answered. */
+  /** Describes the request and its answer, for messages. */
   String text() {
     return request
         + " was answered with "
@@ -39,7 +39,10 @@ record Reply(int status, Map<String, Object> body, String request) {
     return status == NOT_FOUND;
   }
 
-  /** The version of the object; a positive number, which grows with each write of the cluster. */
+  /**
+   * Returns the object's resource version, a positive number that grows with each write in the
+   * cluster.
+   */
   long version() {
     return version(body);
   }

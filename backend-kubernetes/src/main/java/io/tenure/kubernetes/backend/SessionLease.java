@@ -14,15 +14,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A session's own Lease, as others read it.
+ * A session's own Lease, as other clients read it.
  *
- * @param id its name
- * @param uid differs for a later Lease of that name
- * @param version its resource version
- * @param renewal its version before others noted their {@code silence}
- * @param silence for how long others have seen no later renewal
- * @param ttl its duration
- * @param renewTime by its client's wall clock, so only a hint
+ * @param id the Lease's name
+ * @param uid distinguishes the Lease from a later Lease with the same name
+ * @param version the Lease's resource version
+ * @param renewal the resource version of the last renewal, before other clients recorded any
+ *     silence
+ * @param silence how long other clients have seen no later renewal
+ * @param ttl the Lease's duration
+ * @param renewTime the time of the last renewal. It comes from the owner's wall clock, so it is
+ *     only a hint
  */
 record SessionLease(
     String id,
@@ -34,7 +36,7 @@ record SessionLease(
     Instant renewTime) {
   private static final Pattern SILENCE = Pattern.compile("(\\d{1,18}) (\\d{1,9})");
 
-  /** Kubernetes accepts exactly six digits. */
+  /** Kubernetes accepts only times with exactly six fractional digits. */
   private static final DateTimeFormatter MICROS =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
@@ -51,7 +53,7 @@ record SessionLease(
         Reply.version(lease),
         isSilent ? Long.parseLong(silence.group(1)) : Reply.version(lease),
         Duration.ofMillis(isSilent ? Long.parseLong(silence.group(2)) : 0),
-        // If the field was deleted, the session lives as long as it can have asked for.
+        // If someone deleted the field, the maximum TTL is the only safe assumption.
         seconds.isEmpty() ? KubernetesBackend.MAX_TTL : Duration.ofSeconds(Long.parseLong(seconds)),
         time.isEmpty() ? Instant.EPOCH : Instant.parse(time));
   }
@@ -60,17 +62,19 @@ record SessionLease(
     return new ExpiryRule.Sighting(renewal, ttl, silence);
   }
 
-  /** Whether its last renewal seems to be more than a TTL ago, or as far ahead. */
+  /**
+   * Returns whether the time of the last renewal is more than a TTL in the past or in the future.
+   */
   boolean seemsLate() {
     return Duration.between(renewTime, Instant.now()).abs().compareTo(ttl) > 0;
   }
 
-  /** Fail a deletion if the Lease has changed. */
+  /** Returns preconditions that make a request fail if the Lease has changed. */
   Map<String, Object> preconditions() {
     return Map.of("uid", uid, "resourceVersion", Long.toString(version));
   }
 
-  /** A merge patch that fails if the Lease has changed. */
+  /** Returns a merge patch that records the silence, and that fails if the Lease has changed. */
   Map<String, Object> noteSilence(Duration total) {
     Map<String, Object> metadata = new HashMap<>(preconditions());
     metadata.put("annotations", Map.of(Keys.SILENT, renewal + " " + total.toMillis()));
@@ -98,7 +102,10 @@ record SessionLease(
             now));
   }
 
-  /** Fails for a Lease of the same name that was created later. */
+  /**
+   * Returns the merge patch for a renewal. The uid makes it fail on a later Lease with the same
+   * name.
+   */
   static Map<String, Object> renew(String uid, long count, Instant now) {
     Map<String, Object> annotations =
         Map.of(Keys.RENEWALS, Long.toString(count), Keys.SILENT, Json.NULL);

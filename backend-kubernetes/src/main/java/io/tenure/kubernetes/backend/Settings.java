@@ -6,9 +6,9 @@ import io.tenure.spi.Ticker;
 /**
  * The settings of a backend.
  *
- * @param client the way to the API server
- * @param namespace the Leases' namespace
- * @param name that of the store, and of its Lease
+ * @param client the HTTP client for the API server
+ * @param namespace the namespace of the Leases
+ * @param name the name of the store and of its Lease
  * @param denials what the backend's clients have learned about their permissions
  */
 record Settings(ApiClient client, String namespace, String name, Denials denials) {

@@ -12,17 +12,19 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The store's Lease at one version, or the fact that there is none.
+ * The store's Lease at one version, or the fact that the Lease does not exist.
  *
- * @param version the Lease's; if there is none, the newest one that it had
- * @param annotations its annotations
- * @param holder what {@code kubectl get leases} shows
- * @param isTracked whether the API server keeps a list of who changed which annotation
+ * @param version the Lease's resource version or, if the Lease does not exist, its last known
+ *     version
+ * @param annotations the Lease's annotations
+ * @param holder the text that {@code kubectl get leases} shows as the holder
+ * @param isTracked whether the Lease has {@code managedFields}, in which the API server records who
+ *     changed which annotation
  */
 record Snapshot(long version, Annotations annotations, String holder, boolean isTracked) {
   private static final String FORMAT = "1";
   private static final String ELECTION = "/election";
-  private static final int MOST_LEADERS = 10;
+  private static final int MAX_LEADERS = 10;
 
   static Snapshot missing(long version) {
     return new Snapshot(version, new Annotations(Map.of()), "", false);
@@ -33,10 +35,10 @@ record Snapshot(long version, Annotations annotations, String holder, boolean is
   }
 
   /**
-   * Reads a Lease.
+   * Parses a Lease.
    *
-   * @throws StoreException if a later version of Tenure has changed its form, or it is another
-   *     program's
+   * @throws StoreException if the Lease has the format of a later version of Tenure, or belongs to
+   *     another program
    */
   static Snapshot of(Map<String, Object> lease) {
     Map<String, Object> metadata = Json.object(lease, "metadata");
@@ -51,14 +53,15 @@ record Snapshot(long version, Annotations annotations, String holder, boolean is
     if (!FORMAT.equals(texts.get(Keys.FORMAT))) {
       throw new StoreException(
           Outcome.REFUSED,
-          "the Lease %s/%s has the annotation %s=%s, but this version of Tenure needs %s. It is"
+          "the Lease %s/%s has the annotation %s=%s, but this version of Tenure needs %s. It"
                   .formatted(
                       Json.text(metadata, "namespace"),
                       Json.text(metadata, "name"),
                       Keys.FORMAT,
                       texts.getOrDefault(Keys.FORMAT, ""),
                       FORMAT)
-              + " another program's, or a newer one of Tenure: give this store another name");
+              + " belongs to another program, or to a newer version of Tenure: give this store"
+              + " another name");
     }
     List<?> tracked = Json.list(metadata, "managedFields");
     return new Snapshot(
@@ -69,9 +72,9 @@ record Snapshot(long version, Annotations annotations, String holder, boolean is
   }
 
   /**
-   * A new store's Lease.
+   * Returns the Lease for a new store.
    *
-   * @param floor above every number that an earlier Lease of this name had
+   * @param floor a number greater than every number in any earlier Lease with this name
    */
   static Map<String, Object> create(String name, long floor) {
     return Map.of(
@@ -89,14 +92,17 @@ record Snapshot(long version, Annotations annotations, String holder, boolean is
         Map.of("holderIdentity", leaders(new Annotations(Map.of()))));
   }
 
-  /** Who leads, for people: {@code billing/reports=pod-1}. Locks would change too often. */
+  /**
+   * Lists the leaders for operators, as in {@code billing/reports=pod-1}. Lock holders are left
+   * out, because they change too often.
+   */
   static String leaders(Annotations annotations) {
     String leaders =
         annotations
             .queues()
             .filter(queue -> queue.path().contains(ELECTION + "/") && !queue.entries().isEmpty())
             .sorted((one, other) -> one.path().compareTo(other.path()))
-            .limit(MOST_LEADERS)
+            .limit(MAX_LEADERS)
             .map(queue -> leader(annotations, queue))
             .collect(Collectors.joining(", "));
     return leaders.isEmpty() ? "none" : leaders;

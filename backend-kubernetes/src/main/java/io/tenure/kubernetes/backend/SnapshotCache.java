@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest known state of the store's Lease, from every answer and event. It never goes back,
- * unless the cluster's history does.
+ * Keeps the newest known state of the store's Lease, taken from all answers and watch events. The
+ * state never goes backwards, unless the cluster loses history.
  */
 final class SnapshotCache {
   private static final Snapshot UNKNOWN = Snapshot.missing(-1);
@@ -27,11 +27,14 @@ final class SnapshotCache {
   @GuardedBy("this")
   private Snapshot newest = UNKNOWN;
 
-  /** The greatest number of any snapshot, including those from before a loss of history. */
+  /** The greatest number in any snapshot, including snapshots from before a loss of history. */
   @GuardedBy("this")
   private long greatestNumber;
 
-  /** For those who asked while another read was on its way, which may miss what they know. */
+  /**
+   * The next read, shared by all callers that asked while a read was in flight. They cannot use the
+   * read in flight, because it may miss a change that they already know about.
+   */
   @GuardedBy("this")
   private @Nullable CompletableFuture<Snapshot> nextRead;
 
@@ -44,7 +47,7 @@ final class SnapshotCache {
   @GuardedBy("this")
   private boolean delivering;
 
-  /** Compared by identity. */
+  /** A subscriber and the last snapshot that it received. Followers are compared by identity. */
   private static final class Follower {
     private final Consumer<Snapshot> onSnapshot;
     private Snapshot seen = UNKNOWN;
@@ -76,7 +79,7 @@ final class SnapshotCache {
     return greatestNumber;
   }
 
-  /** Reads the Lease from etcd, after this call. */
+  /** Reads the Lease from etcd, with a request that is sent after this call began. */
   CompletableFuture<Snapshot> read() {
     CompletableFuture<Snapshot> answer;
     synchronized (this) {
@@ -129,8 +132,8 @@ final class SnapshotCache {
   }
 
   /**
-   * Reads the Lease from etcd, and returns the version to watch it from. That of the Lease itself
-   * may be older than all changes that the API server remembers.
+   * Reads the Lease from etcd, and returns the version from which to watch it. The Lease's own
+   * version is unsuitable, because it may be older than all changes that the API server remembers.
    */
   CompletableFuture<Long> list() {
     Mark mark = regressions.mark();
@@ -149,7 +152,7 @@ final class SnapshotCache {
             });
   }
 
-  /** Takes a state, which may be older than the newest. */
+  /** Records a state of the Lease and delivers it, unless a newer state is already known. */
   void publish(Snapshot snapshot) {
     Optional<Runnable> reportLoss = Optional.empty();
     synchronized (this) {
@@ -172,7 +175,7 @@ final class SnapshotCache {
   }
 
   /**
-   * Follows the Lease: the newest known state, then later ones, one at a time, on any thread.
+   * Delivers the newest known state and then later states, one at a time and on any thread.
    *
    * @param onSnapshot must not throw
    */
@@ -189,7 +192,10 @@ final class SnapshotCache {
     };
   }
 
-  /** In one thread at a time; calls from a follower return at once, and are served afterwards. */
+  /**
+   * Delivers the newest state to all followers. Only one thread delivers at a time. A nested or
+   * concurrent call returns at once, and the delivering thread does its work afterwards.
+   */
   private void deliver() {
     synchronized (this) {
       if (delivering) {

@@ -53,7 +53,8 @@ final class Store implements StoreConnection {
     this.server = new ApiServer(settings, spec.requestTimeout());
     this.budget = new WriteBudget(Ticker.system(), settings.namespace() + "/" + name);
     this.cache = new SnapshotCache(server, name, budget);
-    // After a TTL, others have ended a session that could not be closed.
+    // The writer retries for at most a TTL. After that, other clients have ended any session that
+    // this client could not close.
     this.writer = new Writer(server, name, cache, settings.client().executor(), spec.ttl());
     this.watchStream = new WatchStream(server, name, cache);
     this.expiry = new Expiry(server, writer, cache, spec.ttl());
@@ -93,8 +94,8 @@ final class Store implements StoreConnection {
     Mark mark = cache.regressions().mark();
     return server
         .create(SessionLease.create(id, name, spec))
-        // The sessions of dead clients may have filled a quota.
-        .whenComplete((answer, error) -> lookIf(error != null))
+        // The failure may come from a quota that the sessions of dead clients have filled.
+        .whenComplete((answer, error) -> checkSessionsIf(error != null))
         .thenCompose(
             answer -> {
               if (!answer.isOk()) {
@@ -114,8 +115,8 @@ final class Store implements StoreConnection {
                         } else {
                           server.delete(id, Map.of("uid", uid));
                         }
-                        // Others may have died while no client waited for them.
-                        expiry.look();
+                        // Other clients may have died while nobody was waiting for them.
+                        expiry.requestCheck();
                       })
                   .<StoreSession>thenApply(session -> session);
             });
@@ -138,33 +139,33 @@ final class Store implements StoreConnection {
         .thenApply(
             snapshot -> {
               StoredQueue present = snapshot.annotations().queue(queue.path());
-              lookIf(!present.entries().isEmpty());
+              checkSessionsIf(!present.entries().isEmpty());
               return present.view(detail, snapshot.version());
             });
   }
 
   /** Checks that the sessions of other clients are alive, if this client depends on them. */
-  private void lookIf(boolean depends) {
+  private void checkSessionsIf(boolean depends) {
     if (depends) {
-      expiry.look();
+      expiry.requestCheck();
     }
   }
 
   @Override
   public Subscription watch(
       QueueName queue, Detail detail, Consumer<QueueView> onView, Consumer<Throwable> onEnd) {
-    Subscription looking = expiry.lookWhileWaiting(Optional.empty());
-    Consumer<Throwable> stopLooking = cause -> looking.close();
+    Subscription polling = expiry.pollWhileWaiting(Optional.empty());
+    Consumer<Throwable> stopPolling = cause -> polling.close();
     Subscription following =
         watchStream.follow(
             new QueueWatch(
                 queue.path(),
                 detail,
-                onView.andThen(view -> expiry.look()),
-                stopLooking.andThen(onEnd)));
+                onView.andThen(view -> expiry.requestCheck()),
+                stopPolling.andThen(onEnd)));
     return () -> {
       following.close();
-      looking.close();
+      polling.close();
     };
   }
 
@@ -174,7 +175,7 @@ final class Store implements StoreConnection {
         .thenApply(
             snapshot -> {
               StoredCell cell = snapshot.annotations().cell(key);
-              lookIf(!cell.session().equals(Annotations.EVERYONE));
+              checkSessionsIf(!cell.session().equals(Annotations.EVERYONE));
               return cell.content();
             });
   }
@@ -186,7 +187,7 @@ final class Store implements StoreConnection {
             CellWrites.apply(transaction, Optional.empty(), writes, Annotations.EVERYONE));
   }
 
-  /** A quarter of what a Lease can hold. */
+  /** Allows a quarter of what a Lease can hold. */
   @Override
   public int maxBytesAtOnce() {
     return MAX_BYTES;
@@ -234,7 +235,7 @@ final class Store implements StoreConnection {
         Stream.of(sessions.toArray(KubernetesSession[]::new))
             .map(session -> session.close().toCompletableFuture())
             .toArray(CompletableFuture[]::new);
-    // Others end what cannot be ended now.
+    // Failures are ignored, because other clients will end any session that cannot be ended now.
     CompletableFuture.allOf(CompletableFuture.allOf(ending), expiry.close())
         .exceptionally(error -> null)
         .completeOnTimeout(null, spec.requestTimeout().toMillis(), TimeUnit.MILLISECONDS)

@@ -4,12 +4,12 @@ import io.tenure.Versioned;
 import java.util.Optional;
 
 /**
- * A cell, as its annotation has it.
+ * A cell as it is stored in its annotation.
  *
- * @param path the cell's
- * @param last the number of its newest change, which is its version
- * @param session the one that it ends with, or {@link Annotations#EVERYONE}
- * @param value see {@link Encoding}; empty if the cell was deleted
+ * @param path the cell's path
+ * @param last the number of the cell's latest change, which is its version
+ * @param session the session with which the cell ends, or {@link Annotations#EVERYONE}
+ * @param value the {@linkplain Encoding encoded} value, or empty if the cell was deleted
  */
 record StoredCell(String path, long last, String session, Optional<String> value) {
   private static final int WORDS = 4;

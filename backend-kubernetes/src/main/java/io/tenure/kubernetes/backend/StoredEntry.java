@@ -8,10 +8,10 @@ import java.util.Optional;
 /**
  * An entry of a queue.
  *
- * @param name kind and id; a foreign one has another form
- * @param number its position and revision
- * @param session the owner
- * @param payload see {@link Encoding}
+ * @param name the entry's kind and id. An entry that Tenure did not write may have any other form
+ * @param number the entry's position and revision
+ * @param session the session that owns the entry
+ * @param payload the {@linkplain Encoding encoded} payload
  */
 record StoredEntry(String name, long number, String session, String payload) {
   private static final int WORDS = 4;
@@ -37,7 +37,7 @@ record StoredEntry(String name, long number, String session, String payload) {
     return new StoredEntry(name, number, session, Encoding.encode(newPayload));
   }
 
-  /** Empty for a foreign one. */
+  /** Converts this entry for the core, or returns empty if its name is not in Tenure's format. */
   Optional<Entry> entry(QueueName queue, boolean withPayload) {
     return EntryName.parse(name)
         .map(

@@ -12,11 +12,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A queue, as its annotation has it.
+ * A queue as it is stored in its annotation.
  *
- * @param path the queue's
- * @param last the number of its newest change, so that no text ever comes again
- * @param entries in order
+ * @param path the queue's path
+ * @param last the number of the queue's latest change, which ensures that the annotation never has
+ *     the same text twice
+ * @param entries the entries, in order
  */
 record StoredQueue(String path, long last, List<StoredEntry> entries) {
   private static final String SEPARATOR = "; ";

@@ -15,9 +15,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes of a {@link Snapshot}, which become one JSON Patch: it tests that everything that was
- * read or changed here is still the same, so that what others do elsewhere in the Lease does not
- * matter.
+ * Collects changes to a {@link Snapshot} and turns them into one JSON Patch. The patch tests that
+ * every annotation that was read or changed here is still the same. Concurrent changes to other
+ * annotations of the Lease therefore cause no conflict.
  */
 final class Transaction {
   private final Snapshot before;
@@ -27,19 +27,20 @@ final class Transaction {
   private long number;
 
   /**
-   * Begins without a change.
+   * Begins an empty transaction.
    *
-   * @param least all numbers given out here are greater, as well as greater than those in the
-   *     snapshot
+   * @param lowerBound all numbers that this transaction gives out are greater than this bound, and
+   *     greater than the numbers in the snapshot
    */
-  Transaction(Snapshot before, long least) {
+  Transaction(Snapshot before, long lowerBound) {
     this.before = before;
     this.now = new Annotations(new HashMap<>(before.annotations().texts()));
-    this.number = Math.max(before.annotations().greatestNumber(), least);
+    this.number = Math.max(before.annotations().greatestNumber(), lowerBound);
   }
 
   /**
-   * The next number. Each step takes one, also if others of this transaction change the same queue.
+   * Returns a new number. Each change takes its own number, even if other changes in this
+   * transaction affect the same queue.
    */
   long nextNumber() {
     return ++number;
@@ -58,7 +59,7 @@ final class Transaction {
     set(Keys.session(id), Encoding.encode(candidate.getBytes(UTF_8)));
   }
 
-  /** Ends a session, and with it everything that it has; false if there is none. */
+  /** Ends a session and everything that it owns. Returns false if the session does not exist. */
   boolean endSession(String id) {
     String name = Keys.session(id);
     tested.add(name);
@@ -78,7 +79,7 @@ final class Transaction {
     set(Keys.queue(queue.path()), new StoredQueue(queue.path(), newest, queue.entries()).text());
   }
 
-  /** Replaces or deletes an entry; false if it is gone. */
+  /** Replaces an entry's payload or deletes the entry. Returns false if the entry is gone. */
   boolean change(String path, Predicate<StoredEntry> which, Optional<byte[]> payload) {
     StoredQueue queue = queue(path);
     Optional<StoredEntry> found = queue.entries().stream().filter(which).findFirst();
@@ -110,7 +111,8 @@ final class Transaction {
   private void set(String name, String text) {
     tested.add(name);
     if (!before.annotations().texts().containsKey(name)) {
-      // A former annotation of this name had a number that may be in the floor now.
+      // An earlier annotation with this name may have been deleted, and its number moved into the
+      // floor, so the patch must also test the floor.
       tested.add(Keys.FLOOR);
     }
     now.texts().put(name, text);
@@ -118,12 +120,12 @@ final class Transaction {
   }
 
   /**
-   * Deletes the annotations that were kept for their numbers, if there are more than some. From
-   * then on the floor is above these numbers.
+   * Deletes the annotations of empty queues and deleted cells if there are more than {@code max} of
+   * them, and raises the floor above their numbers.
    */
-  void deleteEmpty(int most) {
+  void deleteEmpty(int max) {
     List<String> empty = now.empty();
-    if (empty.size() <= most) {
+    if (empty.size() <= max) {
       return;
     }
     for (String name : empty) {
@@ -134,12 +136,14 @@ final class Transaction {
     raiseFloor();
   }
 
-  /** Makes all later numbers, of any client, greater than those given out here. */
+  /**
+   * Ensures that all later numbers, from any client, are greater than the numbers given out here.
+   */
   void raiseFloor() {
     set(Keys.FLOOR, Long.toString(nextNumber()));
   }
 
-  /** The tests, and then the changes. */
+  /** Returns the steps of the JSON Patch: first the tests, and then the changes. */
   List<Map<String, Object>> patch() {
     List<Map<String, Object>> steps = new ArrayList<>();
     for (String name : tested) {
@@ -158,7 +162,8 @@ final class Transaction {
       steps.add(Map.of("op", "add", "path", "/spec/holderIdentity", "value", leaders));
     }
     if (before.isTracked()) {
-      // The list would have the name of every annotation again.
+      // This turns off field tracking, because managedFields would repeat the name of every
+      // annotation.
       steps.add(
           Map.of("op", "replace", "path", "/metadata/managedFields", "value", List.of(Map.of())));
     }

@@ -8,13 +8,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * The events of a watch, one JSON object in each line. Both callbacks come on threads of the HTTP
- * client, one at a time; the end is reported once, unless {@link #close()} came first.
+ * Parses the events of a watch, which arrive as one JSON object per line. Both callbacks run on
+ * threads of the HTTP client, one at a time. The end is reported once, unless {@link #close()} was
+ * called first.
  */
 final class WatchEvents implements Flow.Subscriber<String>, AutoCloseable {
   private final Consumer<Map<String, Object>> onEvent;
   private final Runnable onEnd;
-  private final AtomicBoolean over = new AtomicBoolean();
+  private final AtomicBoolean ended = new AtomicBoolean();
   private final CompletableFuture<Flow.Subscription> lines = new CompletableFuture<>();
 
   WatchEvents(Consumer<Map<String, Object>> onEvent, Runnable onEnd) {
@@ -22,7 +23,9 @@ final class WatchEvents implements Flow.Subscriber<String>, AutoCloseable {
     this.onEnd = onEnd;
   }
 
-  /** Takes the request, which fails if there is no answer to read lines from. */
+  /**
+   * Attaches the HTTP request, so that its failure ends the watch and closing the watch cancels it.
+   */
   void startedBy(CompletableFuture<?> request) {
     request.whenComplete(
         (answer, error) -> {
@@ -49,7 +52,7 @@ final class WatchEvents implements Flow.Subscriber<String>, AutoCloseable {
 
   @Override
   public void onNext(String line) {
-    if (!over.get() && !line.isBlank()) {
+    if (!ended.get() && !line.isBlank()) {
       try {
         onEvent.accept(Json.parse(line));
       } catch (IllegalArgumentException e) {
@@ -66,15 +69,15 @@ final class WatchEvents implements Flow.Subscriber<String>, AutoCloseable {
 
   @Override
   public void onComplete() {
-    if (!over.getAndSet(true)) {
+    if (!ended.getAndSet(true)) {
       onEnd.run();
     }
   }
 
-  /** Ends the request. Idempotent. */
+  /** Cancels the request. A second call has no effect. */
   @Override
   public void close() {
-    over.set(true);
+    ended.set(true);
     if (!lines.completeExceptionally(new IllegalStateException("closed"))) {
       lines.thenAccept(Flow.Subscription::cancel);
     }

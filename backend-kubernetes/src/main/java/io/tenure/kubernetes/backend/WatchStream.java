@@ -13,18 +13,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's only watch, on the store's Lease, as long as anything follows it.
+ * A client's only watch. It watches the store's Lease for as long as it has followers.
  *
- * <p>It begins again every minute with a read, since the API server keeps silent if it is asked for
- * changes after a version that it has lost, and a connection may die without a word.
+ * <p>The watch restarts with a read every minute, for two reasons. The API server stays silent if
+ * it is asked for changes after a version that it has lost, and a connection may die silently.
  */
 final class WatchStream {
   private static final ClientLog log = ClientLog.of(WatchStream.class);
-  private static final Duration LONGEST = Duration.ofSeconds(55);
-  private static final long OVERDUE_MILLIS = LONGEST.plusSeconds(10).toMillis();
+  private static final Duration MAX_WATCH_DURATION = Duration.ofSeconds(55);
+  private static final long OVERDUE_MILLIS = MAX_WATCH_DURATION.plusSeconds(10).toMillis();
   private static final long AFTER_FAILURE_MILLIS = 500;
 
-  /** Locks are often taken again and again. */
+  /**
+   * How long the watch stays open without followers, because locks are often acquired repeatedly.
+   */
   private static final long UNUSED_MILLIS = 1_000;
 
   private final ApiServer server;
@@ -34,7 +36,9 @@ final class WatchStream {
   @GuardedBy("this")
   private int followers;
 
-  /** Grows with each watch; timers and events of earlier ones are ignored. */
+  /**
+   * Increases with each new watch, so that the timers and events of earlier watches can be ignored.
+   */
   @GuardedBy("this")
   private int round;
 
@@ -54,7 +58,10 @@ final class WatchStream {
     restartAfterRegression();
   }
 
-  /** The present watch would wait for a version that the cluster is far from. */
+  /**
+   * Restarts the watch after each loss of history, because the running watch would wait for a
+   * version that the cluster will not reach for a long time.
+   */
   private void restartAfterRegression() {
     cache
         .regressions()
@@ -68,19 +75,19 @@ final class WatchStream {
             });
   }
 
-  /** Like {@link SnapshotCache#follow}, with changes by others. */
+  /** Like {@link SnapshotCache#follow}, but also delivers the changes that other clients make. */
   Subscription follow(Consumer<Snapshot> onSnapshot) {
     Subscription following = cache.follow(onSnapshot);
     synchronized (this) {
       followers++;
       if (!running && !closed) {
         running = true;
-        int mine = ++round;
+        int thisRound = ++round;
         Snapshot known = cache.newest();
         if (known.exists()) {
-          watch(mine, known.version());
+          watch(thisRound, known.version());
         } else {
-          after(0, () -> read(mine));
+          after(0, () -> read(thisRound));
         }
       }
     }
@@ -100,70 +107,75 @@ final class WatchStream {
     };
   }
 
-  /** Tells whether the changes of other clients arrive without being asked for. */
+  /**
+   * Returns whether the watch is running, so that changes by other clients arrive without a read.
+   */
   synchronized boolean isRunning() {
     return running;
   }
 
-  /** Begins again, since an unanswered request suggests that connections are dead. */
+  /**
+   * Restarts the watch. Callers do this after an unanswered request, which suggests that the
+   * connections are dead.
+   */
   void restart() {
     int present;
     synchronized (this) {
       present = round;
     }
-    again(present);
+    restartIfCurrent(present);
   }
 
-  private void again(int which) {
-    int mine;
+  private void restartIfCurrent(int which) {
+    int thisRound;
     synchronized (this) {
       if (which != round || !running) {
         return;
       }
-      mine = ++round;
+      thisRound = ++round;
       stopEvents();
     }
-    read(mine);
+    read(thisRound);
   }
 
-  private void read(int mine) {
+  private void read(int thisRound) {
     cache
         .list()
         .whenComplete(
             (version, error) -> {
               if (error != null) {
-                // A server that fills its memory refuses lists, but answers this.
+                // A server that is still filling its cache refuses lists, but answers a plain read.
                 cache.read();
-                after(AFTER_FAILURE_MILLIS, () -> again(mine));
+                after(AFTER_FAILURE_MILLIS, () -> restartIfCurrent(thisRound));
                 return;
               }
               synchronized (this) {
-                if (mine == round && running) {
-                  watch(mine, version);
+                if (thisRound == round && running) {
+                  watch(thisRound, version);
                 }
               }
             });
   }
 
   @GuardedBy("this")
-  private void watch(int mine, long version) {
+  private void watch(int thisRound, long version) {
     long begunNanos = System.nanoTime();
     events =
         server.watch(
             name,
             version,
-            LONGEST,
-            event -> onEvent(mine, event),
+            MAX_WATCH_DURATION,
+            event -> onEvent(thisRound, event),
             () -> {
               boolean early =
                   System.nanoTime() - begunNanos
                       < TimeUnit.MILLISECONDS.toNanos(AFTER_FAILURE_MILLIS);
-              after(early ? AFTER_FAILURE_MILLIS : 0, () -> again(mine));
+              after(early ? AFTER_FAILURE_MILLIS : 0, () -> restartIfCurrent(thisRound));
             });
-    after(OVERDUE_MILLIS, () -> again(mine));
+    after(OVERDUE_MILLIS, () -> restartIfCurrent(thisRound));
   }
 
-  private void onEvent(int mine, Map<String, Object> event) {
+  private void onEvent(int thisRound, Map<String, Object> event) {
     Map<String, Object> lease = Json.object(event, "object");
     try {
       switch (Json.text(event, "type")) {
@@ -171,8 +183,8 @@ final class WatchStream {
         case "DELETED" -> cache.publish(Snapshot.missing(Reply.version(lease)));
         default -> {
           // The version is too old, or the watch was refused.
-          log.debug("the watch on the Lease {} begins again: {}", name, event);
-          after(AFTER_FAILURE_MILLIS, () -> again(mine));
+          log.debug("the watch on the Lease {} restarts: {}", name, event);
+          after(AFTER_FAILURE_MILLIS, () -> restartIfCurrent(thisRound));
         }
       }
     } catch (StoreException e) {
@@ -201,12 +213,12 @@ final class WatchStream {
     }
   }
 
-  /** On the timer's own thread, since no task blocks and most find nothing to do. */
+  /** Runs a task on the timer's own thread. No task blocks, and most tasks find nothing to do. */
   private static void after(long millis, Runnable task) {
     CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run).execute(task);
   }
 
-  /** Ends the watch; it does not begin again. */
+  /** Ends the watch permanently. */
   synchronized void close() {
     closed = true;
     stop();

@@ -9,16 +9,17 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Counts how much the store's Lease makes the cluster's etcd grow, and warns above a budget.
+ * Measures how much the store's Lease makes the cluster's etcd grow, and warns above a budget.
  *
  * <p>Every change stores the whole Lease again, and etcd keeps each version for 5 to 10 minutes. At
- * this budget that comes to 50 MiB, which is 2.5 % of etcd's default quota. The count includes only
- * the versions that this client sees, so it is a lower bound. Thread-safe.
+ * this budget, the versions add up to 50 MiB, which is 2.5% of etcd's default quota. The count
+ * includes only the versions that this client sees, so it is a lower bound. This class is
+ * thread-safe.
  */
 final class WriteBudget {
   static final long BYTES_PER_MINUTE = 5L << 20;
 
-  /** What a Lease takes besides its annotations. */
+  /** The size of a Lease without its annotations. */
   private static final int OVERHEAD_BYTES = 400;
 
   private static final int SECONDS = 60;
@@ -28,7 +29,7 @@ final class WriteBudget {
   private final String lease;
   private final Warnings warnings = new Warnings(KubernetesBackend.class);
 
-  /** The bytes of each second of the last minute. */
+  /** The bytes written in each second of the last minute. */
   @GuardedBy("this")
   private final Map<Long, Long> written = new HashMap<>();
 

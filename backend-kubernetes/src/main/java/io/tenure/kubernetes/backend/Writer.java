@@ -18,52 +18,67 @@ import java.util.concurrent.TimeUnit;
 /**
  * Changes the store's Lease, with one request at a time.
  *
- * <p>All changes that wait are sent together, as one patch of the newest known snapshot. If others
- * have changed the same queue, cell or session first, the patch is refused, and made again from a
- * newer snapshot. A change that finds nothing to do is confirmed by a read.
+ * <p>All waiting changes are sent together, as one patch against the newest known snapshot. If
+ * another client has changed the same queue, cell or session first, the server rejects the patch,
+ * and the writer builds it again from a newer snapshot. A change that finds nothing to do is
+ * confirmed by a read.
  */
 final class Writer {
   private static final int MAX_EMPTY = 64;
   private static final int MAX_DOUBLINGS = 6;
   private static final int MICROS_PER_SECOND = 1_000_000;
 
-  /** A new Lease's numbers begin this much later, since one may have been deleted just now. */
+  /**
+   * A new Lease's numbers start this far ahead of the server's clock, because an earlier Lease with
+   * the same name may have been deleted a moment ago.
+   */
   private static final long AHEAD_MICROS = 10L * MICROS_PER_SECOND;
 
   private final ApiServer server;
   private final String name;
   private final SnapshotCache cache;
   private final Executor executor;
-  private final Duration patience;
+  private final Duration retryTimeout;
 
   @GuardedBy("this")
   private final Deque<Change<?>> waiting = new ArrayDeque<>();
 
-  /** Those of a batch that was refused: one of them is too large, for example. */
+  /**
+   * The changes of a refused batch, which are retried one by one. A single change that is too
+   * large, for example, must not fail the rest.
+   */
   @GuardedBy("this")
   private final Deque<Change<?>> alone = new ArrayDeque<>();
 
   @GuardedBy("this")
   private boolean writing;
 
-  /** The last request's duration; used by the one that writes. */
+  /** The duration of the last request. Only the write in progress uses this field. */
   private volatile long writeMillis = 1;
 
-  /** The greatest number of any snapshot or transaction; used by the one that writes. */
+  /**
+   * The greatest number of any snapshot or transaction. Only the write in progress uses this field.
+   */
   private volatile long greatestNumber;
 
   /**
-   * A change.
+   * A change of the store.
    *
-   * @param <T> its result
+   * @param <T> the type of the change's result
    */
   interface Step<T> {
-    /** Called once or several times. Reads everything before it changes anything. */
+    /**
+     * Applies the change, and may be called again after a conflict. An implementation must read
+     * everything before it changes anything.
+     */
     T apply(Transaction transaction);
   }
 
   private record Change<T>(Step<T> step, CompletableFuture<T> answer) {
-    /** Applies the step, and returns what reports its result once that is true. */
+    /**
+     * Applies the step, and returns a task that reports the result once the server has confirmed
+     * it.
+     */
     Runnable apply(Transaction transaction) {
       try {
         T result = step.apply(transaction);
@@ -82,20 +97,28 @@ final class Writer {
   }
 
   /**
-   * Sends nothing yet.
+   * Creates a writer without sending anything.
    *
-   * @param patience how long a change is repeated while others change the same
+   * @param retryTimeout how long a change is retried while it conflicts with other clients' changes
    */
-  Writer(ApiServer server, String name, SnapshotCache cache, Executor executor, Duration patience) {
+  Writer(
+      ApiServer server,
+      String name,
+      SnapshotCache cache,
+      Executor executor,
+      Duration retryTimeout) {
     this.server = server;
     this.name = name;
     this.cache = cache;
     this.executor = executor;
-    this.patience = patience;
+    this.retryTimeout = retryTimeout;
     raiseFloorAfterRegression();
   }
 
-  /** A change that does nothing still raises the floor, before other clients repeat numbers. */
+  /**
+   * Submits an empty change after each loss of history. Even an empty change raises the floor,
+   * which keeps other clients from reusing the lost numbers.
+   */
   private void raiseFloorAfterRegression() {
     cache
         .regressions()
@@ -153,13 +176,13 @@ final class Writer {
             });
   }
 
-  private long leastNumber() {
+  private long numberLowerBound() {
     return Math.max(server.micros(), cache.greatestNumber());
   }
 
-  /** If another client is first, its Lease is used. */
+  /** Creates the store's Lease. If another client creates it first, that client's Lease is used. */
   private void create(Batch batch) {
-    long floor = Math.max(leastNumber(), greatestNumber) + AHEAD_MICROS;
+    long floor = Math.max(numberLowerBound(), greatestNumber) + AHEAD_MICROS;
     Mark mark = cache.regressions().mark();
     server
         .create(Snapshot.create(name, floor))
@@ -182,9 +205,9 @@ final class Writer {
   /**
    * Sends a batch.
    *
-   * @param isRead whether the snapshot was read after the changes were asked for
+   * @param isFresh whether the snapshot was read after the changes were submitted
    */
-  private void write(Batch batch, Snapshot snapshot, boolean isRead) {
+  private void write(Batch batch, Snapshot snapshot, boolean isFresh) {
     if (!snapshot.exists()) {
       readAndWrite(batch);
       return;
@@ -192,7 +215,7 @@ final class Writer {
     List<Runnable> results = new ArrayList<>();
     List<Map<String, Object>> patch;
     try {
-      Transaction transaction = new Transaction(snapshot, leastNumber());
+      Transaction transaction = new Transaction(snapshot, numberLowerBound());
       batch.changes().forEach(change -> results.add(change.apply(transaction)));
       // After an older copy was restored, clients that never saw the lost numbers must skip them.
       if (snapshot.annotations().greatestNumber() < cache.greatestNumber()
@@ -200,7 +223,7 @@ final class Writer {
         transaction.raiseFloor();
       }
       if (!transaction.isChanged()) {
-        if (isRead) {
+        if (isFresh) {
           finish(results);
         } else {
           readAndWrite(batch);
@@ -240,14 +263,15 @@ final class Writer {
                     .thenCompose(this::correctHolder)
                     .whenComplete((done, ignored) -> finish(results));
               } else {
-                repeat(batch.afterConflict(), snapshot, answer);
+                retry(batch.afterConflict(), snapshot, answer);
               }
             });
   }
 
   /**
-   * A patch names the leaders as its client knew them, and other elections may have changed. If
-   * this fails, the next writer does the same.
+   * Corrects the list of leaders in the Lease's holder field. A patch lists the leaders that its
+   * client knew, but other elections may have changed since. If the correction fails, the next
+   * writer makes it.
    */
   private CompletableFuture<Boolean> correctHolder(Snapshot now) {
     String leaders = Snapshot.leaders(now.annotations());
@@ -260,22 +284,26 @@ final class Writer {
         .thenApply(Reply::isOk);
   }
 
-  /** After others have written: the more often, the longer the pause, measured in writes. */
-  private void repeat(Batch batch, Snapshot outdated, Reply answer) {
-    if (System.nanoTime() - batch.begunNanos() > patience.toNanos()) {
+  /**
+   * Retries a batch after a conflict, with exponential backoff in units of the last write's
+   * duration.
+   */
+  private void retry(Batch batch, Snapshot outdated, Reply answer) {
+    if (System.nanoTime() - batch.begunNanos() > retryTimeout.toNanos()) {
       fail(
           batch,
           new StoreException(
-              Outcome.NOT_DONE, "too many others change the same: " + answer.text()));
+              Outcome.NOT_DONE,
+              "too many other clients are changing the same data: " + answer.text()));
       return;
     }
-    long most = writeMillis << Math.min(batch.conflicts() - 1, MAX_DOUBLINGS);
-    long pause = batch.conflicts() == 1 ? 0 : ThreadLocalRandom.current().nextLong(most);
+    long maxPause = writeMillis << Math.min(batch.conflicts() - 1, MAX_DOUBLINGS);
+    long pause = batch.conflicts() == 1 ? 0 : ThreadLocalRandom.current().nextLong(maxPause);
     CompletableFuture.delayedExecutor(pause, TimeUnit.MILLISECONDS, executor)
         .execute(
             () -> {
               Snapshot now = cache.newest();
-              // A watch may have shown what the others wrote.
+              // A watch may already have delivered the conflicting change, which saves a read.
               if (now.exists() && now.version() > outdated.version()) {
                 write(batch, now, false);
               } else {

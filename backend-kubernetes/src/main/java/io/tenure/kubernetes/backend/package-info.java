@@ -1,6 +1,6 @@
 /**
- * The Kubernetes backend, for clusters whose etcd applications cannot reach: it needs the API
- * server and objects of the kind {@code Lease}, which every cluster has.
+ * The Kubernetes backend, for clusters in which applications cannot reach etcd. It needs only the
+ * API server and objects of the kind {@code Lease}, which every cluster has.
  *
  * <p>{@link io.tenure.kubernetes.backend.KubernetesBackend} is all that users need.
  *
@@ -13,8 +13,9 @@
  *   all of them --&gt; ApiServer --&gt; ErrorMapper: done, not done or unknown
  * </pre>
  *
- * <p>A store is one object, since the API server has no transaction over two: several locks in one
- * step, and a write that a lock guards, need one. {@code Annotations} has its content.
+ * <p>A store is one object, because the API server has no transactions across objects. Acquiring
+ * several locks in one step needs a transaction, and so does a write that a lock guards. {@code
+ * Annotations} describes the object's content.
  */
 @NullMarked
 package io.tenure.kubernetes.backend;

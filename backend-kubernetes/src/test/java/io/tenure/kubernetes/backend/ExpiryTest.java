@@ -178,7 +178,7 @@ class ExpiryTest extends StoreTest {
         };
     Store store = eager(gateway);
     answer(store.cache().read());
-    closing(store.expiry().lookWhileWaiting(Optional.of(awaited)));
+    closing(store.expiry().pollWhileWaiting(Optional.of(awaited)));
     eventually(
         () ->
             assertThat(String.join(" ", gateway.requests))
@@ -206,7 +206,7 @@ class ExpiryTest extends StoreTest {
         };
     Store store = eager(gateway);
     answer(store.cache().read());
-    closing(store.expiry().lookWhileWaiting(Optional.of(predecessor.id())));
+    closing(store.expiry().pollWhileWaiting(Optional.of(predecessor.id())));
     eventually(() -> assertThat(gateway.requests).anyMatch(it -> it.endsWith(predecessor.id())));
 
     shorten(dead, Duration.ofSeconds(1), Instant.now());
@@ -249,8 +249,8 @@ class ExpiryTest extends StoreTest {
   void aWaitThatEndsTwiceDoesNotEndAnother() throws IOException {
     Gateway gateway = closing(new Gateway(cluster.server()));
     Store store = eager(gateway);
-    closing(store.expiry().lookWhileWaiting(Optional.empty()));
-    Subscription other = store.expiry().lookWhileWaiting(Optional.empty());
+    closing(store.expiry().pollWhileWaiting(Optional.empty()));
+    Subscription other = store.expiry().pollWhileWaiting(Optional.empty());
     other.close();
     other.close();
 

@@ -161,7 +161,7 @@ final class KubernetesFixture implements BackendFixture {
   /** Also ends the sessions of dead clients, as the clients of other processes do. */
   @Override
   public List<String> keys(String path) {
-    operator.expiry().look();
+    operator.expiry().requestCheck();
     Annotations annotations = Eventually.answer(operator.cache().read()).annotations();
     return Stream.concat(
             annotations
