@@ -1,6 +1,7 @@
 /** Routes a Kubernetes Service to the leader. */
 @org.jspecify.annotations.NullMarked
-@SuppressWarnings({"module", "exports"}) // The backend is built later, and reads java.net.http.
+// The backend's module is compiled later, and it reads java.net.http itself.
+@SuppressWarnings({"module", "exports"})
 module io.tenure.kubernetes {
   requires java.net.http;
   requires static org.jspecify;

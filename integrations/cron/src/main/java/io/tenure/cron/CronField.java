@@ -18,9 +18,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * One field of a cron expression. The library parses and evaluates each field apart, as part of an
- * expression whose other fields match everything. So an error can name its field, and {@link
- * CronTimes} decides how the two day fields combine.
+ * One field of a cron expression. The cron-utils library parses and evaluates each field
+ * separately, as part of an expression whose other fields match everything. An error can therefore
+ * name its field, and {@link CronTimes} decides how the two day fields combine.
  */
 final class CronField {
   private static final int FIELDS = 6;
@@ -51,13 +51,13 @@ final class CronField {
 
   private static Predicate<ZonedDateTime> part(int position, String text) {
     List<String> fields = new ArrayList<>(Collections.nCopies(FIELDS, "*"));
-    // The smaller units are at their first value, which keeps the library's lists short.
+    // The smaller time units are set to 0, so that cron-utils has fewer times to enumerate.
     for (int smaller = 0; smaller < Math.min(position, 3); smaller++) {
       fields.set(smaller, "0");
     }
     fields.set(position, text.equals("?") && position >= 3 ? "*" : text.toUpperCase(Locale.ROOT));
     ExecutionTime times = ExecutionTime.forCron(PARSER.parse(String.join(" ", fields)).validate());
-    // The library lets a month end on a Sunday although W asks for a weekday.
+    // At the end of a month, cron-utils may match a Sunday although W asks for a weekday.
     boolean needsWeekday = text.toUpperCase(Locale.ROOT).endsWith("W");
     return at -> matches(times, at) && !(needsWeekday && at.getDayOfWeek() == DayOfWeek.SUNDAY);
   }
@@ -72,7 +72,7 @@ final class CronField {
     try {
       return part.nextExecution(at.minusSeconds(1)).filter(at::isEqual).isPresent();
     } catch (DateTimeException e) {
-      // With 31W, the library fails when its search reaches a shorter month, which is no match.
+      // With 31W, cron-utils throws when its search reaches a shorter month. That is not a match.
       return false;
     }
   }

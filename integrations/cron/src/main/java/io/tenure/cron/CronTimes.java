@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 
 /** Finds the next local time that matches the six fields of a cron expression. Thread-safe. */
 final class CronTimes implements UnaryOperator<LocalDateTime> {
-  /** A leap day falls on each day of the week within this time. */
+  /** February 29 falls on every day of the week within this many years. */
   private static final int YEARS_SEARCHED = 40;
 
   private static final LocalDateTime ANY_DAY = LocalDateTime.of(2024, 1, 1, 0, 0);

@@ -9,8 +9,9 @@ import io.tenure.fencing.AdmittedRequest;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A call that a newer token can abort, and that ends its request when the service has answered. A
- * {@link ServerCall} is not thread-safe: if the service is sending, its thread closes the call.
+ * A gRPC call that a newer token can abort. It ends its admitted request when the service has
+ * answered. A {@link ServerCall} is not thread-safe, so if the service is sending during an abort,
+ * the service's thread closes the call.
  */
 final class AbortableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
   static final Status OVERTAKEN =
@@ -37,7 +38,10 @@ final class AbortableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     this.request = request;
   }
 
-  /** Records that the request is complete, so that the service works on it; false if aborted. */
+  /**
+   * Records that the client has sent its whole request, so that the service now works on it.
+   * Returns false if the call was aborted.
+   */
   boolean receive() {
     lock.lock();
     try {
@@ -57,8 +61,8 @@ final class AbortableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
   }
 
   /**
-   * Aborts the call, unless the service is working on its only response, so that the client learns
-   * the result.
+   * Aborts the call. If the service is already working on its only response, the call stays open so
+   * that the client learns the result.
    */
   void abort() {
     boolean closes;
@@ -76,7 +80,10 @@ final class AbortableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     cancelled();
   }
 
-  /** Ends the request, after a delay for work on the service's own threads. */
+  /**
+   * Ends the admitted request. If the service may still be working on its own threads, the request
+   * ends after a delay.
+   */
   void cancelled() {
     boolean mayBeWorking;
     lock.lock();

@@ -6,7 +6,8 @@ import io.tenure.fencing.AdmittedRequest;
 
 /**
  * Forwards callbacks to the service as long as its request is admitted. Newer tokens wait for a
- * running callback. Later callbacks are dropped, except the end of the call.
+ * running callback. Once the request has ended, only the callbacks for the end of the call are
+ * forwarded.
  */
 final class ServiceListener<Q> extends SimpleForwardingServerCallListener<Q> {
   private final AbortableCall<Q, ?> call;
@@ -50,7 +51,7 @@ final class ServiceListener<Q> extends SimpleForwardingServerCallListener<Q> {
     whileAdmitted(super::onReady);
   }
 
-  /* gRPC also calls this when the call was closed by a newer token. */
+  /* gRPC also calls this method after a newer token has aborted the call. */
   @Override
   public void onComplete() {
     if (call.isAborted()) {
@@ -76,7 +77,7 @@ final class ServiceListener<Q> extends SimpleForwardingServerCallListener<Q> {
     }
   }
 
-  /* gRPC closes the call of a service that throws, without using AbortableCall. */
+  /* If the service throws, gRPC bypasses AbortableCall, so this method ends the request. */
   private void whileAdmitted(Runnable callback) {
     boolean returned = false;
     try {

@@ -18,7 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Requests to the Kubernetes API server for the EndpointSlices of a pod's namespace.
+ * Sends requests for the EndpointSlices of a pod's namespace to the Kubernetes API server.
  *
  * <p>The files of the service account are read for each request, because Kubernetes replaces them
  * while the pod runs.
@@ -28,7 +28,7 @@ final class ApiServer {
   private static final int TOO_MANY_REQUESTS = 429;
   private static final int SERVER_ERROR = 500;
 
-  /** Between two requests, unless the server asks for another time. */
+  /** The pause before a retry, unless the server asks for another pause. */
   private static final Duration PAUSE = Duration.ofMillis(200);
 
   private final Pod pod;
@@ -45,7 +45,10 @@ final class ApiServer {
     this.timeout = timeout;
   }
 
-  /** The API server that a pod's environment names, with the files of its service account. */
+  /**
+   * Returns the API server that a pod's environment names, and uses the files of the pod's service
+   * account.
+   */
   static ApiServer inCluster(Map<String, String> environment, Path account, Duration timeout) {
     return new ApiServer(Pod.of(environment, account), timeout);
   }
@@ -53,9 +56,10 @@ final class ApiServer {
   /**
    * Sends a request.
    *
-   * @param slice the name, or empty for the collection
-   * @return the answer, whatever its status
-   * @throws IOException if there was none in time; the request may have been carried out
+   * @param slice the name of the slice, or an empty string for the collection
+   * @return the response, whatever its status
+   * @throws IOException if no response came in time, in which case the server may still have
+   *     carried out the request
    */
   HttpResponse<String> send(String method, String slice, String body)
       throws IOException, InterruptedException {
@@ -63,9 +67,9 @@ final class ApiServer {
   }
 
   /**
-   * Sends a request again as long as the server is busy, fails, or does not answer.
+   * Sends a request, and retries it as long as the server is busy, fails, or does not answer.
    *
-   * @param end when to give up, as {@link System#nanoTime} counts
+   * @param end the reading of {@link System#nanoTime} at which to give up
    */
   HttpResponse<String> sendUntil(long end, String method, String slice, String body)
       throws IOException, InterruptedException {
@@ -111,12 +115,14 @@ final class ApiServer {
     }
   }
 
-  /** The pod's namespace. */
   String namespace() throws IOException {
     return pod.namespace();
   }
 
-  /** Returns the answer's body, or fails with its status and reason. */
+  /**
+   * Returns the body of a successful response. For any other response it throws an exception with
+   * the status and the reason.
+   */
   static String successful(HttpResponse<String> answer) throws IOException {
     if (answer.statusCode() / 100 != 2) {
       throw new IOException(

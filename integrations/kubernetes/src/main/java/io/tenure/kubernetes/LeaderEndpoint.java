@@ -11,20 +11,25 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 
 /**
- * The endpoint of a Kubernetes Service that only the leader answers: in each term, the Service's
- * EndpointSlice gets the address of this replica, and no other.
+ * Routes a Kubernetes Service to the leader. During each term, the Service's EndpointSlice contains
+ * only the address of the leading replica.
  *
- * <p>Give it to a {@link SingletonTask} on the latch of the election. If the API server cannot be
- * reached or refuses a request, the task reports {@link io.tenure.CoordinationEvent.TaskFailed} and
- * tries again. At the end of the term the address is removed.
+ * <pre>{@code
+ * LeaderEndpoint endpoint = LeaderEndpoint.inCluster("orders", System.getenv("POD_IP"), 8080);
+ * SingletonTask routing = SingletonTask.start(client.leaderLatch("orders"), endpoint);
+ * }</pre>
+ *
+ * <p>Run the endpoint as a {@link SingletonTask} on the latch of the election. If the API server is
+ * unreachable or refuses a request, the task reports {@link io.tenure.CoordinationEvent.TaskFailed}
+ * and tries again. At the end of the term the address is removed.
  *
  * <p><b>A former leader cannot take the traffic back.</b> The slice carries the term's fencing
  * token, and each write names the version that was read, so the API server rejects a write that was
- * delayed while another leader wrote. Clients may still have connections to a former leader: check
- * {@link io.tenure.LeaderLatch#isLeader()} for each request.
+ * delayed while another leader wrote. Clients may still have connections to a former leader, so
+ * check {@link io.tenure.LeaderLatch#isLeader()} for each request.
  *
- * <p>The slice has the name of the Service. The Service has no selector, and one port without a
- * name. Each Service belongs to one election.
+ * <p>The slice has the name of the Service. The Service must have no selector, and one port without
+ * a name. Each Service belongs to one election.
  */
 public final class LeaderEndpoint implements SingletonTask.Work {
   private static final ClientLog log = ClientLog.of(LeaderEndpoint.class);
@@ -34,10 +39,15 @@ public final class LeaderEndpoint implements SingletonTask.Work {
   /** How often the slice is read, in case it was changed or deleted from outside. */
   private static final Duration CHECK_EVERY = Duration.ofSeconds(10);
 
-  /** Shorter than the time that a latch gives its work to end. */
+  /**
+   * The time limit for removing the address, which is shorter than a latch's default drain time.
+   */
   private static final Duration WITHDRAW_WITHIN = Duration.ofSeconds(8);
 
-  /** One write may be rejected because another one came first; then the slice is read again. */
+  /**
+   * The number of attempts to write the slice. After a conflict with another write, the slice is
+   * read again.
+   */
   private static final int ATTEMPTS = 3;
 
   private static final int NOT_FOUND = 404;
@@ -54,19 +64,19 @@ public final class LeaderEndpoint implements SingletonTask.Work {
   }
 
   /**
-   * Returns the endpoint of a replica in a pod. Does no I/O. The requests use the pod's service
-   * account, which has to be allowed to get, create, update and delete EndpointSlices in its
-   * namespace.
+   * Returns the endpoint for a replica that runs in a pod, without doing any I/O. Its requests use
+   * the pod's service account, which needs permission to get, create, update and delete
+   * EndpointSlices in its namespace.
    *
-   * <p>If the environment has {@code NODE_NAME}, {@code POD_NAME} and {@code POD_UID}, the endpoint
-   * names them. Without them, Services with the traffic policy {@code Local} and some load
-   * balancers find no target.
+   * <p>If the environment variables {@code NODE_NAME}, {@code POD_NAME} and {@code POD_UID} are
+   * set, the endpoint includes their values. Without them, Services with the traffic policy {@code
+   * Local} and some load balancers find no target.
    *
    * @param service the Service's name
    * @param address this pod's IP address
-   * @param port where this replica serves
+   * @param port the port on which this replica serves requests
    * @return the work for a {@link SingletonTask}
-   * @throws IllegalArgumentException if a value is not allowed, saying why
+   * @throws IllegalArgumentException if a value is not allowed
    * @throws IllegalStateException if this process does not run in a pod
    */
   public static LeaderEndpoint inCluster(String service, String address, int port) {
@@ -76,7 +86,10 @@ public final class LeaderEndpoint implements SingletonTask.Work {
         CHECK_EVERY);
   }
 
-  /** Called by the {@link SingletonTask} in each term. */
+  /**
+   * Keeps the Service routed to this replica until the term ends. The {@link SingletonTask} calls
+   * this method in each term.
+   */
   @Override
   public void run(Lease lease) throws Exception {
     requireNonNull(lease, "lease");
@@ -131,7 +144,10 @@ public final class LeaderEndpoint implements SingletonTask.Work {
     return write(server::send, found, slice);
   }
 
-  /** Deletes a slice for the other kind of IP address, if nobody has changed it, and writes one. */
+  /**
+   * Replaces a slice that has the other IP address type, which cannot be updated. The slice is
+   * deleted only if it is unchanged since it was read.
+   */
   private HttpResponse<String> replace(Lease lease, Slice found)
       throws IOException, InterruptedException {
     HttpResponse<String> deleted =
@@ -147,20 +163,20 @@ public final class LeaderEndpoint implements SingletonTask.Work {
   }
 
   /**
-   * Removes this replica's address. It writes even if the slice does not have it, because a write
-   * that was interrupted may still arrive; it is rejected then.
+   * Removes this replica's address. The slice is written even if it lacks the address, because an
+   * interrupted write may still arrive and must then be rejected as outdated.
    */
   private void withdraw(Lease lease) {
     long end = System.nanoTime() + WITHDRAW_WITHIN.toNanos();
-    Sender patient = (method, slice, body) -> server.sendUntil(end, method, slice, body);
+    Sender retrying = (method, slice, body) -> server.sendUntil(end, method, slice, body);
     try {
       HttpResponse<String> answer;
       do {
-        Slice found = read(patient);
+        Slice found = read(retrying);
         if (found.token() > lease.token().value()) {
           return;
         }
-        answer = write(patient, found, template.empty(lease.token(), found));
+        answer = write(retrying, found, template.empty(lease.token(), found));
       } while (isOutdated(answer));
       ApiServer.successful(answer);
     } catch (IOException | InterruptedException | RuntimeException e) {
@@ -172,7 +188,7 @@ public final class LeaderEndpoint implements SingletonTask.Work {
     }
   }
 
-  /** How a request is sent. */
+  /** Sends a request, either once or with retries. */
   private interface Sender {
     HttpResponse<String> send(String method, String slice, String body)
         throws IOException, InterruptedException;
@@ -192,7 +208,7 @@ public final class LeaderEndpoint implements SingletonTask.Work {
         : sender.send("POST", "", slice);
   }
 
-  /** Whether the slice was changed, created or deleted after it was read. */
+  /** Returns whether the slice was changed, created or deleted after it was read. */
   private static boolean isOutdated(HttpResponse<String> answer) {
     return answer.statusCode() == CONFLICT
         || (answer.statusCode() == NOT_FOUND && !answer.request().method().equals("POST"));

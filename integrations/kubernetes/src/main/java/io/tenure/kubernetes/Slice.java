@@ -4,11 +4,11 @@ import io.tenure.internal.kubernetes.Json;
 import java.util.Map;
 
 /**
- * What is read of an EndpointSlice.
+ * The fields of an EndpointSlice that the leader reads.
  *
- * @param version its resource version, empty if there is no slice
- * @param token the fencing token of the leader that wrote it, 0 if there is none
- * @param addressType {@code IPv4} or {@code IPv6}, empty if there is no slice
+ * @param version the resource version, or an empty string if there is no slice
+ * @param token the fencing token of the leader that wrote the slice, or 0 if there is none
+ * @param addressType {@code IPv4} or {@code IPv6}, or an empty string if there is no slice
  */
 record Slice(String version, long token, String addressType) {
   static final String TOKEN = "tenure.io/fencing-token";

@@ -24,7 +24,7 @@ final class SliceTemplate {
   private final String pod;
   private final String podId;
 
-  /** A template that tells neither pod nor node. */
+  /** Creates a template that names neither the pod nor the node. */
   SliceTemplate(String service, String address, int port) {
     this(service, address, port, Map.of());
   }
@@ -56,7 +56,10 @@ final class SliceTemplate {
     podId = nameIn(environment, "POD_UID");
   }
 
-  /** Empty if the variable is not set, or has a meaning of the application's own. */
+  /**
+   * Returns the Kubernetes name in a variable. The result is empty if the variable is not set or is
+   * not a valid name, since the application may use it for something else.
+   */
   private static String nameIn(Map<String, String> environment, String variable) {
     String value = environment.getOrDefault(variable, "");
     if (value.isEmpty() || OBJECT.matcher(value).matches()) {
@@ -70,12 +73,15 @@ final class SliceTemplate {
     return service;
   }
 
-  /** Whether a slice can get this replica's address. Its address type never changes. */
+  /**
+   * Returns whether a slice can take this replica's address. The address type of a slice cannot be
+   * changed.
+   */
   boolean fits(Slice found) {
     return !found.exists() || found.addressType().equals(addressType());
   }
 
-  /** The slice with this replica's address. */
+  /** Returns the JSON of the slice with this replica's address. */
   String leadBy(FencingToken token, Slice found, String namespace) {
     String target =
         pod.isEmpty()
@@ -90,7 +96,10 @@ final class SliceTemplate {
             .formatted(address, node.isEmpty() ? "" : ",\"nodeName\":\"" + node + "\"", target));
   }
 
-  /** The slice without an address. It keeps the token, so that no earlier leader can write. */
+  /**
+   * Returns the JSON of the slice without an address. It keeps the token, so that no earlier leader
+   * can write.
+   */
   String empty(FencingToken token, Slice found) {
     return json(token, found, found.exists() ? found.addressType() : addressType(), "");
   }

@@ -23,12 +23,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gauges with the same tags in one registry, which show one client at a time: a registry keeps
- * the first gauge of a name, and an application may close its client and create another one.
- * Thread-safe.
+ * The gauges with the same tags in one registry. They show one client at a time, because a registry
+ * keeps only the first gauge of a name, while an application may close its client and create a new
+ * client. This class is thread-safe.
  */
 final class ClientGauges {
-  /** Only the gauges refer to the values, which refer to the registry. */
+  /**
+   * The values are weak because they refer to their registry, which could otherwise never be
+   * collected. The gauges keep the values alive.
+   */
   private static final Map<MeterRegistry, Map<Tags, WeakReference<ClientGauges>>> ALL =
       new WeakHashMap<>();
 
@@ -73,14 +76,17 @@ final class ClientGauges {
     return shown == null ? 0 : value.applyAsDouble(shown);
   }
 
-  /** Shows this client from now on. */
+  /** Makes the gauges show the given client from now on. */
   synchronized void show(CoordinationClient next) {
     client = next;
     removeEnded(next, false);
     addAll();
   }
 
-  /** Adds the elections of the client, also those whose events were not delivered. */
+  /**
+   * Adds a gauge for each election of the client, including elections whose events were not
+   * delivered.
+   */
   void addAll() {
     CoordinationClient shown = client;
     if (shown != null) {
@@ -88,7 +94,7 @@ final class ClientGauges {
     }
   }
 
-  /** Adds an election, and does nothing the second time. */
+  /** Adds the gauge of an election, unless it already exists. */
   void add(String election) {
     elections.computeIfAbsent(
         election,
@@ -97,7 +103,7 @@ final class ClientGauges {
                 "tenure.leading", tags.and("election", name), it -> isLeading(it, name) ? 1 : 0));
   }
 
-  /** Shows a job's plan, unless the job's term has already ended. */
+  /** Updates a job's gauges from its plan, unless the job's term has already ended. */
   synchronized void update(CoordinationClient source, JobEvent event) {
     if (source == client
         && event instanceof JobEvent.Planned plan
@@ -106,7 +112,7 @@ final class ClientGauges {
     }
   }
 
-  /** Follows the elections of the client that is shown. */
+  /** Adds and removes gauges as the shown client enters and leaves elections. */
   synchronized void update(CoordinationClient source, CoordinationEvent event) {
     if (source != client) {
       return;
@@ -123,7 +129,10 @@ final class ClientGauges {
     }
   }
 
-  /** Closing a standby causes no event, so the next renewal finds that out. */
+  /**
+   * Returns whether to look for ended elections. Closing a standby latch emits no event, so each
+   * renewal triggers the check too.
+   */
   private static boolean mayEndAnElection(CoordinationEvent event) {
     return event instanceof CoordinationEvent.Renewed
         || event instanceof CoordinationEvent.SessionLost

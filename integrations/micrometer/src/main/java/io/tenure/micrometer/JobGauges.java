@@ -14,8 +14,8 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gauges of the jobs that this process leads. A standby has none, because only the leader knows
- * the stored record without asking the store. Thread-safe.
+ * The gauges of the jobs that this process leads. A standby has no such gauges, because only the
+ * leader knows the stored record without asking the store. This class is thread-safe.
  */
 final class JobGauges {
   private final MeterRegistry registry;

@@ -39,7 +39,10 @@ final class ObservedLock implements DistributedLock {
     return lease;
   }
 
-  /** Returns the lock's own future, so that cancelling it leaves the queue. */
+  /**
+   * Observes an asynchronous acquire. It returns the lock's own future, so that cancelling the
+   * future still withdraws the request.
+   */
   private <T> CompletableFuture<T> observe(
       CompletableFuture<T> result, Function<T, Optional<Lease>> leaseOf) {
     Observation acquisition = observations.acquisition(lock.name()).start();

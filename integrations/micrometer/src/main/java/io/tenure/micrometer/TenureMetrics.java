@@ -19,13 +19,21 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * The metrics of a client: who leads, how close leases come to their deadlines, how long callers
- * wait, and what goes wrong. {@code docs/guides/metrics.md} lists them.
+ * Publishes a client's metrics to Micrometer: which elections it leads, how close leases come to
+ * their deadlines, how long callers wait, and which problems occur. {@code docs/guides/metrics.md}
+ * lists the metrics.
  *
- * <p>Names of locks are not tags, since there may be any number of them.
+ * <pre>{@code
+ * CoordinationClient client = CoordinationClient.create(backend);
+ * TenureMetrics.bind(client, meterRegistry);
+ * }</pre>
+ *
+ * <p>The names of locks are not used as tags, because their number is unbounded.
  */
 public final class TenureMetrics {
-  /** The events that are counted by their names; the others have metrics of their own. */
+  /**
+   * The events that {@code tenure.problems} counts by name. Other events have their own metrics.
+   */
   static final List<Class<? extends CoordinationEvent>> PROBLEMS =
       List.of(
           CoordinationEvent.CallbackFailed.class,
@@ -61,24 +69,25 @@ public final class TenureMetrics {
             .tags(tags)
             .serviceLevelObjectives(REMAINING)
             .register(registry);
-    // From the beginning, since the first increase of a new counter is not seen.
+    // Register all meters now, because monitoring misses the first increase of a new counter.
     Stream.of(LossReason.values()).forEach(this::losses);
     PROBLEMS.forEach(this::problems);
     Stream.of(Kind.values()).forEach(kind -> List.of(waited(kind), held(kind)));
   }
 
   /**
-   * Adds the metrics of a client to a registry. Call it once, right after the client was created:
-   * what happened before is not counted. Does no I/O.
+   * Adds the metrics of a client to a registry, without doing any I/O. Call this method once, right
+   * after creating the client, because earlier events are not counted.
    *
-   * <p>The gauges show the present state of the client that was bound last with these tags, so a
-   * client that is created anew takes the place of the former one.
+   * <p>The gauges show the current state of the client that was last bound with these tags, so a
+   * new client replaces its predecessor.
    *
    * @param client the client
-   * @param registry where the metrics go
-   * @param tags keys and values of further tags, alternating; needed if the registry has the
-   *     metrics of several clients
-   * @return stops counting; the metrics stay in the registry
+   * @param registry the registry that receives the metrics
+   * @param tags alternating keys and values of additional tags, which are needed if the registry
+   *     has the metrics of several clients
+   * @return a subscription that stops the counting when it is closed. The metrics stay in the
+   *     registry
    */
   public static Subscription bind(
       CoordinationClient client, MeterRegistry registry, String... tags) {
@@ -133,7 +142,8 @@ public final class TenureMetrics {
     }
   }
 
-  // Not the registry's own methods for these, which have other parameters before Micrometer 1.16.
+  // Meters are created with builders, because the registry's shortcut methods have different
+  // parameters before Micrometer 1.16.
 
   private Timer waited(Kind kind) {
     return timer("tenure.waited", kind);

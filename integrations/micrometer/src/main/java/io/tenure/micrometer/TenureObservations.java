@@ -17,12 +17,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observes the leases of a client, so that they appear in traces: how long a caller waited for a
- * lock ({@value #ACQUIRE}), how long a lock or leadership was held ({@value #HOLD}), and how long a
- * leader took to stop before another could take over ({@value #HAND_OVER}).
+ * Reports a client's leases as Micrometer observations, so that they appear in traces. The
+ * observations show how long a caller waited for a lock ({@value #ACQUIRE}), how long a lock or
+ * leadership was held ({@value #HOLD}), and how long a leader took to stop before another replica
+ * could take over ({@value #HAND_OVER}).
  *
- * <p>Elections are observed without further ado. Locks are observed if they come from {@link
- * #lock}: their observations are children of the caller's. Thread-safe.
+ * <pre>{@code
+ * TenureObservations observed = TenureObservations.observe(client, observationRegistry);
+ * try (Lease lease = observed.lock("accounts/42").acquire()) {
+ *   transfer(lease.token());
+ * }
+ * }</pre>
+ *
+ * <p>All elections are observed automatically. A lock is observed only if it comes from {@link
+ * #lock}, and its observations are children of the caller's observation. This class is thread-safe.
  */
 public final class TenureObservations {
   static final String ACQUIRE = "tenure.acquire";
@@ -31,7 +39,7 @@ public final class TenureObservations {
 
   private static final String OUTCOME = "outcome";
 
-  /** Micrometer's value of a key that has none yet. */
+  /** The value that Micrometer's conventions use for a key whose value is not known yet. */
   private static final String IN_PROGRESS = "none";
 
   private record Key(String observation, Kind kind, String name, FencingToken token) {}
@@ -49,14 +57,14 @@ public final class TenureObservations {
    * Observes a client from now on, until it is closed.
    *
    * @param client the client
-   * @param registry where the observations go
-   * @return makes observed locks
+   * @param registry the registry that receives the observations
+   * @return an object whose {@link #lock} method creates observed locks
    */
   public static TenureObservations observe(
       CoordinationClient client, ObservationRegistry registry) {
     TenureObservations observations =
         new TenureObservations(client, requireNonNull(registry, "registry"));
-    client.onEvent(observations::hear);
+    client.onEvent(observations::onEvent);
     return observations;
   }
 
@@ -70,7 +78,7 @@ public final class TenureObservations {
     return new ObservedLock(client.lock(name), this);
   }
 
-  private void hear(CoordinationEvent event) {
+  private void onEvent(CoordinationEvent event) {
     if (event instanceof CoordinationEvent.Acquired it && it.kind() == Kind.ELECTION) {
       begin(new Key(HOLD, Kind.ELECTION, it.name(), it.token()), null);
     } else if (event instanceof CoordinationEvent.Resigning it) {
@@ -97,14 +105,14 @@ public final class TenureObservations {
   }
 
   /**
-   * Observes the lease that a request has got, as a child of the same parent. Call it outside the
-   * request's scope.
+   * Observes the lease that an acquire has returned, under the same parent as the acquire. Call
+   * this method outside the scope of the acquire's observation.
    */
   void held(Lease lease, Observation acquisition) {
     ObservationView caller = acquisition.getContextView().getParentObservation();
     begin(new Key(HOLD, Kind.LOCK, lease.name(), lease.token()), caller);
     if (!lease.isHeld()) {
-      // The event of its end may have come before.
+      // The lease's end may have been reported before this observation began.
       end(Kind.LOCK, lease.name(), lease.token(), "unknown");
     }
   }
@@ -128,8 +136,8 @@ public final class TenureObservations {
   }
 
   private Observation create(String observation, Kind kind, String name) {
-    // All keys are set from the beginning, since timers of one name need the same ones. Those of
-    // observations in progress show it.
+    // All keys are set from the start, because timers with the same name need the same tags. That
+    // includes the timers of observations in progress.
     return Observation.createNotStarted(observation, registry)
         .lowCardinalityKeyValue("kind", kind.name().toLowerCase(Locale.ROOT))
         .lowCardinalityKeyValue(OUTCOME, IN_PROGRESS)

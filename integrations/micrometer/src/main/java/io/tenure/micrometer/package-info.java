@@ -1,4 +1,4 @@
-/** The metrics of a Tenure client, and observations of its leases, for Micrometer. */
+/** Publishes a client's metrics, and observations of its leases, to Micrometer. */
 @NullMarked
 package io.tenure.micrometer;
 

@@ -78,7 +78,7 @@ final class ProcessedResponse extends HttpServletResponseWrapper {
 
     @Override
     public boolean checkError() {
-      // Both are asked, since that also flushes.
+      // Both writers must be asked, because checkError also flushes them.
       boolean failed = super.checkError();
       return container.checkError() || failed;
     }

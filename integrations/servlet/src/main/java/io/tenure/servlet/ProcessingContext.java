@@ -7,10 +7,13 @@ import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
 
-/** The container's context, which also records that the application has completed its request. */
+/**
+ * Wraps the container's {@link AsyncContext} to record when the application has completed its
+ * request.
+ */
 record ProcessingContext(AsyncContext context, RequestProcessing processing)
     implements AsyncContext {
-  /* The container itself completes the request only when the client has read the response. */
+  /* The container's own completion is too late: it waits until the client has read the response. */
   @Override
   public void complete() {
     try {

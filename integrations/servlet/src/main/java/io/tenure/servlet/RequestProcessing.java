@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 
 /**
  * Ends an admitted request when the application has processed it. A newer token interrupts the
- * threads that read or write for it. Other work on the application's own threads is not known, and
- * gets time to end.
+ * threads that read or write for the request. Other work on the application's own threads cannot be
+ * tracked, so it gets a grace period to end.
  */
 final class RequestProcessing implements AsyncListener {
   private final AdmittedRequest request;
@@ -37,7 +37,9 @@ final class RequestProcessing implements AsyncListener {
     return request;
   }
 
-  /** The container calls the application, initially or after a dispatch. */
+  /**
+   * Records that the container is calling the application, either initially or after a dispatch.
+   */
   void begin() {
     asynchronous = false;
   }
@@ -46,7 +48,7 @@ final class RequestProcessing implements AsyncListener {
     return asynchronous;
   }
 
-  /** Reads on this thread, which a newer token can interrupt. */
+  /** Runs a read on the calling thread, so that a newer token can interrupt it. */
   int read(Read read) throws IOException {
     try {
       if (!request.enter()) {
@@ -58,7 +60,7 @@ final class RequestProcessing implements AsyncListener {
     }
   }
 
-  /** Runs a part of the application, or a write, interruptibly like {@link #read}. */
+  /** Runs application code or a write, which a newer token can interrupt as in {@link #read}. */
   void run(Task task) throws IOException {
     read(
         () -> {
@@ -67,7 +69,9 @@ final class RequestProcessing implements AsyncListener {
         });
   }
 
-  /** Calls a listener of the application that has waited for its client. */
+  /**
+   * Calls one of the application's I/O listeners, or its {@code onError} if the request has ended.
+   */
   void callBack(Task callback, Consumer<Throwable> onError) throws IOException {
     waitsForClient = false;
     try {
@@ -85,9 +89,7 @@ final class RequestProcessing implements AsyncListener {
     return new IOException("the request was ended by a newer token or a timeout");
   }
 
-  /**
-   * Records that the application waits until its client sends or reads more, unless it is ready.
-   */
+  /** Records whether the application is waiting for its client to send or read more data. */
   boolean ready(boolean isReady) {
     waitsForClient = !isReady;
     return isReady;
@@ -97,12 +99,12 @@ final class RequestProcessing implements AsyncListener {
     context.addListener(this);
     asynchronous = true;
     if (overtaken) {
-      endUnseen();
+      endWithGraceIfBusy();
     }
     return new ProcessingContext(context, this);
   }
 
-  /** The application has completed the request. */
+  /** Records that the application has completed the request. */
   void complete() {
     completed = true;
     request.closeWhenIdle();
@@ -111,11 +113,11 @@ final class RequestProcessing implements AsyncListener {
   private void overtake() {
     overtaken = true;
     if (asynchronous) {
-      endUnseen();
+      endWithGraceIfBusy();
     }
   }
 
-  private void endUnseen() {
+  private void endWithGraceIfBusy() {
     if (completed || waitsForClient) {
       request.closeWhenIdle();
     } else {
@@ -126,13 +128,13 @@ final class RequestProcessing implements AsyncListener {
   @Override
   public void onComplete(AsyncEvent event) {
     if (failed) {
-      endUnseen();
+      endWithGraceIfBusy();
     } else {
       request.closeWhenIdle();
     }
   }
 
-  /* The container completes the request, while the application may still work. */
+  /* The container now completes the request, although the application may still be working. */
   @Override
   public void onTimeout(AsyncEvent event) {
     failed = true;
@@ -143,7 +145,7 @@ final class RequestProcessing implements AsyncListener {
     failed = true;
   }
 
-  /* A new asynchronous cycle has no listeners, so add this one again. */
+  /* A new asynchronous cycle starts without listeners, so this listener registers again. */
   @Override
   public void onStartAsync(AsyncEvent event) {
     asynchronous = true;

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A servlet filter that passes a request on only if its claim is admitted, and otherwise responds
- * with {@code application/problem+json}.
+ * A servlet filter that passes a request on only if its fencing claim is admitted. Otherwise it
+ * responds with {@code application/problem+json}.
  *
  * <pre>{@code
  * FilterRegistration.Dynamic claims =
@@ -31,16 +31,18 @@ import org.slf4j.LoggerFactory;
  *     EnumSet.of(DispatcherType.REQUEST, DispatcherType.ASYNC), false, "/accounts/42");
  * }</pre>
  *
- * <p>The request has ended when the rest of the chain has returned or, if that began asynchronous
- * processing, when the application calls {@code AsyncContext.complete()}. When a newer token waits
- * for it, the threads that run the chain, read the body or write the response are interrupted.
+ * <p>A request with a newer token waits until older requests have ended. A request ends when the
+ * rest of the filter chain returns. An asynchronous request ends when the application calls {@code
+ * AsyncContext.complete()}. While a newer token is waiting, the threads that run the older
+ * request's chain, read its body or write its response are interrupted.
  *
- * <p>If the application does not call {@code complete()}, newer tokens are admitted after half of
- * the time that they wait for older requests, counted from when the request was aborted, timed out
- * or failed. After that its reads fail and its listeners get {@code onError}.
+ * <p>If the application does not call {@code complete()}, a newer token is admitted after half of
+ * the time that it waits for older requests. That time counts from when the older request was
+ * aborted, timed out or failed. From then on, the older request's reads fail and its listeners get
+ * {@code onError}.
  *
- * <p>The filter runs on the container's thread and may block there. Map it before everything that
- * has side effects. Claims are not checked again for error pages.
+ * <p>The filter runs on the container's thread and may block it. Map the filter before everything
+ * that has side effects. Claims are not checked again for error pages.
  */
 public final class ServletClaimFilter extends HttpFilter {
   private static final long serialVersionUID = 1L;
@@ -48,7 +50,7 @@ public final class ServletClaimFilter extends HttpFilter {
   private static final Logger LOG = LoggerFactory.getLogger(ServletClaimFilter.class);
   private static final String CLAIM = FencingClaim.class.getName();
 
-  /* Unique, since there may be several filters of this class. */
+  /* The attribute's name is unique, because a chain may have several filters of this class. */
   private final String processingAttribute = CLAIM + "/" + UUID.randomUUID();
 
   private final transient FencingVerifier verifier;
@@ -58,7 +60,7 @@ public final class ServletClaimFilter extends HttpFilter {
    * Creates a filter.
    *
    * @param verifier checks the claims
-   * @param nameOf returns the name that guards the requested resource
+   * @param nameOf returns the name of the lock or election that guards the requested resource
    */
   public ServletClaimFilter(FencingVerifier verifier, Function<HttpServletRequest, String> nameOf) {
     this.verifier = Objects.requireNonNull(verifier, "verifier");
@@ -119,7 +121,8 @@ public final class ServletClaimFilter extends HttpFilter {
       chain.doFilter(
           new ProcessedRequest(request, processing), new ProcessedResponse(response, processing));
       if (request.isAsyncStarted() && !processing.isAsynchronous()) {
-        processing.start(request.getAsyncContext()); // begun on the container's own request
+        // The application called startAsync on the unwrapped request.
+        processing.start(request.getAsyncContext());
       }
     } finally {
       if (!processing.isAsynchronous()) {

@@ -5,8 +5,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A job's lease, which the thread that acquired it can find. A lock may be unlocked by another
- * thread, so ended holds are skipped when they are met.
+ * Keeps a job's lease in a thread-local stack, so that the job can find it. Another thread may
+ * unlock the lock, so holds that have ended are removed only when a lookup meets them.
  */
 final class Hold {
   private static final ThreadLocal<@Nullable Hold> INNERMOST = new ThreadLocal<>();
@@ -15,14 +15,14 @@ final class Hold {
   private final @Nullable Hold outer;
   private volatile boolean ended;
 
-  /** Makes this the innermost hold of the calling thread. */
+  /** Creates a hold and makes it the innermost hold of the calling thread. */
   Hold(Lease lease) {
     this.lease = lease;
     this.outer = current();
     INNERMOST.set(this);
   }
 
-  /** Also returns a lease that was lost, since its job has not ended. */
+  /** Returns the lease of the calling thread's innermost job, even if that lease has been lost. */
   static Optional<Lease> innermost() {
     return Optional.ofNullable(current()).map(hold -> hold.lease);
   }
@@ -44,7 +44,7 @@ final class Hold {
     return lease;
   }
 
-  /** The job has ended. */
+  /** Records that the job has ended. */
   void end() {
     ended = true;
     current();

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A lock of ShedLock on a lease. Times are measured from its creation with the monotonic clock, so
- * that a corrected wall clock changes none.
+ * A ShedLock lock that is backed by a lease. Its times are measured from its creation with the
+ * monotonic clock, so a change of the wall clock does not affect them.
  */
 final class LeasedLock extends AbstractSimpleLock {
   private static final Logger log = LoggerFactory.getLogger(LeasedLock.class);
@@ -27,7 +27,9 @@ final class LeasedLock extends AbstractSimpleLock {
   private final Hold hold;
   private final long lockedAtNanos = System.nanoTime();
 
-  /** Completed once, by whichever comes first. */
+  /**
+   * Whichever comes first completes this future: the unlock, an extension or {@code lockAtMostFor}.
+   */
   private final CompletableFuture<End> end = new CompletableFuture<>();
 
   LeasedLock(LockConfiguration configuration, Hold hold) {
@@ -62,12 +64,12 @@ final class LeasedLock extends AbstractSimpleLock {
 
   @Override
   protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
-    // The timer may be late.
+    // The age is checked directly, because the timer for lockAtMostFor may fire late.
     boolean inTime = age().compareTo(lockConfiguration.getLockAtMostFor()) < 0;
     if (inTime && hold.lease().isHeld() && end.complete(End.EXTENDED)) {
       return Optional.of(new LeasedLock(extended, hold));
     }
-    // ShedLock refuses to unlock this lock from now on.
+    // ShedLock refuses to unlock a lock after a call of extend, so the hold must end here.
     hold.end();
     return Optional.empty();
   }

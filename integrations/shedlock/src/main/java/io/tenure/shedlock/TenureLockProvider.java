@@ -14,19 +14,30 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 
 /**
- * Keeps ShedLock's locks in the store of a {@link CoordinationClient}. <b>If the process dies, its
- * locks are free after the client's TTL</b>, neither after {@code lockAtMostFor} nor after {@code
- * lockAtLeastFor}: another replica may then run a job again that has just run. While the process
- * lives, the lock is renewed until the job has ended and {@code lockAtLeastFor} has passed. {@code
- * lockAtMostFor} only limits a job that does not end: its lock is released then, although the job
- * still runs, and a warning is logged. It may be generous, since it delays no takeover.
+ * A ShedLock provider that keeps its locks in the store of a {@link CoordinationClient}.
+ *
+ * <pre><code>
+ * &#64;Bean
+ * LockProvider lockProvider(CoordinationClient client) {
+ *   return new TenureLockProvider(client);
+ * }
+ * </code></pre>
+ *
+ * <p><b>If the process dies, its locks become free after the client's TTL</b>, regardless of {@code
+ * lockAtMostFor} and {@code lockAtLeastFor}. Another replica may then repeat a job that has just
+ * run. While the process is alive, the lock is renewed until the job has ended and {@code
+ * lockAtLeastFor} has passed.
+ *
+ * <p>{@code lockAtMostFor} only limits a job that does not end. After that time the lock is
+ * released and a warning is logged, although the job is still running. The limit can be generous,
+ * because it does not delay failover.
  *
  * <p>If renewals fail, for example because the store is unavailable, the lock is lost at the
  * lease's deadline. The job is not interrupted. It can check {@link #lease()}, whose fencing token
  * lets a database refuse the writes of a job that has lost its lock.
  *
- * <p>The locks are those of {@link CoordinationClient#lock} with the same names. Closing the client
- * releases them all. Thread-safe; there is nothing to close.
+ * <p>Each lock is the same as the {@link CoordinationClient#lock} with that name. Closing the
+ * client releases all locks. The provider is thread-safe and does not need to be closed.
  */
 public final class TenureLockProvider implements ExtensibleLockProvider {
   private final CoordinationClient client;
@@ -34,19 +45,20 @@ public final class TenureLockProvider implements ExtensibleLockProvider {
   /**
    * Creates a provider.
    *
-   * @param client stays the caller's, who closes it after the scheduler
+   * @param client the client, which the caller still owns and must close after the scheduler has
+   *     stopped
    */
   public TenureLockProvider(CoordinationClient client) {
     this.client = requireNonNull(client, "client");
   }
 
   /**
-   * Returns the lease of the lock that the calling thread holds through any provider of this class;
-   * of several the innermost. Call it in the job, in the thread that ShedLock has started it in.
-   * Does no I/O.
+   * Returns the lease of the lock that the calling thread holds through any {@code
+   * TenureLockProvider}. If the thread holds several locks, the innermost lease is returned. Call
+   * this method in the job, on the thread that ShedLock runs the job on. It does no I/O.
    *
-   * @return the lease, which may have been lost: check {@link Lease#isHeld()}, and pass its {@link
-   *     Lease#token()} to the guard of what the job writes
+   * @return the lease, which may have been lost. Check {@link Lease#isHeld()}, and pass its {@link
+   *     Lease#token()} to the guard of the resource that the job writes to
    * @throws IllegalStateException if this thread holds no such lock
    */
   public static Lease lease() {
@@ -59,22 +71,22 @@ public final class TenureLockProvider implements ExtensibleLockProvider {
   }
 
   /**
-   * Tries once to lock a name. Does I/O.
+   * Tries once to lock a name. This method does I/O.
    *
-   * @return the lock, or empty if it is locked
-   * @throws LockException if the store did not answer or refuses, or the thread is interrupted;
-   *     nothing is locked then
+   * @return the lock, or empty if the name is already locked
+   * @throws LockException if the store did not answer or refused the request, or if the thread is
+   *     interrupted. Nothing is locked in these cases
    */
   @Override
   public Optional<SimpleLock> lock(LockConfiguration wanted) {
-    // An asynchronous call, since the policy LossPolicy.interruptScope() would otherwise interrupt
-    // this thread after the job has ended, while lockAtLeastFor has not passed.
+    // The call is asynchronous because LossPolicy.interruptScope() would otherwise interrupt this
+    // thread even after the job has ended, until lockAtLeastFor has passed.
     CompletableFuture<Optional<Lease>> answer = client.lock(wanted.getName()).tryAcquireAsync();
     try {
       return answer.get().map(lease -> new LeasedLock(wanted, new Hold(lease)));
     } catch (InterruptedException e) {
       answer.cancel(false);
-      // It may have been granted just before.
+      // The lock may have been granted just before the cancellation.
       answer.thenAccept(granted -> granted.ifPresent(Lease::releaseAsync));
       Thread.currentThread().interrupt();
       throw new LockException("interrupted while locking '" + wanted.getName() + "'", e);

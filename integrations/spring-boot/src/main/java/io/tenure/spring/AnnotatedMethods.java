@@ -18,8 +18,8 @@ final class AnnotatedMethods {
   private AnnotatedMethods() {}
 
   /**
-   * Returns the annotated methods. Reflection fails if any method names an absent library, which
-   * must not stop an application unless the class has the annotation.
+   * Returns the annotated methods. Reflection fails if the signature of any method refers to a
+   * missing library. That failure must stop the application only if the class uses the annotation.
    */
   static <A extends Annotation> Map<Method, A> of(Class<?> type, Class<A> annotation) {
     try {
@@ -33,7 +33,7 @@ final class AnnotatedMethods {
     }
   }
 
-  /** Tells whether a class has such methods, and never throws. */
+  /** Returns whether a class has methods with the annotation. This method never throws. */
   static boolean existIn(Class<?> type, Class<? extends Annotation> annotation) {
     try {
       return !reflect(type, annotation).isEmpty();

@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What the health indicator says. Its own types are in different packages of Spring Boot 3 and 4.
+ * Computes what the health indicator reports. This record uses none of Spring Boot's health types,
+ * because Spring Boot 3 and 4 keep them in different packages.
  */
 record ApplicationHealth(Map<String, CoordinationClient> clients, LeaderScheduledTasks jobs) {
   boolean isDown() {
@@ -16,7 +17,10 @@ record ApplicationHealth(Map<String, CoordinationClient> clients, LeaderSchedule
         .anyMatch(client -> client.health().status() == Health.Status.DOWN);
   }
 
-  /** The state of the client; if there are several, that of each under its bean's name. */
+  /**
+   * Returns the state of the client. If there are several clients, each state is listed under the
+   * name of its bean.
+   */
   Map<String, Object> details() {
     if (clients.size() == 1) {
       return details(clients.values().iterator().next(), jobs.problems());

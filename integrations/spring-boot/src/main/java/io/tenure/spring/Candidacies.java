@@ -7,12 +7,15 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Ends the elections of the application's clients when it stops: after its web server, whose
- * requests may need the leader, and before any bean is destroyed that the leader may work with.
- * Locks can be used until the clients are closed.
+ * Closes the latches of the application's clients when the application stops. This happens after
+ * the web server has stopped, because requests may need the leader, and before Spring destroys any
+ * bean that the leader may use. Locks remain usable until the clients are closed.
  */
 final class Candidacies implements SmartLifecycle {
-  /** Spring Boot stops its web server 2,048 below the default phase, and connections at 0. */
+  /**
+   * This phase lies between that of the web server (2,048 below the default) and that of
+   * connections (0).
+   */
   private static final int PHASE = DEFAULT_PHASE - 4_096;
 
   private final ConfigurableApplicationContext context;
@@ -35,7 +38,7 @@ final class Candidacies implements SmartLifecycle {
   @Override
   public void stop() {
     running = false;
-    // A context that only pauses starts again, but a closed latch does not.
+    // A context that is only paused can start again, but a closed latch cannot.
     if (context.isClosed()) {
       List<LeaderLatch> latches =
           context.getBeansOfType(CoordinationClient.class, true, false).values().stream()

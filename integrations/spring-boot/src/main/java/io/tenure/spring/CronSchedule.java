@@ -12,7 +12,7 @@ final class CronSchedule {
   private CronSchedule() {}
 
   /**
-   * Returns when a job is due.
+   * Returns the schedule for a cron expression.
    *
    * @return {@link Schedule#never} if the job is disabled
    * @throws IllegalArgumentException if the expression is invalid, or no date matches it
@@ -24,8 +24,8 @@ final class CronSchedule {
     CronExpression expression = CronExpression.parse(cron);
     ZoneId place = ZoneId.of(zone);
     try {
-      // By the clock on the wall: with a time zone, Spring's own result has a nightly job twice in
-      // one night of the year, and not at all in another.
+      // The expression is evaluated in local time. Given a time zone, Spring would run a nightly
+      // job twice when daylight saving time ends, and skip it when daylight saving time begins.
       return Schedule.inZone(
           place, after -> Optional.ofNullable(expression.next(after)).orElse(LocalDateTime.MAX));
     } catch (IllegalArgumentException e) {

@@ -2,7 +2,17 @@ package io.tenure.spring;
 
 import io.tenure.Lease;
 
-/** Gives a method with {@link WithLock} its lease. */
+/**
+ * Gives a method that is annotated with {@link WithLock} access to its lease.
+ *
+ * <pre><code>
+ * &#64;WithLock(name = "exports")
+ * public void export() {
+ *   Lease lease = CurrentLease.get();
+ *   storage.upload(report(), lease.token());
+ * }
+ * </code></pre>
+ */
 public final class CurrentLease {
   private CurrentLease() {}
 

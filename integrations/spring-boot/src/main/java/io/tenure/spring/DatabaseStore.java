@@ -6,23 +6,25 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
 
-/** The application's database as the store, if no other is named. */
+/** Uses the application's database as the store, if no other store is configured. */
 record DatabaseStore(DataSource source) {
   static final String BEAN = "tenureDatabaseStore";
 
   private static final String PRODUCT = "PostgreSQL";
 
   /**
-   * Creates the backend. Asks the database what it is: a test may have replaced it.
+   * Creates the backend. It asks the database for its product name, because a test may have
+   * replaced PostgreSQL with another database.
    *
-   * @throws IllegalArgumentException if it is not PostgreSQL
+   * @throws IllegalArgumentException if the database is not PostgreSQL
    */
   Backend backend(StoreUri.Database settings) {
     String product;
     try (Connection connection = source.getConnection()) {
       product = connection.getMetaData().getDatabaseProductName();
     } catch (SQLException e) {
-      // It is down. The client tries again, and its health has the reason.
+      // The database is down, so assume PostgreSQL. The client keeps retrying, and its health
+      // report shows the reason.
       product = PRODUCT;
     }
     if (!product.equals(PRODUCT)) {

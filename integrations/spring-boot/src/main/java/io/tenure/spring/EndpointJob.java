@@ -20,7 +20,7 @@ record EndpointJob(
     @Nullable String requested,
     @Nullable String pausedSince,
     List<String> outdatedReplicas) {
-  /** A {@link JobRun}. */
+  /** A {@link JobRun} as the endpoint shows it. */
   record Run(
       String due,
       String started,

@@ -16,11 +16,14 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.ReflectionUtils;
 
-/** A run of a {@linkplain LeaderScheduled#fenced() fenced} job. Loaded only if there is one. */
+/**
+ * Runs a {@linkplain LeaderScheduled#fenced() fenced} job in a guarded transaction. The class is
+ * loaded only if the application has a fenced job or method.
+ */
 final class FencedRun {
   private FencedRun() {}
 
-  /** Refuses what cannot run in a transaction. Creates no bean. */
+  /** Rejects a method that cannot run in a transaction. The check creates no beans. */
   static void check(ConfigurableListableBeanFactory beans, Method method) {
     if (method.getReturnType() != void.class) {
       throw new IllegalArgumentException(
@@ -64,20 +67,22 @@ final class FencedRun {
   }
 
   /**
-   * Chooses the guards before the transaction begins, because that may need a connection.
+   * Returns the action that guards a transaction. Call this method before the transaction begins,
+   * because choosing the guards may need a connection.
    *
    * @param leases the lease of each resource, in the order in which they are admitted
    */
   static Runnable guard(ConfigurableListableBeanFactory beans, Map<String, Lease> leases) {
     SpringLeaseGuard leaseGuard = leaseGuard(beans);
-    // That bean is created only if the application's database is the store.
+    // The DatabaseStore bean is created only if the application's database is the store.
     boolean sameDatabase =
         beans.containsSingleton(DatabaseStore.BEAN)
             || (leaseGuard != null && leases.values().stream().allMatch(leaseGuard::canRequire));
     if (leaseGuard == null || !sameDatabase) {
       return admit(beans, leases);
     }
-    // Replicas of earlier versions only call admit, and rely on their successors to do the same.
+    // Replicas with older versions of Tenure only call admit, so they are fenced off only if their
+    // successors call it too.
     Runnable admit =
         fenceTables(beans).anyMatch(leaseGuard::hasTable) ? admit(beans, leases) : () -> {};
     return () -> {
@@ -91,7 +96,10 @@ final class FencedRun {
     return () -> leases.forEach(guard::admit);
   }
 
-  /** With several data sources, Spring Boot cannot create this guard for the application. */
+  /**
+   * Returns the lease guard, or null. With several data sources, Spring Boot cannot create this
+   * guard for the application.
+   */
   private static @Nullable SpringLeaseGuard leaseGuard(ConfigurableListableBeanFactory beans) {
     boolean isOurs = isAutoConfigured(beans, "springLeaseGuard");
     return isOurs && beans.getBeanProvider(DataSource.class).getIfUnique() == null
@@ -99,7 +107,10 @@ final class FencedRun {
         : beans.getBeanProvider(SpringLeaseGuard.class).getIfUnique();
   }
 
-  /** Asking the auto-configured guard for its table would create that table. */
+  /**
+   * Returns the name of the fencing table, if any. It avoids creating the auto-configured guard,
+   * because that would create the table.
+   */
   private static Stream<String> fenceTables(ConfigurableListableBeanFactory beans) {
     return isAutoConfigured(beans, "springFencingGuard")
         ? Stream.of(SpringFencingGuard.DEFAULT_TABLE)

@@ -5,12 +5,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A lease that calls and transactions share. The last of them releases it. Thread-safe. */
+/**
+ * A reference-counted lease that calls and transactions share. Its last user releases it. This
+ * class is thread-safe.
+ */
 final class Hold {
   final Lease lease;
   final List<String> names;
 
-  /** How many holders the lease tolerates. */
+  /** How many simultaneous holders the lock allows. */
   final int holders;
 
   private final AtomicInteger users = new AtomicInteger(1);
@@ -26,7 +29,10 @@ final class Hold {
     return this;
   }
 
-  /** Blocks until the store has answered, so that the next call finds the lock free. */
+  /**
+   * Drops one reference. The last release blocks until the store has answered, so that the next
+   * call finds the lock free.
+   */
   void release() {
     if (users.decrementAndGet() == 0) {
       lease.close();

@@ -17,7 +17,10 @@ import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
 import reactor.core.publisher.Flux;
 
-/** A call of a job's method that lasts until its work is over, and not only until it returns. */
+/**
+ * Calls a job's method and waits until its work is over, including work that continues after the
+ * method has returned.
+ */
 final class JobCall extends ReflectiveMethodInvocation {
   private JobCall(
       Object bean, Object target, Method method, Object[] arguments, List<Object> advice) {
@@ -26,7 +29,7 @@ final class JobCall extends ReflectiveMethodInvocation {
 
   /**
    * Calls the method, and waits for the future, publisher or other deferred work that it returns.
-   * An interrupt cancels that.
+   * An interrupt cancels the deferred work.
    */
   static void run(Object bean, Method method, Object... arguments) throws Throwable {
     Future<?> work = work(call(bean, method, arguments));
@@ -40,7 +43,10 @@ final class JobCall extends ReflectiveMethodInvocation {
     }
   }
 
-  /** Leaves out the advice of {@code @Async}: a job has a thread of its own already. */
+  /**
+   * Calls the method without the advice of {@code @Async}, because a job already has its own
+   * thread.
+   */
   private static @Nullable Object call(Object bean, Method method, Object... arguments)
       throws Throwable {
     Object target = AopProxyUtils.getSingletonTarget(bean);

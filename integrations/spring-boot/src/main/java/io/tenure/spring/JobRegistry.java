@@ -10,18 +10,21 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The scheduled methods of an application's present beans. They run while this is on. */
+/**
+ * The scheduled methods of an application's existing beans. They run between {@link #start} and
+ * {@link #stop}.
+ */
 final class JobRegistry {
   private final Supplier<CoordinationClient> client;
   private final List<ScheduledMethod> waiting = new ArrayList<>();
   private final IdentityHashMap<ScheduledMethod, SingletonTask> running = new IdentityHashMap<>();
-  private boolean on;
+  private boolean started;
 
   JobRegistry(Supplier<CoordinationClient> client) {
     this.client = client;
   }
 
-  /** Adds a method, and starts it if this is on. */
+  /** Adds a method, and starts it if the registry has been started. */
   void add(ScheduledMethod added) {
     synchronized (this) {
       all().forEach(added::requireOtherName);
@@ -32,7 +35,7 @@ final class JobRegistry {
 
   void start() {
     synchronized (this) {
-      on = true;
+      started = true;
     }
     startWaiting();
   }
@@ -41,8 +44,8 @@ final class JobRegistry {
     if (isIdle()) {
       return;
     }
-    // Not under the lock: the client may be a bean that is still to be created, and another thread
-    // that creates beans may wait for the lock.
+    // The client is fetched outside the lock, because its bean may still have to be created while
+    // another thread that creates beans waits for this lock.
     CoordinationClient found = client.get();
     synchronized (this) {
       while (!isIdle()) {
@@ -53,14 +56,14 @@ final class JobRegistry {
   }
 
   private synchronized boolean isIdle() {
-    return !on || waiting.isEmpty();
+    return !started || waiting.isEmpty();
   }
 
   /** Stops all methods until the next start, and waits for runs in progress. */
   void stop() {
     List<SingletonTask> stopped;
     synchronized (this) {
-      on = false;
+      started = false;
       stopped = List.copyOf(running.values());
       waiting.addAll(running.keySet());
       running.clear();
@@ -87,9 +90,10 @@ final class JobRegistry {
   }
 
   /**
-   * Closes tasks or candidacies at the same time, and waits for each of them as its own {@code
-   * close} does: for its drain time at most, and not at all if that one is the caller. The JVM does
-   * not end before the work has, unless {@link System#exit} ends it.
+   * Closes tasks or latches in parallel. The caller waits for each part as that part's own {@code
+   * close} does: for at most its drain time, and not at all if the caller is that part's own work.
+   * The closing threads keep the JVM alive until the work has ended, unless {@link System#exit} is
+   * called.
    */
   static <T> void closeAll(List<T> parts, Consumer<T> close) {
     for (T part : parts) {

@@ -8,17 +8,27 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Runs a method once for each due time, in one of all replicas of the application.
+ * Runs a method on a schedule, in only one of the application's replicas.
  *
- * <p>A run can be started more than once with the same due time, as {@link
- * io.tenure.SingletonTask#schedule} says, which does the work. The method may take the {@link
- * io.tenure.Lease} and the due time (an {@link java.time.Instant}) as parameters. Returning
- * normally means that the run is finished; if it returns a future or a reactive type, the end of
- * that does. When the application stops, the method is interrupted after half of {@link
- * #drainWithin}, and what it has returned is cancelled.
+ * <pre><code>
+ * &#64;LeaderScheduled(name = "invoices", cron = "0 0 2 * * *", zone = "Europe/Berlin")
+ * public void sendInvoices(Lease lease, Instant due) {
+ *   invoices.sendAllUntil(due);
+ * }
+ * </code></pre>
  *
- * <p>Set either {@link #cron} or {@link #every}. All attributes may contain placeholders. What can
- * never run is refused when the application starts.
+ * <p>The method runs once for each due time. After a failure or a failover, a run can be started
+ * again with the same due time, as {@link io.tenure.SingletonTask#schedule} describes. The method
+ * may take the {@link io.tenure.Lease} and the due time (an {@link java.time.Instant}) as
+ * parameters.
+ *
+ * <p>A run is finished when the method returns normally. If the method returns a future or a
+ * reactive type, the run is finished when that result completes. When the application stops, the
+ * method is interrupted after half of {@link #drainWithin}, and any future or reactive result is
+ * cancelled.
+ *
+ * <p>Set either {@link #cron} or {@link #every}. All text attributes may contain placeholders. A
+ * job that could never run is rejected when the application starts.
  */
 @Documented
 @Reflective
@@ -33,9 +43,9 @@ public @interface LeaderScheduled {
   String name();
 
   /**
-   * When the job is due, as a cron expression of Spring's, with seconds.
+   * When the job is due, as a Spring cron expression with six fields, beginning with the second.
    *
-   * @return for example {@code 0 0 2 * * *} for each night at two; {@code -} disables the job
+   * @return for example {@code 0 0 2 * * *} for every night at two, or {@code -} to disable the job
    */
   String cron() default "";
 
@@ -49,33 +59,34 @@ public @interface LeaderScheduled {
   String zone() default "UTC";
 
   /**
-   * How often the job is due, at multiples since 1970.
+   * The interval between runs. The job is due at each multiple of the interval since 1970.
    *
-   * @return whole seconds, such as {@code 10m} or {@code PT1H}
+   * @return a whole number of seconds, such as {@code 10m} or {@code PT1H}
    */
   String every() default "";
 
   /**
-   * How long the application waits for a run in progress when it stops, or hands leadership over.
-   * The run may go on for half of this time, and is interrupted then. After the whole time another
-   * replica may lead, even if the run has not returned.
+   * How long the application waits for a run in progress when it stops or resigns. The run may
+   * continue for half of this time, and is then interrupted. After the whole time another replica
+   * may lead, even if the run has not returned.
    *
-   * <p>A job that needs longer: {@code drainWithin = "10m"}. What stops the application, such as
-   * Kubernetes with its grace period, must wait longer than that.
+   * <p>Give a long job more time, for example with {@code drainWithin = "10m"}. Whatever stops the
+   * application must wait longer than the drain time, so raise Kubernetes' grace period too.
    *
-   * @return such as {@code 30s} or {@code PT10M}; empty for the default of 10 seconds
+   * @return a duration such as {@code 30s} or {@code PT10M}, or empty for the default of 10 seconds
    */
   String drainWithin() default "";
 
   /**
    * Whether each run is one transaction of the application's database, which cannot commit after a
-   * run of a newer leader has begun. Any exception rolls it back. The method must return {@code
-   * void}. Other transactions, threads and services are not covered.
+   * run of a newer leader has begun. Any exception rolls the transaction back. The method must
+   * return {@code void}. Other transactions, threads and services are not protected.
    *
-   * <p>If that database is also the store, however the client was configured, the transaction
-   * begins with {@link SpringLeaseGuard#require}, and <b>the server ends it if it gets no statement
-   * for the lease's time to live</b>. {@link SpringFencingGuard#admit} follows if the guard's table
-   * exists. With any other store, the transaction begins with {@code admit} alone.
+   * <p>If that database is also the store, regardless of how the client was configured, the
+   * transaction begins with {@link SpringLeaseGuard#require}. In that case <b>the server ends the
+   * transaction if it receives no statement for the lease's time to live</b>. {@link
+   * SpringFencingGuard#admit} follows if the guard's table exists. With any other store, the
+   * transaction begins with {@code admit} alone.
    *
    * @return false by default
    */

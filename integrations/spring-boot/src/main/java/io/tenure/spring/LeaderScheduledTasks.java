@@ -32,9 +32,9 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.StringValueResolver;
 
 /**
- * Finds the methods with {@link LeaderScheduled}, runs them from when the application is ready, and
- * stops them before anything else stops. Those of a bean that is created later start with it, and
- * end before it is destroyed.
+ * Finds the methods that are annotated with {@link LeaderScheduled}. It starts them when the
+ * application is ready, and stops them before anything else stops. If a bean is created later, its
+ * jobs start with the bean and stop before the bean is destroyed.
  */
 final class LeaderScheduledTasks
     implements DestructionAwareBeanPostProcessor,
@@ -43,11 +43,14 @@ final class LeaderScheduledTasks
         SmartLifecycle {
   private static final ClientLog log = ClientLog.of(LeaderScheduledTasks.class);
 
-  /** A SpringApplication adds this bean, and says when the application is ready. */
+  /**
+   * If this bean exists, a SpringApplication started the context and will announce when it is
+   * ready.
+   */
   private static final String STARTED_BY_BOOT = "springApplicationArguments";
 
   private final ConfigurableApplicationContext context;
-  private final Duration longestStart;
+  private final Duration maxStartDelay;
   private final JobRegistry jobs;
   private final CountDownLatch ready = new CountDownLatch(1);
   private final Set<String> withJobs = new ConcurrentSkipListSet<>();
@@ -55,29 +58,29 @@ final class LeaderScheduledTasks
   private final Set<String> mistakes = new ConcurrentSkipListSet<>();
   private final Set<String> zoneWarnings = new ConcurrentSkipListSet<>();
 
-  /** How many beans of type {@link SingletonTask} have not ended. */
+  /** The number of {@link SingletonTask} beans that have not ended. */
   private final AtomicInteger tasks = new AtomicInteger();
 
   private StringValueResolver placeholders = text -> text;
-  private @Nullable Thread keeper;
+  private @Nullable Thread keepAliveThread;
   private volatile boolean running;
 
   /**
-   * Creates it.
+   * Creates the post-processor.
    *
-   * @param longestStart after which the jobs start even if the application is not ready, since a
-   *     runner can be its main loop, which never returns
+   * @param maxStartDelay the time after which the jobs start even if the application is not ready,
+   *     because an {@code ApplicationRunner} may be a main loop that never returns
    */
   LeaderScheduledTasks(
       ConfigurableApplicationContext context,
       ObjectProvider<CoordinationClient> client,
-      Duration longestStart) {
+      Duration maxStartDelay) {
     this.context = context;
-    this.longestStart = longestStart;
-    this.jobs = new JobRegistry(() -> theOne(client));
+    this.maxStartDelay = maxStartDelay;
+    this.jobs = new JobRegistry(() -> uniqueClient(client));
   }
 
-  private static CoordinationClient theOne(ObjectProvider<CoordinationClient> client) {
+  private static CoordinationClient uniqueClient(ObjectProvider<CoordinationClient> client) {
     try {
       return client.getObject();
     } catch (NoUniqueBeanDefinitionException e) {
@@ -96,7 +99,7 @@ final class LeaderScheduledTasks
 
   @Override
   public Object postProcessAfterInitialization(Object bean, String beanName) {
-    // A scoped proxy stands for beans that come here too.
+    // A scoped proxy is skipped, because the beans behind it also pass through this method.
     if (!(bean instanceof AopInfrastructureBean)) {
       AnnotatedMethods.of(AopProxyUtils.ultimateTargetClass(bean), LeaderScheduled.class)
           .forEach((method, annotation) -> add(bean, beanName, method, annotation));
@@ -109,12 +112,12 @@ final class LeaderScheduledTasks
 
   private void keepAliveFor(SingletonTask task) {
     tasks.incrementAndGet();
-    keepAlive();
+    updateKeepAliveThread();
     task.completion()
         .whenComplete(
             (done, error) -> {
               tasks.decrementAndGet();
-              keepAlive();
+              updateKeepAliveThread();
             });
   }
 
@@ -138,17 +141,20 @@ final class LeaderScheduledTasks
       warnAboutZone(job.name(), method);
     }
     jobs.add(job);
-    keepAlive();
+    updateKeepAliveThread();
   }
 
-  /** Logs a mistake in the application once, and lists it in the health. */
+  /** Logs a configuration mistake once, and lists it in the health report. */
   void warn(String mistake) {
     if (mistakes.add(mistake)) {
       log.warn("{}", mistake);
     }
   }
 
-  /** A job that was migrated from {@code @Scheduled} used to follow the host's zone. */
+  /**
+   * Warns about a cron job without a zone, because with {@code @Scheduled} it would follow the
+   * host's zone instead of UTC.
+   */
   private void warnAboutZone(String job, Method method) {
     ZoneId host = ZoneId.systemDefault();
     boolean differs = !host.normalized().equals(ZoneOffset.UTC);
@@ -182,7 +188,7 @@ final class LeaderScheduledTasks
     if (ready.getCount() == 0) {
       startJobs();
     }
-    keepAlive();
+    updateKeepAliveThread();
   }
 
   @Override
@@ -207,29 +213,34 @@ final class LeaderScheduledTasks
         .map(name -> "the jobs of the bean '" + name + "' do not run until something uses it");
   }
 
-  /** What looks wrong, in sentences. */
+  /**
+   * Returns a sentence for each configuration mistake and for each bean whose jobs are not running.
+   */
   List<String> problems() {
     return Stream.concat(mistakes.stream(), absent()).toList();
   }
 
-  /** The threads of the jobs are daemons, but an application may have nothing else. */
-  private synchronized void keepAlive() {
+  /**
+   * Starts or stops the non-daemon thread that keeps the JVM alive. Jobs run on daemon threads, and
+   * the application may have no other thread.
+   */
+  private synchronized void updateKeepAliveThread() {
     boolean isNeeded = running && (tasks.get() > 0 || jobs.anyMatch(method -> !method.isOff()));
-    if (isNeeded && keeper == null) {
-      keeper = new Thread(this::awaitStop, "tenure-jobs");
-      keeper.setDaemon(false);
-      keeper.start();
-    } else if (!isNeeded && keeper != null) {
-      keeper.interrupt();
-      keeper = null;
+    if (isNeeded && keepAliveThread == null) {
+      keepAliveThread = new Thread(this::awaitStop, "tenure-jobs");
+      keepAliveThread.setDaemon(false);
+      keepAliveThread.start();
+    } else if (!isNeeded && keepAliveThread != null) {
+      keepAliveThread.interrupt();
+      keepAliveThread = null;
     }
   }
 
   private void awaitStop() {
     try {
-      if (!ready.await(longestStart.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (!ready.await(maxStartDelay.toMillis(), TimeUnit.MILLISECONDS)) {
         log.warn(
-            "a runner has not returned for {}, so the jobs start before it does", longestStart);
+            "a runner has not returned for {}, so the jobs start before it does", maxStartDelay);
         startJobs();
       }
       new CountDownLatch(1).await();
@@ -241,7 +252,7 @@ final class LeaderScheduledTasks
   @Override
   public void stop() {
     running = false;
-    keepAlive();
+    updateKeepAliveThread();
     jobs.stop();
   }
 

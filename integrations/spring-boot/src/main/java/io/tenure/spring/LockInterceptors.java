@@ -88,7 +88,10 @@ final class LockInterceptors {
     return new LockNotAcquiredException(call.missing, call.method.waitFor());
   }
 
-  /** Never blocks. Cancelling the result before the grant withdraws the request. */
+  /**
+   * Acquires the lock without blocking, and then runs the method. Cancelling the result before the
+   * grant withdraws the request.
+   */
   private CompletableFuture<@Nullable Object> acquireAndRun(LockedCall call, LockedCall.Body body) {
     if (call.missing.isEmpty()) {
       return call.runAsync(body);

@@ -21,7 +21,10 @@ import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.expression.spel.standard.SpelExpression;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
 
-/** The names of a {@link WithLock}, parsed once. Arguments only ever become values. Thread-safe. */
+/**
+ * The name templates of a {@link WithLock}, which are parsed once. The arguments of a call are
+ * inserted as values and never evaluated as expressions. This class is thread-safe.
+ */
 final class LockNames {
   private static final SpelExpressionParser PARSER = new SpelExpressionParser();
   private static final ParameterNameDiscoverer PARAMETERS = new DefaultParameterNameDiscoverer();
@@ -53,7 +56,10 @@ final class LockNames {
         : List.of(whole);
   }
 
-  /** A misspelled variable would be null in every call. */
+  /**
+   * Rejects a variable that is not a parameter, because a misspelled variable would be null in
+   * every call.
+   */
   private void checkVariables(SpelNode node) {
     List<String> named =
         List.of(Objects.requireNonNullElse(PARAMETERS.getParameterNames(method), new String[0]));

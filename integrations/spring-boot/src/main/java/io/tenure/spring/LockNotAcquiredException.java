@@ -5,7 +5,9 @@ import io.tenure.spi.Printable;
 import java.time.Duration;
 import java.util.List;
 
-/** A method with {@link WithLock} did not get its lock in time, and has not run. */
+/**
+ * Thrown when a method with {@link WithLock} did not get its lock in time. The method has not run.
+ */
 public final class LockNotAcquiredException extends CoordinationException {
   private static final long serialVersionUID = 1L;
 

@@ -16,7 +16,10 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
-/** Ties the leases of {@link WithLock} to Spring's transactions. Loaded only with spring-tx. */
+/**
+ * Ties the leases of {@link WithLock} to Spring's transactions. The class is loaded only if
+ * spring-tx is on the class path.
+ */
 final class LockTransactions {
   private static final boolean HAS_JDBC =
       ClassUtils.isPresent(
@@ -43,7 +46,7 @@ final class LockTransactions {
         && TransactionSynchronizationManager.isActualTransactionActive();
   }
 
-  /** Returns the leases that the present transaction keeps. */
+  /** Returns the leases that the current transaction keeps. */
   static List<Hold> kept() {
     return isOpen()
         ? TransactionSynchronizationManager.getSynchronizations().stream()
@@ -53,7 +56,7 @@ final class LockTransactions {
         : List.of();
   }
 
-  /** Lets the present transaction, if there is one, keep the leases of a call. */
+  /** Makes the current transaction, if there is one, keep the leases of a call until it ends. */
   static void keep(LockedCall call) {
     if (isOpen()) {
       List<Hold> already = kept();
@@ -76,7 +79,10 @@ final class LockTransactions {
     }
   }
 
-  /** Spring does not know the database's default, which is REPEATABLE READ in MySQL. */
+  /**
+   * Returns the transaction's isolation level. If none was declared, the connections are asked,
+   * because Spring does not know the database's default (REPEATABLE READ in MySQL).
+   */
   private static int isolation() throws SQLException {
     Integer declared = TransactionSynchronizationManager.getCurrentTransactionIsolationLevel();
     if (declared != null) {
@@ -93,7 +99,7 @@ final class LockTransactions {
     return highest;
   }
 
-  /** Runs a method in the present transaction, or else in a new transaction. */
+  /** Runs a method in the current transaction, or in a new transaction if none is open. */
   static @Nullable Object inTransaction(BeanFactory beans, LockedCall.Body body) throws Throwable {
     if (isOpen()) {
       return body.run();

@@ -27,7 +27,7 @@ final class LockedCall {
   private final SortedMap<String, Hold> holds = new TreeMap<>();
   private @Nullable LockedCall outer;
 
-  /** Guards the call's transaction. Set before the method runs. */
+  /** The action that guards the call's transaction. It is set before the method runs. */
   Runnable fence = () -> {};
 
   /** The invocation of the method. */
@@ -36,9 +36,9 @@ final class LockedCall {
   }
 
   /**
-   * Shares the leases that the calling thread has already.
+   * Creates a call that reuses the leases that the calling thread already holds.
    *
-   * @param inTransaction the leases that the present transaction keeps
+   * @param inTransaction the leases that the current transaction keeps
    */
   LockedCall(LockedMethod method, List<String> names, List<Hold> inTransaction) {
     this.method = method;
@@ -68,7 +68,7 @@ final class LockedCall {
     return Optional.ofNullable(INNERMOST.get());
   }
 
-  /** Takes the lease of the missing names. */
+  /** Records the lease that was acquired for the missing names. */
   void acquired(Lease lease) {
     Hold hold = new Hold(lease, List.copyOf(missing), method.holders());
     missing.forEach(name -> holds.put(name, hold));

@@ -17,14 +17,14 @@ import org.springframework.core.KotlinDetector;
 import org.springframework.core.ReactiveAdapterRegistry;
 
 /**
- * A method with {@link WithLock}, checked and ready to be called.
+ * A method with {@link WithLock} that has been validated and is ready to be called.
  *
- * @param holders how many holders the method tolerates, itself included
+ * @param holders how many simultaneous holders the method allows, including itself
  */
 record LockedMethod(LockNames names, Duration waitFor, int holders, boolean fenced, Result result) {
   private static final int ANY_NUMBER = Integer.MAX_VALUE;
 
-  /** When the method's work is over. */
+  /** The kind of the method's result, which determines when its work is over. */
   enum Result {
     VALUE,
     STAGE,

@@ -9,12 +9,13 @@ import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
 /**
- * Runs a method that returns a {@code Mono} under its lock. Loaded only if there is such a method.
+ * Runs a method that returns a {@code Mono} under its lock. The class is loaded only if there is
+ * such a method, because Reactor is optional.
  */
 final class LockedMono {
   private LockedMono() {}
 
-  /** Starts a call, whose method's work is the given body. */
+  /** Acquires the lock and then runs the given body. */
   interface Starter {
     CompletableFuture<@Nullable Object> start(LockedCall.Body body);
   }

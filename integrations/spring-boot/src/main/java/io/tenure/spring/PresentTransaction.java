@@ -16,9 +16,9 @@ import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** The connection that a data source has in the calling thread's transaction. */
+/** Gives access to a data source's connection in the calling thread's transaction. */
 final class PresentTransaction {
-  /** Joins the present transaction or fails, and never begins one. */
+  /** This definition joins the current transaction or fails. It never begins a transaction. */
   private static final TransactionDefinition PRESENT =
       new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_MANDATORY);
 
@@ -29,7 +29,8 @@ final class PresentTransaction {
 
   PresentTransaction(DataSource dataSource) {
     manager = new DataSourceTransactionManager(dataSource);
-    // Without a TransactionAwareDataSourceProxy, as transaction managers know it.
+    // The manager unwraps a TransactionAwareDataSourceProxy, and transactions are bound to the
+    // unwrapped data source.
     this.dataSource = Objects.requireNonNull(manager.getDataSource());
     jdbc = new JdbcTemplate(this.dataSource);
   }
@@ -42,7 +43,7 @@ final class PresentTransaction {
     jta = Optional.of(beans.getBeanProvider(JtaTransactionManager.class));
   }
 
-  /** Asks the database a question, inside or outside a transaction. */
+  /** Runs a query with a boolean result, inside or outside a transaction. */
   boolean ask(ConnectionCallback<Boolean> question) {
     return Boolean.TRUE.equals(jdbc.execute(question));
   }
@@ -62,13 +63,15 @@ final class PresentTransaction {
   }
 
   /**
-   * Tells whether the data source's connection is part of the present transaction. In any other
-   * one, Spring opens a separate connection and keeps that until the end.
+   * Returns whether the data source's connection is part of the current transaction. In a
+   * transaction of another data source, Spring would open a separate connection and keep it until
+   * that transaction ends.
    */
   private boolean isOurs() {
     ConnectionHolder bound =
         (ConnectionHolder) TransactionSynchronizationManager.getResource(dataSource);
-    // Only JPA's and Hibernate's managers bind a connection without this mark.
+    // Only the transaction managers of JPA and Hibernate bind a connection without marking it as
+    // synchronized.
     boolean boundByJpa = bound != null && !bound.isSynchronizedWithTransaction();
     return boundByJpa
         || hasTransaction(manager)

@@ -24,7 +24,7 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringValueResolver;
 
-/** A method with {@link LeaderScheduled}, checked and ready to run. */
+/** A method with {@link LeaderScheduled} that has been validated and is ready to run. */
 record ScheduledMethod(
     String name,
     Schedule schedule,
@@ -117,7 +117,7 @@ record ScheduledMethod(
   }
 
   private void run(Lease lease, Instant due) throws Exception {
-    // Not that of this library: with Spring Boot's devtools the application has another one.
+    // Use the application's class loader, which differs from Tenure's with Spring Boot's devtools.
     Thread.currentThread().setContextClassLoader(classLoader);
     Object[] arguments =
         Stream.of(method.getParameterTypes())
@@ -134,12 +134,18 @@ record ScheduledMethod(
     }
   }
 
-  /** Whether it is switched off, and started only to record that. */
+  /**
+   * Returns whether the job is switched off. Such a job is started only to record that in the
+   * store.
+   */
   boolean isOff() {
     return schedule == Schedule.never();
   }
 
-  /** Whether this is a method of a bean, which may be behind proxies here. */
+  /**
+   * Returns whether this method belongs to the given bean. Any proxies around {@code bean} are
+   * unwrapped first.
+   */
   boolean isOf(Object target) {
     Object found = bean;
     for (Object next = bean; next != null; next = AopProxyUtils.getSingletonTarget(next)) {
@@ -149,8 +155,8 @@ record ScheduledMethod(
   }
 
   /**
-   * Refuses another method with the same name, since one of them would wait for the other. A new
-   * instance of the same bean may take over from the former one.
+   * Rejects another method with the same job name, because one of the two would wait for the other
+   * forever. A new instance of the same bean may take over from the former instance.
    */
   void requireOtherName(ScheduledMethod other) {
     if (name.equals(other.name)

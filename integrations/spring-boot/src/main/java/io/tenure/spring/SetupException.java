@@ -2,7 +2,7 @@ package io.tenure.spring;
 
 import org.jspecify.annotations.Nullable;
 
-/** A mistake in the properties or annotations, in a message that says what to change. */
+/** Reports a mistake in the properties or annotations. The message says what to change. */
 final class SetupException extends IllegalStateException {
   private static final long serialVersionUID = 1L;
 

@@ -9,22 +9,23 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
 
 /**
- * A guard for data in a SQL database that is written in Spring's transactions, with JDBC or JPA: a
- * {@link JdbcFencingGuard} on the connection of the present transaction.
+ * Rejects the writes of a former lease holder in Spring's transactions, with JDBC or JPA. It runs a
+ * {@link JdbcFencingGuard} on the connection of the current transaction.
  *
- * <pre>{@code
- * @Transactional
- * public void rebuild(Lease lease, Instant due) {
+ * <pre><code>
+ * &#64;Transactional
+ * public void rebuild(Lease lease) {
  *   guard.admit(lease); // first, before anything is read
- *   ...
+ *   reports.rebuildAll();
  * }
- * }</pre>
+ * </code></pre>
  *
- * <p>It guards what is written to its own {@link DataSource}, and refuses a transaction of another
- * one. In a JTA transaction the guard has to be a bean, and its data source one that takes part.
+ * <p>The guard protects only writes to its own {@link DataSource}, and refuses a transaction of
+ * another data source. In a JTA transaction the guard must be a bean, and its data source must take
+ * part in the transaction.
  *
- * <p>Spring Boot makes one for the application's data source when it is injected, and creates its
- * table. Thread-safe.
+ * <p>If a bean injects this type, Spring Boot creates a guard for the application's data source and
+ * creates the guard's table. This class is thread-safe.
  */
 public final class SpringFencingGuard implements BeanFactoryAware {
   static final String DEFAULT_TABLE = "tenure_fence";
@@ -34,10 +35,10 @@ public final class SpringFencingGuard implements BeanFactoryAware {
   private final JdbcFencingGuard guard;
 
   /**
-   * Creates a guard. Does no I/O.
+   * Creates a guard without doing any I/O.
    *
-   * @param dataSource the one that the transaction manager has
-   * @param table as for {@link JdbcFencingGuard#onTable}
+   * @param dataSource the data source that the transaction manager uses
+   * @param table the name of the guard's table, as for {@link JdbcFencingGuard#onTable}
    * @throws IllegalArgumentException if the table's name is not allowed
    */
   public SpringFencingGuard(DataSource dataSource, String table) {
@@ -50,7 +51,7 @@ public final class SpringFencingGuard implements BeanFactoryAware {
     return table;
   }
 
-  /** Called by Spring. */
+  /** Spring calls this method so that the guard can find a JTA transaction manager. */
   @Override
   public void setBeanFactory(BeanFactory beans) {
     transaction.findJtaIn(beans);
@@ -58,15 +59,16 @@ public final class SpringFencingGuard implements BeanFactoryAware {
 
   /**
    * Admits the lease's token for the resource with the lease's name, and locks that resource until
-   * the present transaction ends. Does I/O.
+   * the current transaction ends. This method does I/O.
    *
-   * <p>If a newer holder was admitted before, this throws, and Spring rolls the transaction back.
+   * <p>If a newer holder has already been admitted, this method throws, and Spring rolls the
+   * transaction back.
    *
    * @param lease the lease under which the transaction writes
    * @throws io.tenure.fencing.StaleTokenException if there is a newer holder
    * @throws IllegalStateException if there is no transaction of this guard's data source
-   * @throws org.springframework.dao.DataAccessException if the database refuses; after a {@link
-   *     org.springframework.dao.ConcurrencyFailureException} run the transaction again
+   * @throws org.springframework.dao.DataAccessException if the database refuses. After a {@link
+   *     org.springframework.dao.ConcurrencyFailureException}, run the transaction again
    */
   public void admit(Lease lease) {
     admit(lease.name(), lease);
@@ -80,7 +82,7 @@ public final class SpringFencingGuard implements BeanFactoryAware {
         });
   }
 
-  /** Creates the table unless it exists, outside the present transaction. */
+  /** Creates the table if it does not exist, outside the current transaction. */
   SpringFencingGuard withTable() {
     try (Connection connection = transaction.dataSource().getConnection()) {
       createTable(connection);

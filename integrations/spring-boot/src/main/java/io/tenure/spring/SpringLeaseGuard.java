@@ -8,40 +8,50 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
 
 /**
- * Ties Spring's transactions to leases that are kept in the same PostgreSQL database: {@link
- * PostgresBackend#require} on the connection of the present transaction. Unlike {@link
- * SpringFencingGuard} it needs no table, and accepts shared leases and sets of locks.
+ * Ties Spring's transactions to leases that are kept in the same PostgreSQL database. It calls
+ * {@link PostgresBackend#require} on the connection of the current transaction. Unlike {@link
+ * SpringFencingGuard}, it needs no table, and it accepts shared leases and the leases of {@code
+ * lockAll}.
  *
- * <p>Spring Boot makes one for the application's data source when it is injected. In a JTA
- * transaction it has to be a bean, and its data source one that takes part. Thread-safe.
+ * <pre><code>
+ * &#64;Transactional
+ * public void rebuild(Lease lease) {
+ *   guard.require(lease); // first, before anything is read
+ *   reports.rebuildAll();
+ * }
+ * </code></pre>
+ *
+ * <p>If a bean injects this type, Spring Boot creates a guard for the application's data source. In
+ * a JTA transaction the guard must be a bean, and its data source must take part in the
+ * transaction. This class is thread-safe.
  */
 public final class SpringLeaseGuard implements BeanFactoryAware {
   private final PresentTransaction transaction;
   private final PostgresBackend backend;
 
   /**
-   * Creates a guard. Does no I/O.
+   * Creates a guard without doing any I/O.
    *
-   * @param dataSource the one that the transaction manager has
+   * @param dataSource the data source that the transaction manager uses
    */
   public SpringLeaseGuard(DataSource dataSource) {
     transaction = new PresentTransaction(dataSource);
     backend = PostgresBackend.using(dataSource);
   }
 
-  /** Called by Spring. */
+  /** Spring calls this method so that the guard can find a JTA transaction manager. */
   @Override
   public void setBeanFactory(BeanFactory beans) {
     transaction.findJtaIn(beans);
   }
 
   /**
-   * Fails if the lease is over; otherwise no other client can hold its name before the present
-   * transaction ends. Does I/O. Call it before anything is read, and release the lease after the
-   * commit.
+   * Throws if the lease has ended. Otherwise it ensures that no other client can take over the
+   * lease's lock before the current transaction ends. Call this method before reading anything, and
+   * release the lease after the commit. This method does I/O.
    *
    * @param lease the lease under which the transaction writes
-   * @throws io.tenure.LeaseLostException if it is over, or is not one of this database
+   * @throws io.tenure.LeaseLostException if the lease has ended, or is not kept in this database
    * @throws IllegalStateException if there is no transaction of this guard's data source
    * @throws org.springframework.dao.DataAccessException if the database fails
    */
@@ -53,7 +63,7 @@ public final class SpringLeaseGuard implements BeanFactoryAware {
         });
   }
 
-  /** Tells whether this guard can protect a lease. Needs no transaction. */
+  /** Returns whether this guard's database keeps the lease. The check needs no transaction. */
   boolean canRequire(Lease lease) {
     return transaction.ask(
         connection ->
@@ -61,7 +71,7 @@ public final class SpringLeaseGuard implements BeanFactoryAware {
                 && backend.isStoredIn(connection, lease));
   }
 
-  /** Tells whether this guard's database has a table. Needs no transaction. */
+  /** Returns whether this guard's database has the named table. The check needs no transaction. */
   boolean hasTable(String name) {
     return transaction.ask(
         connection -> {

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the backend that {@code tenure.store} names. */
+/** Creates the backend for the URI in {@code tenure.store}. */
 final class StoreUri {
   private static final String SETTING = "tenure.store";
   private static final String OTHERWISE =
@@ -16,14 +16,17 @@ final class StoreUri {
 
   private StoreUri() {}
 
-  /** The properties that only PostgreSQL has. */
+  /** The properties that apply only to PostgreSQL. */
   record Database(Optional<String> schema, Optional<Duration> pollEvery) {
     static final Database NONE = new Database(Optional.empty(), Optional.empty());
   }
 
   private record Access(Optional<String> user, Optional<String> password, Database database)
       implements StoreAccess {
-    /** PostgreSQL's root is written as in SQL. */
+    /**
+     * Returns the schema as a quoted SQL identifier, which is the form that the PostgreSQL backend
+     * expects.
+     */
     @Override
     public Optional<String> root() {
       return database.schema().map(name -> '"' + name.replace("\"", "\"\"") + '"');

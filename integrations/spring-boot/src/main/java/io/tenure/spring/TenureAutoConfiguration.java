@@ -36,15 +36,22 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Makes one {@link CoordinationClient} for the application, from {@code tenure.store}, from a bean
- * of type {@link Backend} or from the application's database, and runs the methods with {@link
- * LeaderScheduled}. The client is closed after the web server has stopped.
+ * Creates one {@link CoordinationClient} for the application, and runs the methods that are
+ * annotated with {@link LeaderScheduled}. The store comes from a bean of type {@link Backend}, from
+ * the property {@code tenure.store}, or from the application's database. The client is closed after
+ * the web server has stopped.
+ *
+ * <pre>{@code
+ * # application.properties
+ * tenure.store=etcd://etcd-1:2379,etcd-2:2379,etcd-3:2379
+ * tenure.namespace=billing
+ * }</pre>
  */
 @AutoConfiguration
 @EnableConfigurationProperties(TenureProperties.class)
 @Import(Boot3HealthConfiguration.class)
 public class TenureAutoConfiguration {
-  /** Called by Spring. */
+  /** Creates the configuration. Only Spring calls this constructor. */
   public TenureAutoConfiguration() {}
 
   @Bean
@@ -63,7 +70,7 @@ public class TenureAutoConfiguration {
           CoordinationClient.builder(
               backend.getIfAvailable(() -> backend(properties, source, database, warnings::add)));
       properties.applyTo(builder, warnings::add);
-      // The client's threads get this loader. With devtools, it is not that of the libraries.
+      // The client's threads inherit this class loader, which differs from Tenure's with devtools.
       thread.setContextClassLoader(context.getClassLoader());
       CoordinationClient client = builder.build();
       warnings.forEach(((SetupWarnings) client)::warnAboutSetup);
@@ -75,7 +82,10 @@ public class TenureAutoConfiguration {
     }
   }
 
-  /** With two databases, the application must say which one. */
+  /**
+   * Chooses the backend. The application's database is the default only if there is a single or
+   * primary data source.
+   */
   private static Backend backend(
       TenureProperties properties,
       ObjectProvider<DataSource> source,
@@ -108,7 +118,10 @@ public class TenureAutoConfiguration {
     return new Candidacies(context);
   }
 
-  /** With lazy initialization, a job or task that no other bean uses would never run. */
+  /**
+   * Excludes jobs and tasks from lazy initialization, because they would never run unless another
+   * bean used them.
+   */
   @Bean
   static LazyInitializationExcludeFilter leaderScheduledBeans() {
     return (name, definition, type) ->
@@ -116,7 +129,7 @@ public class TenureAutoConfiguration {
             || AnnotatedMethods.existIn(type, LeaderScheduled.class);
   }
 
-  /** A replica that waits is healthy. */
+  /** Adds the health indicator for Spring Boot 4. A standby replica counts as healthy. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(HealthIndicator.class)
   static class HealthConfiguration {
@@ -131,7 +144,7 @@ public class TenureAutoConfiguration {
     }
   }
 
-  /** Shows the work of this process, where it is exposed. */
+  /** Adds the actuator endpoint, if the application exposes it. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(ConditionalOnAvailableEndpoint.class)
   static class EndpointConfiguration {
@@ -146,7 +159,10 @@ public class TenureAutoConfiguration {
     }
   }
 
-  /** With {@code tenure-micrometer}, the clients' metrics are in the application's registry. */
+  /**
+   * Adds the clients' metrics to the application's registry, if {@code tenure-micrometer} is on the
+   * class path.
+   */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass({MeterRegistry.class, TenureMetrics.class})
   static class MetricsConfiguration {
@@ -158,7 +174,7 @@ public class TenureAutoConfiguration {
     }
 
     private static void bind(Map<String, CoordinationClient> clients, MeterRegistry registry) {
-      // One client has no tag, as one data source has none for its pool.
+      // The tag "client" is added only if there are several clients to tell apart.
       clients.forEach(
           (name, client) ->
               TenureMetrics.bind(
@@ -169,8 +185,9 @@ public class TenureAutoConfiguration {
   }
 
   /**
-   * With {@code tenure-backend-postgresql}, the application's database keeps the leases if no other
-   * store is named. Created only then, after the migrations.
+   * Keeps the leases in the application's database if {@code tenure-backend-postgresql} is on the
+   * class path and no other store is configured. The bean is created only in that case, after the
+   * database migrations have run.
    */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(PostgresBackend.class)
@@ -196,7 +213,7 @@ public class TenureAutoConfiguration {
     }
   }
 
-  /** For transactions in the database that keeps the leases. */
+  /** Adds the guard for transactions in the database that keeps the leases. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass({JdbcTemplate.class, PostgresBackend.class})
   static class LeaseGuardConfiguration {

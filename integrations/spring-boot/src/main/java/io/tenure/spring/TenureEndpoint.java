@@ -28,7 +28,10 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
-/** Shows the elections and locks of this process and the jobs, and takes operators' commands. */
+/**
+ * The actuator endpoint. It shows this process's elections and locks and the namespace's jobs, and
+ * accepts operators' commands.
+ */
 @Endpoint(id = "tenure")
 final class TenureEndpoint {
   /** What the endpoint shows. */
@@ -41,8 +44,9 @@ final class TenureEndpoint {
       List<EndpointJob> jobs) {}
 
   /**
-   * A candidacy; without a token while it waits, and without a leader if none is known. Tokens are
-   * text, since they exceed the numbers that many readers of JSON keep exactly.
+   * An election in which this process is a candidate. The token is null while it is a standby, and
+   * the leader is null if none is known. Tokens are strings, because many JSON parsers lose
+   * precision on numbers this large.
    */
   record Election(
       String name,
@@ -63,7 +67,10 @@ final class TenureEndpoint {
   private final Supplier<List<String>> problems;
   private final boolean controlsJobs;
 
-  /** Creates it, with what is to be said about the application besides the clients' problems. */
+  /**
+   * Creates an endpoint that does not control jobs. The supplier adds the application's problems to
+   * those of the clients.
+   */
   TenureEndpoint(Collection<CoordinationClient> clients, Supplier<List<String>> problems) {
     this(clients, problems, false);
   }
@@ -102,7 +109,10 @@ final class TenureEndpoint {
         jobs.stream().flatMap(list -> list.join().stream()).map(EndpointJob::of).toList());
   }
 
-  /** Completes within {@link #READ_MILLIS}, and without jobs if the store does not answer. */
+  /**
+   * Lists a client's jobs. The future completes within {@link #READ_MILLIS}, with an empty list if
+   * the store does not answer.
+   */
   private static CompletableFuture<List<JobStatus>> jobs(CoordinationClient client) {
     CompletableFuture<List<JobStatus>> jobs = new CompletableFuture<>();
     Runnable read =
@@ -110,7 +120,7 @@ final class TenureEndpoint {
           try {
             jobs.complete(client.jobs().list());
           } catch (InterruptedException | RuntimeException e) {
-            // The problems of the client say why.
+            // The endpoint already shows the cause among the client's problems.
             jobs.complete(List.of());
           }
         };
@@ -162,14 +172,14 @@ final class TenureEndpoint {
     return new WebEndpointResponse<>(Map.of(key, text), status);
   }
 
-  /** The leases that do not belong to an election. */
+  /** Returns the client's leases that do not belong to an election. */
   private static Stream<Lease> locks(CoordinationClient client) {
     List<Lease> held = client.leases();
     List<Lease> led = client.latches().stream().flatMap(latch -> latch.lease().stream()).toList();
     return held.stream().filter(lease -> !led.contains(lease));
   }
 
-  /** Completes within {@link #READ_MILLIS}. */
+  /** Describes a latch's election. The future completes within {@link #READ_MILLIS}. */
   private static CompletableFuture<Election> election(
       CoordinationClient client, LeaderLatch latch) {
     Optional<Lease> lease = latch.lease();
@@ -177,16 +187,18 @@ final class TenureEndpoint {
     if (lease.isPresent() || standing.leader().isPresent()) {
       return CompletableFuture.completedFuture(election(client, lease, standing));
     }
-    // A latch follows the queue only after the first question.
+    // A latch starts watching its queue only at the first call of standing(), so it may not know
+    // the leader yet.
     return client
         .election(latch.name())
         .leaderAsync()
         .completeOnTimeout(Optional.empty(), READ_MILLIS, TimeUnit.MILLISECONDS)
-        .exceptionally(unavailable -> Optional.empty()) // which is one of the problems shown
-        .thenApply(leader -> election(client, lease, behind(leader, standing)));
+        // The endpoint lists this failure among the problems.
+        .exceptionally(unavailable -> Optional.empty())
+        .thenApply(leader -> election(client, lease, withLeader(leader, standing)));
   }
 
-  private static Standing behind(Optional<Candidate> leader, Standing standing) {
+  private static Standing withLeader(Optional<Candidate> leader, Standing standing) {
     return new Standing(
         standing.election(),
         standing.leading(),
@@ -213,8 +225,9 @@ final class TenureEndpoint {
   }
 
   /**
-   * Lets another replica lead, and waits until this one has stopped working. If this one does not
-   * lead, or the name is wrong, the answer shows the leaders and the right names.
+   * Resigns from an election, and waits until this replica has stopped the leader's work. If this
+   * replica does not lead or the name is unknown, the response still lists the elections and their
+   * leaders.
    */
   @WriteOperation
   WebEndpointResponse<State> resign(String election) throws InterruptedException {

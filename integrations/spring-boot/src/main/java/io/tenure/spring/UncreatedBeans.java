@@ -18,7 +18,7 @@ import org.springframework.core.type.MethodMetadata;
 final class UncreatedBeans {
   private static final List<String> FRAMEWORKS = List.of("org.springframework.", "io.micrometer.");
 
-  /** A name, because the class can be loaded only with Spring Boot 3. */
+  /** The class is referred to by name, because it can be loaded only with Spring Boot 3. */
   private static final String BOOT_3_HEALTH = "io.tenure.spring.Boot3HealthConfiguration";
 
   private final ConfigurableApplicationContext context;

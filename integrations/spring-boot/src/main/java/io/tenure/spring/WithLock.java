@@ -56,7 +56,8 @@ public @interface WithLock {
   String waitFor() default "10s";
 
   /**
-   * Whether the method takes the {@linkplain io.tenure.DistributedLock#shared read side}.
+   * Whether the method takes the {@linkplain io.tenure.DistributedLock#shared shared (read) lock}
+   * instead of the exclusive lock.
    *
    * @return false by default
    */

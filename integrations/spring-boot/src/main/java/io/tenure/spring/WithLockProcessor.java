@@ -27,9 +27,9 @@ import org.springframework.core.Ordered;
 import org.springframework.util.ClassUtils;
 
 /**
- * Checks the methods with {@link WithLock}, and adds the two {@link LockInterceptors} to their
- * beans. The order of advisors cannot place anything inside Spring's transaction advisor, which has
- * the lowest precedence, so this class edits the proxy.
+ * Validates the methods with {@link WithLock}, and adds the two {@link LockInterceptors} to their
+ * beans. Spring's transaction advisor has the lowest precedence, so no order value can place an
+ * advisor inside the transaction. This class therefore edits the proxy directly.
  */
 final class WithLockProcessor implements BeanPostProcessor, Ordered {
   private final ConfigurableListableBeanFactory beans;
@@ -45,7 +45,10 @@ final class WithLockProcessor implements BeanPostProcessor, Ordered {
     this.warnings = warnings;
   }
 
-  /** After the creation of proxies, and before {@code @Async}, which has to be outermost. */
+  /**
+   * Runs this processor after proxies are created, and before that of {@code @Async}, whose advice
+   * has to be outermost.
+   */
   @Override
   public int getOrder() {
     return LOWEST_PRECEDENCE - 100;

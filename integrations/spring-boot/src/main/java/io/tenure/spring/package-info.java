@@ -1,4 +1,7 @@
-/** Tenure in Spring Boot applications: a client from properties, and scheduled jobs. */
+/**
+ * Integrates Tenure with Spring Boot: it configures a client from properties, runs scheduled jobs,
+ * and locks annotated methods.
+ */
 @NullMarked
 package io.tenure.spring;
 

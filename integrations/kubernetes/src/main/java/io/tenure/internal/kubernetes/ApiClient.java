@@ -25,7 +25,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** The HTTP client for an API server, whose token and certificates may change. Thread-safe. */
+/**
+ * The HTTP client for a Kubernetes API server. It picks up rotated tokens and certificates. This
+ * class is thread-safe.
+ */
 public final class ApiClient {
   private static final String USER_AGENT = "tenure/" + version();
 
@@ -36,30 +39,36 @@ public final class ApiClient {
   private final Executor executor;
   private @Nullable Pool pool;
 
-  /** Asked before each request. */
+  /** Supplies the bearer token. The client asks for it before each request. */
   public interface Token {
-    /** Returns the token; an empty one is not sent. */
+    /** Returns the token. An empty token is not sent. */
     String get() throws IOException;
 
-    /** The token that a file has at that moment. */
+    /** Returns a supplier that reads the token from a file at each call. */
     static Token in(Path file) {
       return () -> SettingText.credential(file).orElse("").strip();
     }
   }
 
-  /** Connections, and the content of the files that they were made with. */
+  /**
+   * A connection pool, with the content of the TLS files that it was built from and its count of
+   * responses.
+   */
   private record Pool(HttpClient http, String content, AtomicLong answers) {}
 
-  /** Does no I/O. Its threads have the given name, and end when they are idle. */
+  /**
+   * Creates a client without doing any I/O. Its threads have the given name, and end when they are
+   * idle.
+   */
   public ApiClient(URI server, Token token, TlsFiles files, String threads) {
     this(server, false, token, files, threads);
   }
 
   /**
-   * Creates a client that knows whether the server is that of the pod's own cluster.
+   * Creates a client that may bypass the JVM's proxy.
    *
-   * @param ownCluster if true, requests bypass the JVM's proxy, which is meant for the outside
-   *     world
+   * @param ownCluster whether the server belongs to the pod's own cluster. If so, requests bypass
+   *     the JVM's proxy, which is meant for the outside world
    */
   public ApiClient(URI server, boolean ownCluster, Token token, TlsFiles files, String threads) {
     this.server = server;
@@ -77,7 +86,10 @@ public final class ApiClient {
             task -> DaemonThread.of(threads, task));
   }
 
-  /** Unlike a manifest, Maven's file survives when an application merges its jars. */
+  /**
+   * Reads Tenure's version from Maven's properties file. Unlike the manifest, that file survives
+   * when an application merges its jars.
+   */
   private static String version() {
     String file = "/META-INF/maven/io.tenure/tenure-kubernetes/pom.properties";
     Properties artifact = new Properties();
@@ -91,18 +103,18 @@ public final class ApiClient {
     return artifact.getProperty("version", "unknown");
   }
 
-  /** The threads on which answers arrive; a task may wait for a file there. */
+  /** Returns the executor on which responses arrive. Its tasks may block to read a file. */
   public Executor executor() {
     return executor;
   }
 
   /**
-   * Reads the files on the caller's thread, and sends a request.
+   * Reads the token and TLS files on the caller's thread, and sends a request.
    *
-   * @param type the body's content type, after {@code application/}
-   * @return the answer, whatever its status. It has no timeout: cancel it when it is overdue, which
-   *     closes its connection
-   * @throws IOException if a file cannot be read or used; nothing was sent
+   * @param type the part of the body's content type that follows {@code application/}
+   * @return the response, whatever its status. The future has no timeout, so cancel it when it is
+   *     overdue, which closes its connection
+   * @throws IOException if a file cannot be read or used, in which case nothing was sent
    */
   public <T> CompletableFuture<HttpResponse<T>> send(
       String method, String path, String type, String body, BodyHandler<T> handler)
@@ -116,7 +128,7 @@ public final class ApiClient {
                 method, body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
     String secret = token.get();
     if (!secret.matches("[ -~]*")) {
-      // The JDK's message would contain it.
+      // The JDK would reject this header too, but its message would reveal the token.
       throw new IOException("the token must be one line of ASCII");
     }
     if (!secret.isEmpty()) {
@@ -142,8 +154,9 @@ public final class ApiClient {
   }
 
   /**
-   * A firewall forgets all connections at once, and each idle one would swallow a renewal. The
-   * former pool ends with its last request.
+   * Replaces a pool that has stopped answering. A firewall may drop all connections at once, and
+   * each dead idle connection would then swallow one renewal. The old pool ends with its last
+   * request.
    */
   private synchronized void discard(Pool silent) {
     if (pool == silent) {
@@ -166,7 +179,7 @@ public final class ApiClient {
   private Pool open(SSLContext tls, String content) {
     HttpClient.Builder http =
         HttpClient.newBuilder()
-            // With HTTP/2 all requests would share one connection, also a dead one.
+            // With HTTP/2 all requests would share one connection, even if it is dead.
             .version(HttpClient.Version.HTTP_1_1)
             .executor(executor)
             .sslContext(tls);
@@ -176,7 +189,10 @@ public final class ApiClient {
     return new Pool(http.build(), content, new AtomicLong());
   }
 
-  /** The pause that a busy server asks for. A proxy may give a date instead, which is ignored. */
+  /**
+   * Returns the pause that a busy server asks for. A proxy may send a date instead, which is
+   * ignored.
+   */
   public static Optional<Duration> retryAfter(HttpResponse<?> response) {
     return response
         .headers()
@@ -185,7 +201,7 @@ public final class ApiClient {
         .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)));
   }
 
-  /** The server's address. */
+  /** Returns the server's address. */
   @Override
   public String toString() {
     return server.toString();

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The API server's JSON. Objects are maps, arrays are lists, and everything else is its text;
- * members that are null are left out.
+ * Parses and writes the API server's JSON. Objects become maps, arrays become lists, and all other
+ * values become strings. Members whose value is null are left out.
  */
 public final class Json {
-  /** For a request that has to say it; an answer's is left out. */
+  /** The value with which a request sends an explicit null. Parsing drops null members instead. */
   public static final Object NULL =
       new Object() {
         @Override
@@ -30,9 +30,9 @@ public final class Json {
   }
 
   /**
-   * Reads an object.
+   * Parses a JSON object.
    *
-   * @throws IllegalArgumentException if the text is something else
+   * @throws IllegalArgumentException if the text is not a JSON object
    */
   public static Map<String, Object> parse(String text) {
     try {
@@ -45,23 +45,26 @@ public final class Json {
     throw new IllegalArgumentException("it is no object");
   }
 
-  /** An object; an empty one if the value is something else, as if it was missing. */
+  /**
+   * Returns a value as a JSON object. A value of any other type is treated as missing and yields an
+   * empty map.
+   */
   @SuppressWarnings("unchecked")
   public static Map<String, Object> object(Object value) {
     return value instanceof Map<?, ?> map ? (Map<String, Object>) map : Map.of();
   }
 
-  /** A member that is an object; an empty one if it is missing. */
+  /** Returns a member that is an object, or an empty map if it is missing. */
   public static Map<String, Object> object(Map<String, Object> parent, String name) {
     return object(parent.getOrDefault(name, ""));
   }
 
-  /** A member that is an array; an empty one if it is missing. */
+  /** Returns a member that is an array, or an empty list if it is missing. */
   public static List<?> list(Map<String, Object> parent, String name) {
     return parent.get(name) instanceof List<?> list ? list : List.of();
   }
 
-  /** A member's text; empty if it is missing. */
+  /** Returns a member's text, or an empty string if it is missing. */
   public static String text(Map<String, Object> parent, String name) {
     return parent.getOrDefault(name, "").toString();
   }
@@ -147,7 +150,7 @@ public final class Json {
     return plain.toString();
   }
 
-  /** Reads an escape sequence up to its last character. */
+  /** Reads an escape sequence, and leaves the position on its last character. */
   private char escaped() {
     char kind = text.charAt(++at);
     if (kind == 'u') {
@@ -158,7 +161,10 @@ public final class Json {
     return control < 0 ? kind : "\b\f\n\r\t".charAt(control);
   }
 
-  /** Writes maps, lists, and texts; every other value as it prints itself. */
+  /**
+   * Writes maps, lists and strings as JSON. Any other value is written with its {@code toString()},
+   * without quotes.
+   */
   public static String write(Object value) {
     StringBuilder out = new StringBuilder();
     write(value, out);

@@ -7,16 +7,16 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * What Kubernetes gives a pod to reach the API server.
+ * The address and credentials that Kubernetes gives a pod to reach the API server.
  *
- * @param server its address
- * @param account the folder of the service account, whose files are replaced while the pod runs
+ * @param server the address of the API server
+ * @param account the directory of the service account, whose files are replaced while the pod runs
  */
 public record Pod(URI server, Path account) {
   private static final String HOST = "KUBERNETES_SERVICE_HOST";
   private static final String PORT = "KUBERNETES_SERVICE_PORT";
 
-  /** The service account's folder: the usual one, unless the environment names another. */
+  /** Returns the service account's directory, which {@code TENURE_SERVICE_ACCOUNT} can override. */
   public static Path accountOf(Map<String, String> environment) {
     return Path.of(
         environment.getOrDefault(
@@ -24,9 +24,9 @@ public record Pod(URI server, Path account) {
   }
 
   /**
-   * Reads a process's environment.
+   * Reads the API server's address from a process's environment.
    *
-   * @throws IllegalStateException if it is not that of a pod
+   * @throws IllegalStateException if the process does not run in a pod
    */
   public static Pod of(Map<String, String> environment, Path account) {
     String host = environment.getOrDefault(HOST, "");
@@ -44,12 +44,12 @@ public record Pod(URI server, Path account) {
     return Files.readString(account.resolve("namespace")).strip();
   }
 
-  /** The file with the token. */
+  /** Returns the file with the service account's token. */
   public Path token() {
     return account.resolve("token");
   }
 
-  /** The file with the cluster's authorities. */
+  /** Returns the file with the cluster's CA certificates. */
   public Path authorities() {
     return account.resolve("ca.crt");
   }

@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * PEM files, which Kubernetes may replace while a pod runs.
+ * The PEM files for TLS, which Kubernetes may replace while a pod runs.
  *
- * @param trust the authorities; empty for those of the JVM
- * @param certificate the client's own, for clusters whose users have one
- * @param key its key
+ * @param trust the CA certificates, or empty to use the JVM's trust store
+ * @param certificate the client certificate, for clusters that authenticate users with certificates
+ * @param key the private key of the client certificate
  */
 public record TlsFiles(Optional<Path> trust, Optional<Path> certificate, Optional<Path> key)
     implements StoreAccess {
@@ -22,9 +22,10 @@ public record TlsFiles(Optional<Path> trust, Optional<Path> certificate, Optiona
       new TlsFiles(Optional.empty(), Optional.empty(), Optional.empty());
 
   /**
-   * The present content of all files, to see whether one was replaced.
+   * Returns the current content of all files, so that the caller can tell whether any file was
+   * replaced.
    *
-   * @throws IOException if one cannot be read
+   * @throws IOException if a file cannot be read
    */
   String content() throws IOException {
     StringBuilder content = new StringBuilder();

@@ -1,4 +1,4 @@
-/** The way to the API server, for the leader's endpoint and the backend. Not for users. */
+/** The client for the API server that the leader endpoint and the backend share. It is not API. */
 @NullMarked
 package io.tenure.internal.kubernetes;
 
