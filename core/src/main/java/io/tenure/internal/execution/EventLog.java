@@ -125,8 +125,8 @@ public final class EventLog {
           Durations.format(returned.pause()));
     } else if (event instanceof CoordinationEvent.TaskStuck stuck) {
       log.error(
-          "task '{}': the work of token {} has not stopped; this process does not lead until it"
-              + " has",
+          "task '{}': the work of token {} has not stopped; this process will not lead"
+              + " until that work has returned",
           stuck.name(),
           stuck.token());
     } else if (event instanceof CoordinationEvent.LeaseLeaked leaked) {
@@ -191,7 +191,7 @@ public final class EventLog {
   }
 
   public static String sentence(CoordinationEvent.RunInterrupted run) {
-    return "'%s': the run for %s was interrupted by the end of its replica, %d times so far, and starts again; it may need a longer drain time"
+    return "'%s': the run for %s was interrupted because its replica stopped or resigned (%d times so far), and starts again; it may need a longer drain time"
         .formatted(run.name(), run.due(), run.times());
   }
 }

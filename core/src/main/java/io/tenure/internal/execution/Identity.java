@@ -61,9 +61,9 @@ public record Identity(String id, String host, long pid, Map<String, String> met
     byte[] bytes = text.toString().getBytes(StandardCharsets.UTF_8);
     if (bytes.length > MAX_BYTES) {
       throw new IllegalArgumentException(
-          "candidate id and metadata take at most "
+          "the candidate id and metadata may take at most "
               + MAX_BYTES
-              + " bytes in the store, but these take "
+              + " bytes in the store, but they take "
               + bytes.length);
     }
     return bytes;

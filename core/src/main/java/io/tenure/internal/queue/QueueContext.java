@@ -9,7 +9,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** All that the recipes of one client share: also its contenders, and what looks at queues. */
+/**
+ * The state that all locks, elections and jobs of one client share. It adds the contenders and the
+ * reader of queues to the {@link SessionContext}.
+ */
 public final class QueueContext extends SessionContext {
   public final QueueReader queueReader;
   public final LocalQueues localQueues = new LocalQueues(ticker);
@@ -19,10 +22,10 @@ public final class QueueContext extends SessionContext {
   /** The names of the jobs that this client has scheduled. */
   public final Set<String> jobs = ConcurrentHashMap.newKeySet();
 
-  /** How many leases are held; kept by their owners. */
+  /** The number of held leases, which the contenders keep up to date. */
   public final AtomicInteger held = new AtomicInteger();
 
-  /** How many entries are being removed; kept by the entries. */
+  /** The number of entries that are being removed, which the entries keep up to date. */
   public final AtomicInteger removals = new AtomicInteger();
 
   public QueueContext(ClientConfig config, Traits traits, StoreConnection store) {

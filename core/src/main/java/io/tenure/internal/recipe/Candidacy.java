@@ -232,7 +232,7 @@ final class Candidacy implements Contender.Listener {
       return context
           .problems
           .sentence(terms.what())
-          .or(() -> Optional.of("it enters again after a pause"));
+          .or(() -> Optional.of("the latch rejoins the election after a pause"));
     }
     StoreException failure = contender.revision().isPresent() ? null : contender.failure();
     return Optional.ofNullable(failure).map(Causes::message);

@@ -125,7 +125,9 @@ final class JobTerm {
       follows = planned.get().restrict(record, schedule, now);
     }
     if (!follows.equals(record)) {
-      log.info("'{}' has another schedule, or was switched on: nothing was due until now", name);
+      log.info(
+          "job '{}' has a new schedule or was switched on, so earlier times are not caught up",
+          name);
     }
     if ((follows.equals(record) || progress.write(follows))
         && (before.equals(Optional.of(next)) || changes.write(next))) {

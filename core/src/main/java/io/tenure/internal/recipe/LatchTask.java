@@ -75,7 +75,7 @@ public final class LatchTask implements SingletonTask, TermListener {
       return own;
     }
     throw new IllegalArgumentException(
-        "a task needs a latch of CoordinationClient.leaderLatch, but this is a "
+        "a task needs a latch from CoordinationClient.leaderLatch, but this is a "
             + latch.getClass().getName());
   }
 

@@ -36,7 +36,7 @@ public final class ScheduledWork implements TaskTerm.Work {
     ScheduledWork job = new ScheduledWork(context, schedule, work);
     if (own.isStarted()) {
       throw new IllegalStateException(
-          "SingletonTask.schedule needs an unstarted latch, but that of '"
+          "SingletonTask.schedule needs an unstarted latch, but the latch of '"
               + name
               + "' was started already");
     }

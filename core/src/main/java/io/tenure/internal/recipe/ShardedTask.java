@@ -24,19 +24,26 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /*
- * Safety and balance are separate. Each shard is an election of its own, which only its owner leads.
- * Who should enter which of them is a table that the first member publishes with its own entry, and
- * that all members watch. A wrong or late table costs balance, and never makes two owners.
+ * Safety and balance are separate. Each shard has its own election, and only the leader of that
+ * election runs the shard. A table says which member should enter which shard's election. The first
+ * member publishes the table in the metadata of its entry, and all members watch it. A wrong or late
+ * table can unbalance the shards, but never gives a shard two owners.
  */
 
-/** Runs a user's work for each shard that belongs to this member. State belongs to the lane. */
+/**
+ * Runs a user's work for each shard that is assigned to this member. Its state is confined to the
+ * client's {@code Lane}.
+ */
 public final class ShardedTask implements SingletonTask {
   static final int MAX_SHARDS = 4_096;
 
   /** The key of the table in the first member's metadata. */
   static final String TABLE = "shards";
 
-  /** What the names of the members take in the table, for more than a hundred of them. */
+  /**
+   * The space that the table reserves for the list of members, which is enough for more than a
+   * hundred.
+   */
   private static final int MEMBERS_LENGTH = 1_500;
 
   private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -48,7 +55,7 @@ public final class ShardedTask implements SingletonTask {
   private final QueueObserver<List<Candidate>> observer;
   private final Map<Integer, Shard> owned = new TreeMap<>();
 
-  /** The shards that this member has left, until their work has returned. */
+  /** The shards that this member has given up, but whose work has not returned yet. */
   private final Map<Integer, Shard> stopping = new HashMap<>();
 
   private final List<CompletableFuture<Void>> leaving = new ArrayList<>();
@@ -61,7 +68,7 @@ public final class ShardedTask implements SingletonTask {
   /** Stands for this task in the plans of the client. */
   private final PlannedLoads.Task planner = () -> changed(seen);
 
-  /** The shards that the newest table gives to this member. */
+  /** The shards that the latest table assigns to this member. */
   private Set<Integer> assigned = Set.of();
 
   private record Shard(QueuedLatch latch, LatchTask task) {}
@@ -96,10 +103,11 @@ public final class ShardedTask implements SingletonTask {
               + own.name()
               + "' was started already");
     }
-    // Deployments with another number of shards must not share them.
+    // The name includes the number of shards, so that deployments with different numbers do not
+    // share shards.
     QueuedLatch member = own.memberOf(own.name() + "/" + shards);
     ShardedTask task = new ShardedTask(member, shards, work);
-    // Reject a name or metadata that is too long here, and not when the first shard begins.
+    // Reject a name or metadata that is too long now, instead of when the first shard starts.
     own.named(task.name(shards - 1));
     task.metadata("0".repeat(2 * shards + MEMBERS_LENGTH));
     member.onUnfit(task::standAside);
@@ -113,7 +121,7 @@ public final class ShardedTask implements SingletonTask {
     return member.name() + "/" + shard;
   }
 
-  /** This client's metadata with a table. */
+  /** Returns this client's metadata with the table added. */
   private Map<String, String> metadata(String table) {
     byte[] payload = context.config.payload();
     Map<String, String> metadata = new HashMap<>(Identity.decode(payload).metadata());
@@ -128,7 +136,7 @@ public final class ShardedTask implements SingletonTask {
       return;
     }
     if (member.revision().isEmpty()) {
-      // The view came before the answer to the request that created this member's entry.
+      // The view arrived before the answer to this member's enqueue request, so look again shortly.
       context.after(
           ANSWER_NANOS,
           () -> {
@@ -167,7 +175,7 @@ public final class ShardedTask implements SingletonTask {
     return next;
   }
 
-  /** Gives up all shards, and the planning. */
+  /** Gives up all shards, and stops planning for the other members. */
   private void standAside() {
     context.plannedLoads.remove(planner);
     follow(Set.of());
@@ -181,7 +189,10 @@ public final class ShardedTask implements SingletonTask {
     mine.forEach(this::enterIfDue);
   }
 
-  /** Two runs of a shard must not overlap, so a shard that comes back waits for its former run. */
+  /**
+   * Enters a shard's election if the shard is assigned to this member. Two runs of a shard must not
+   * overlap, so a shard that comes back waits until its former run has returned.
+   */
   private void enterIfDue(int shard) {
     if (assigned.contains(shard)
         && !owned.containsKey(shard)
@@ -193,7 +204,7 @@ public final class ShardedTask implements SingletonTask {
     }
   }
 
-  /** The work stops before the shard is released. */
+  /** Gives up a shard. Its work is stopped before its lease is released. */
   private void leave(int number) {
     Shard shard = requireNonNull(owned.remove(number));
     stopping.put(number, shard);
@@ -233,7 +244,8 @@ public final class ShardedTask implements SingletonTask {
   public void close() {
     context.lane.execute(this::closeInLane);
     if (context.dispatcher.isCalling()) {
-      // Called by the work itself, or by a callback that the work may be waiting for.
+      // The caller is the work itself, or a callback that the work may be waiting for, so waiting
+      // could deadlock.
       return;
     }
     try {

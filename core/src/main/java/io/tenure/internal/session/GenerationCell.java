@@ -63,7 +63,7 @@ public final class GenerationCell {
     }
     throw new StoreException(
         Outcome.REFUSED,
-        "the namespace's generation is 0 to "
+        "the namespace's generation must be 0 to "
             + FencingToken.MAX_GENERATION
             + ", but the store holds '"
             + Printable.line(text)

@@ -43,7 +43,7 @@ public final class Timing {
   private static void check(Traits traits, long ttl, long margin, long renew, long timeout) {
     if (ttl < traits.minTtl().toNanos() || ttl > traits.maxTtl().toNanos()) {
       throw new IllegalArgumentException(
-          "a TTL on %s is %s to %s, but leaseTtl is %s"
+          "a TTL on %s must be %s to %s, but leaseTtl is %s"
               .formatted(
                   traits.store(),
                   Durations.format(traits.minTtl()),
@@ -55,8 +55,8 @@ public final class Timing {
     atLeastAMillisecond("requestTimeout", timeout);
     if (LeaseDeadline.usableNanos(ttl, margin) / 2 < renew) {
       throw new IllegalArgumentException(
-          "two renewals and the safety margin must fit into the TTL, so that one lost renewal loses"
-              + " nothing, but leaseTtl is %s, safetyMargin %s and renewEvery %s"
+          "two renewals and the safety margin must fit into the TTL, so that a lease"
+              + " survives one failed renewal, but leaseTtl is %s, safetyMargin %s and renewEvery %s"
                   .formatted(
                       Durations.format(ttl), Durations.format(margin), Durations.format(renew)));
     }
@@ -66,7 +66,7 @@ public final class Timing {
   private static void atLeastAMillisecond(String setting, long nanos) {
     if (nanos < TimeUnit.MILLISECONDS.toNanos(1)) {
       throw new IllegalArgumentException(
-          setting + " is 1 ms or more, but this is " + Duration.ofNanos(nanos));
+          setting + " must be at least 1 ms, but is " + Duration.ofNanos(nanos));
     }
   }
 }

@@ -121,7 +121,7 @@ public final class SettingText {
     return flaw(name)
         .map(
             flaw ->
-                ("%s '%s' %s. Tenure uses it as it stands, so replicas that spell it differently"
+                ("%s '%s' %s. Tenure uses it unchanged, so replicas that spell it differently"
                         + " do not exclude each other: stop all replicas before you correct it")
                     .formatted(setting, Printable.line(name), flaw));
   }
@@ -138,7 +138,8 @@ public final class SettingText {
     }
     return Normalizer.isNormalized(name, Normalizer.Form.NFC)
         ? Optional.empty()
-        : Optional.of("has accents that are stored apart from their letters");
+        : Optional.of(
+            "has accents that are stored apart from their letters (it is not in Unicode NFC)");
   }
 
   /** Reads a user name, password or token. An empty text means that there is none. */

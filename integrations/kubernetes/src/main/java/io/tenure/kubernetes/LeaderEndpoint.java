@@ -121,8 +121,8 @@ public final class LeaderEndpoint implements SingletonTask.Work {
                 + found.token()
                 + " of a later leader than this one with token "
                 + lease.token()
-                + ". If this one leads, the slice belongs to another election, or the store was"
-                + " restored and its generation has to be raised.");
+                + ". If this replica leads, the slice belongs to another election, or the store"
+                + " was restored and its generation has to be raised.");
       }
       if (found.exists() && found.version().equals(written)) {
         return written;

@@ -37,16 +37,18 @@ final class SliceTemplate {
   SliceTemplate(String service, String address, int port, Map<String, String> environment) {
     if (!SERVICE.matcher(requireNonNull(service, "service")).matches()) {
       throw new IllegalArgumentException(
-          "a Service's name has 1 to 63 of a-z, 0-9 and '-', and begins with a letter, but this is '"
+          "a Service's name must have 1 to 63 characters from a-z, 0-9 and '-', and begin with a"
+              + " letter, but is '"
               + service
               + "'");
     }
     requireNonNull(address, "address");
     if (!IPV4.matcher(address).matches() && !IPV6.matcher(address).matches()) {
-      throw new IllegalArgumentException("an IP address is needed, but this is '" + address + "'");
+      throw new IllegalArgumentException(
+          "the address must be an IP address, but is '" + address + "'");
     }
     if (port < 1 || port > MAX_PORT) {
-      throw new IllegalArgumentException("a port is 1 to " + MAX_PORT + ", but this is " + port);
+      throw new IllegalArgumentException("the port must be 1 to " + MAX_PORT + ", but is " + port);
     }
     this.service = service;
     this.address = address;
@@ -65,7 +67,7 @@ final class SliceTemplate {
     if (value.isEmpty() || OBJECT.matcher(value).matches()) {
       return value;
     }
-    log.warn("{} is ignored, since Kubernetes has no such name: '{}'", variable, value);
+    log.warn("{} is ignored, because it is not a valid Kubernetes name: '{}'", variable, value);
     return "";
   }
 

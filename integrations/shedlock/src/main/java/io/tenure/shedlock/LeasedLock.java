@@ -43,7 +43,7 @@ final class LeasedLock extends AbstractSimpleLock {
   private void ended(End how) {
     if (how == End.AT_MOST_FOR_PASSED) {
       log.warn(
-          "'{}' is unlocked after lockAtMostFor, {}, although its job still runs",
+          "'{}' is unlocked because lockAtMostFor ({}) has passed, although its job still runs",
           lockConfiguration.getName(),
           lockConfiguration.getLockAtMostFor());
       hold.lease().releaseAsync();

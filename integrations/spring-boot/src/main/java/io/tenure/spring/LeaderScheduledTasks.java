@@ -240,7 +240,9 @@ final class LeaderScheduledTasks
     try {
       if (!ready.await(maxStartDelay.toMillis(), TimeUnit.MILLISECONDS)) {
         log.warn(
-            "a runner has not returned for {}, so the jobs start before it does", maxStartDelay);
+            "the application is not ready after {}, probably because a runner has not returned,"
+                + " so the jobs start anyway",
+            maxStartDelay);
         startJobs();
       }
       new CountDownLatch(1).await();

@@ -36,7 +36,7 @@ final class LockNames {
 
   LockNames(Method method, List<String> texts) {
     if (texts.isEmpty() || texts.contains("")) {
-      throw new IllegalArgumentException("it needs a name");
+      throw new IllegalArgumentException("the lock needs a name");
     }
     this.method = method;
     this.templates = texts.stream().map(LockNames::parse).toList();

@@ -55,7 +55,7 @@ final class PresentTransaction {
     }
     if (!isOurs()) {
       throw new IllegalStateException(
-          "the present transaction is not one of this guard's data source, so the guard would lock"
+          "the current transaction does not use this guard's data source, so the guard would lock"
               + " nothing: name the transaction manager, as in @Transactional(\"billing\"), and give"
               + " both the same DataSource");
     }

@@ -50,7 +50,7 @@ record ScheduledMethod(
       Method method = AopUtils.selectInvocableMethod(declared, bean.getClass());
       if (!PARAMETERS.containsAll(
           Set.of(Stream.of(method.getParameterTypes()).distinct().toArray()))) {
-        throw new IllegalArgumentException("its parameters are a Lease and an Instant, or none");
+        throw new IllegalArgumentException("its parameters may only be a Lease and an Instant");
       }
       if (annotation.fenced()) {
         if (!ClassUtils.isPresent("org.springframework.jdbc.core.JdbcTemplate", classLoader)) {

@@ -55,7 +55,9 @@ final class StoreUri {
       Database database) {
     if (uri == null || uri.isBlank()) {
       throw new IllegalArgumentException(
-          SETTING + " is etcd://host:port or another store's URI, but this is not set" + OTHERWISE);
+          SETTING
+              + " is not set: set it to etcd://host:port or the URI of another store"
+              + OTHERWISE);
     }
     String remedy =
         uri.contains("postgres")

@@ -37,7 +37,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Which transactions of an application the guard works in: those that its mark is a part of. */
 final class GuardedTransactionsTest {
-  private static final String NOT_OURS = "not one of this guard's data source";
+  private static final String NOT_OURS = "does not use this guard's data source";
 
   private final CoordinationClient client = CoordinationClient.create(InMemoryBackend.create());
   private final DataSource accounts = database(true);

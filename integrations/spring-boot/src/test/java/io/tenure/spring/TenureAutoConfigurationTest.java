@@ -103,7 +103,7 @@ class TenureAutoConfigurationTest {
                         new SetupFailureAnalyzer()
                             .analyze(context.getStartupFailure())
                             .getDescription())
-                    .startsWith("a TTL on etcd is")
+                    .startsWith("a TTL on etcd must be")
                     .endsWith("but leaseTtl is 1000 ms"));
   }
 

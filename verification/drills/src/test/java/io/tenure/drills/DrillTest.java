@@ -91,7 +91,7 @@ final class DrillTest {
       throws IOException, InterruptedException {
     try (ChildProgram drill = start("--ttl", "1ms")) {
       assertThat(drill.exitCode()).as(drill.output()).isEqualTo(2);
-      assertThat(drill.output()).contains("drill: a TTL on ZooKeeper is");
+      assertThat(drill.output()).contains("drill: a TTL on ZooKeeper must be");
       assertThat(temporary).isEmptyDirectory();
     }
   }

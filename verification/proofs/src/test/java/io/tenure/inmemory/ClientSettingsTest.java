@@ -38,7 +38,7 @@ class ClientSettingsTest {
   void aTimeToLiveOutsideTheStoresRangeIsRefused() {
     assertThatThrownBy(() -> builder().leaseTtl(Duration.ofMillis(9)).build())
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("a TTL on memory is 10 ms to 86400 s, but leaseTtl is 9 ms");
+        .hasMessage("a TTL on memory must be 10 ms to 86400 s, but leaseTtl is 9 ms");
     assertThatThrownBy(() -> builder().leaseTtl(Duration.ofDays(2)).build())
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> builder().leaseTtl(Duration.ofSeconds(Long.MAX_VALUE)).build())
@@ -81,13 +81,13 @@ class ClientSettingsTest {
     Duration duration = Duration.ofNanos(nanos);
 
     assertThatThrownBy(() -> builder().safetyMargin(duration).build())
-        .hasMessageStartingWith("safetyMargin is 1 ms or more");
+        .hasMessageStartingWith("safetyMargin must be at least 1 ms");
     assertThatThrownBy(() -> builder().renewEvery(duration).build())
-        .hasMessageStartingWith("renewEvery is 1 ms or more");
+        .hasMessageStartingWith("renewEvery must be at least 1 ms");
     assertThatThrownBy(() -> builder().requestTimeout(duration).build())
-        .hasMessageStartingWith("requestTimeout is 1 ms or more");
+        .hasMessageStartingWith("requestTimeout must be at least 1 ms");
     assertThatThrownBy(() -> builder().leaseTtl(duration).build())
-        .hasMessageStartingWith("a TTL on memory is");
+        .hasMessageStartingWith("a TTL on memory must be");
   }
 
   @Test

@@ -40,9 +40,9 @@ public final class Json {
         return object(map);
       }
     } catch (IndexOutOfBoundsException | NumberFormatException e) {
-      throw new IllegalArgumentException("it is cut off or malformed", e);
+      throw new IllegalArgumentException("the JSON is truncated or malformed", e);
     }
-    throw new IllegalArgumentException("it is no object");
+    throw new IllegalArgumentException("the text is not a JSON object");
   }
 
   /**
@@ -116,7 +116,7 @@ public final class Json {
 
   private void expect(char wanted) {
     if (next() != wanted) {
-      throw new IllegalArgumentException("it has no " + wanted + " at " + at);
+      throw new IllegalArgumentException("the JSON lacks " + wanted + " at position " + at);
     }
     at++;
   }
@@ -128,7 +128,7 @@ public final class Json {
     }
     String literal = text.substring(begin, at);
     if (literal.isEmpty()) {
-      throw new IllegalArgumentException("it has no value at " + at);
+      throw new IllegalArgumentException("the JSON lacks a value at position " + at);
     }
     return literal.equals("null") ? NULL : literal;
   }
