@@ -178,7 +178,8 @@ public interface SingletonTask extends AutoCloseable {
    * Divides work into a fixed number of shards, and runs each shard in one of the replicas.
    *
    * <pre>{@code
-   * SingletonTask task = SingletonTask.startShards(client.leaderLatch("mail"), 16, (lease, shard) -> {
+   * LeaderLatch latch = client.leaderLatch("mail");
+   * SingletonTask task = SingletonTask.startShards(latch, 16, (lease, shard) -> {
    *   while (lease.isHeld()) {
    *     sendNextBatch(shard, lease.token());
    *   }

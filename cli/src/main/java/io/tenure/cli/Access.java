@@ -5,15 +5,16 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * What the options say about a store besides its address.
+ * The connection settings from the command line, other than the store's address.
  *
- * @param root the path of all keys, or empty for the backend's default
+ * @param root the root path of all keys, or empty for the backend's default
  * @param user the user's name
  * @param password the user's password, or the token of a store without users
  * @param tls whether to use TLS
- * @param trust a PEM file with the authorities to trust, or empty for those of the JVM
+ * @param trust a PEM file with the trusted CA certificates, or empty to trust the JVM's CA
+ *     certificates
  * @param certificate a PEM file with the client certificate, if any
- * @param key a PEM file with its key
+ * @param key a PEM file with the private key of the client certificate
  */
 record Access(
     Optional<String> root,

@@ -7,10 +7,10 @@ import java.util.Optional;
 /**
  * What a command prints.
  *
- * @param lines for people
- * @param json the same as lists, maps, texts and numbers
- * @param remark only for people at a terminal
- * @param warning for the error output
+ * @param lines the human-readable output
+ * @param json the same information as lists, maps, strings and numbers, for {@code --json}
+ * @param remark a hint that is printed only at a terminal
+ * @param warning a warning for standard error
  * @param isDone false if the exit code has to show a failure
  */
 record Answer(

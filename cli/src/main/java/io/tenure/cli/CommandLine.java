@@ -15,13 +15,16 @@ public final class CommandLine {
 
   private final Deque<String> left;
 
-  /** The option that was read last, and what followed its equals sign. */
+  /**
+   * The most recently read argument. If it had a value after an equals sign, {@link #attached}
+   * holds that value.
+   */
   private String last = "";
 
   private Optional<String> attached = Optional.empty();
 
   /**
-   * Reads a program's arguments.
+   * Creates a reader for a program's arguments.
    *
    * @param words the arguments
    */
@@ -33,11 +36,11 @@ public final class CommandLine {
    * Tells whether there is another argument.
    *
    * @return false at the end
-   * @throws IllegalArgumentException if the previous option was given a value and has none
+   * @throws IllegalArgumentException if the previous option was given a value but takes none
    */
   public boolean hasNext() {
     if (attached.isPresent()) {
-      throw new IllegalArgumentException("the option " + last + " has no value");
+      throw new IllegalArgumentException("the option " + last + " takes no value");
     }
     return !left.isEmpty();
   }
@@ -45,7 +48,7 @@ public final class CommandLine {
   /**
    * Reads an argument.
    *
-   * @return the next one; an option without its equals sign and what follows that
+   * @return the next argument; for {@code --option=value}, only the part before the equals sign
    * @throws java.util.NoSuchElementException if there is none
    */
   public String next() {
@@ -72,7 +75,7 @@ public final class CommandLine {
     return value;
   }
 
-  /** Reads all other arguments as they are. */
+  /** Returns all remaining arguments unchanged. */
   List<String> rest() {
     List<String> rest = List.copyOf(left);
     left.clear();

@@ -10,7 +10,7 @@ public final class Durations {
   /**
    * Reads a duration.
    *
-   * @param text numbers with units, or the form of ISO 8601
+   * @param text numbers with units, or an ISO 8601 duration
    * @return the duration
    * @throws IllegalArgumentException if it has another form, or is negative
    */

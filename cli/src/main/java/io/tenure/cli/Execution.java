@@ -16,14 +16,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Runs a program while it holds a lock.
+ * Implements {@code tenure exec}, which runs a program while holding a lock.
  *
- * <p>Renewals extend the lease while the program runs. If they fail, the program has the second
- * last sixth of the lease to end, and the last one is left for killing it.
+ * <p>Renewals extend the lease while the program runs. If they fail, the program gets SIGTERM when
+ * a third of the lease is left, and SIGKILL when a sixth is left. The last sixth is a reserve, so
+ * that the program is dead before the lease ends.
  */
 final class Execution {
   private static final int PARTS = 6;
-  private static final long LOOK_AGAIN_MILLIS = 100;
+  private static final long POLL_MILLIS = 100;
 
   private final Arguments arguments;
   private final List<byte[]> program;
@@ -45,8 +46,8 @@ final class Execution {
    * Waits for the lock and runs the program.
    *
    * @param program the program and its arguments, as they were typed
-   * @return the program's exit code; {@link TenureCommand#NOT_DONE} if the lock was lost and the
-   *     program ended with 0 nevertheless
+   * @return the program's exit code, or {@link TenureCommand#NOT_DONE} if the lock was lost and the
+   *     program still exited with 0
    * @throws IllegalStateException if the lock was not free in time
    */
   static int run(Arguments arguments, List<byte[]> program, PrintStream err)
@@ -85,8 +86,9 @@ final class Execution {
     if (kept && isStopping()) {
       kept = awaitEnd(group, lease, reserve);
     }
-    // Also after the program's own end: it may have left processes in the background. The entry
-    // of a revoked lease is kept for the safety margin, which is longer than half a part.
+    // Stop the group even if the program ended by itself, because it may have left background
+    // processes. If the lease is already lost, halve the grace period: the entry of a revoked lease
+    // stays only for the safety margin, which is longer than a twelfth of the lease.
     group.stop(lease.isHeld() ? part : part.dividedBy(2));
     int code = group.leader().waitFor();
     if (!kept) {
@@ -115,8 +117,9 @@ final class Execution {
   }
 
   /**
-   * If this process is asked to end, the program ends before the lock is released. Meanwhile the
-   * lease is renewed, so the program has any time, or what the user has set.
+   * Runs as a shutdown hook, and ends the program before the lock is released. The lease is still
+   * renewed during the shutdown, so the program may take as long as it needs, unless {@code
+   * --kill-after} sets a limit.
    */
   private void shutDown() {
     try {
@@ -135,7 +138,10 @@ final class Execution {
     client.close();
   }
 
-  /** Waits for the program; returns false if the lease ends, or will end after the reserve. */
+  /**
+   * Waits for the program to exit. Returns false if the lease ends first, or has no more than the
+   * reserve left.
+   */
   private static boolean awaitEnd(Process program, Lease lease, Duration reserve)
       throws InterruptedException {
     CompletableFuture<?> event =
@@ -148,21 +154,25 @@ final class Execution {
       try {
         event.get(leftNanos, TimeUnit.NANOSECONDS);
       } catch (TimeoutException e) {
-        // Meanwhile renewals have extended the lease, unless they fail.
+        // Check the lease again, because renewals have probably extended it in the meantime.
       } catch (ExecutionException e) {
-        throw new IllegalStateException("neither of the two can fail", e);
+        throw new IllegalStateException(
+            "waiting for the program or the lease failed unexpectedly", e);
       }
     }
   }
 
-  /** The same for what the program has started, which may still save its work. */
+  /**
+   * Waits for the program's child processes, which may still be saving their work. Returns false if
+   * the lease has no more than the reserve left.
+   */
   private static boolean awaitEnd(ProcessGroup group, Lease lease, Duration reserve)
       throws InterruptedException {
     while (group.isRunning()) {
       if (lease.remaining().compareTo(reserve) <= 0) {
         return false;
       }
-      TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN_MILLIS);
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
     return true;
   }

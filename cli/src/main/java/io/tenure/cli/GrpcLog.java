@@ -3,14 +3,20 @@ package io.tenure.cli;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/** The log of gRPC, which uses the JDK's logging and ignores the command's configuration file. */
+/**
+ * Configures gRPC's log, which uses {@code java.util.logging} and therefore ignores the CLI's
+ * logging configuration file.
+ */
 public final class GrpcLog {
-  /** A strong reference, since the JDK discards unreferenced loggers with their level. */
+  /**
+   * Keeps a strong reference, because the JDK discards an unreferenced logger together with its
+   * level.
+   */
   private static final Logger GRPC = Logger.getLogger("io.grpc");
 
   private GrpcLog() {}
 
-  /** Raises the level to that of the other loggers. */
+  /** Restricts gRPC's log to warnings and errors, like the CLI's other loggers. */
   public static void quieten() {
     GRPC.setLevel(Level.WARNING);
   }

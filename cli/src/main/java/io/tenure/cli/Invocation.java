@@ -16,22 +16,23 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What this process was started with.
+ * The arguments and environment variables that this process was started with.
  *
- * <p>In a C locale, as under cron and in containers, the JVM replaces all characters that are not
- * ASCII. Programs that name one lock would then hold two, so Linux is asked for the bytes.
+ * <p>In the C locale, which is common under cron and in containers, the JVM replaces all non-ASCII
+ * characters. Two programs that name the same lock could then hold different locks. This class
+ * therefore reads the original bytes from Linux's {@code /proc}.
  *
  * @param words the arguments
- * @param bytes the same as they were passed, for the program that {@code exec} starts
+ * @param bytes the arguments as the original bytes, for the program that {@code exec} starts
  * @param environment the variables that begin with {@code TENURE_}
  */
 record Invocation(List<String> words, List<byte[]> bytes, Map<String, String> environment) {
-  /** Ends the command's own arguments. */
+  /** Separates the CLI's own arguments from the program that {@code exec} runs. */
   static final String PROGRAM_FOLLOWS = "--";
 
   private static final String PREFIX = "TENURE_";
 
-  /** An invocation whose words are known as text. */
+  /** Creates an invocation from arguments that are already correctly decoded. */
   static Invocation of(Map<String, String> environment, String... words) {
     return new Invocation(List.of(words), bytes(UTF_8, words), environment);
   }
@@ -40,19 +41,20 @@ record Invocation(List<String> words, List<byte[]> bytes, Map<String, String> en
    * Reads the invocation of this process.
    *
    * @param args the arguments as the JVM has read them
-   * @throws IllegalArgumentException if the JVM has replaced a part of them that cannot be found
+   * @throws IllegalArgumentException if the JVM has replaced characters and the original bytes are
+   *     not available
    */
   static Invocation ofThisProcess(String... args) {
     return read(LocaleText.ofThisProcess(), Path.of("/proc/self"), System.getenv(), args);
   }
 
-  /** The arguments before those of a program to run. */
+  /** Returns the CLI's own arguments, which come before {@code --}. */
   List<String> ownWords() {
     int end = words.indexOf(PROGRAM_FOLLOWS);
     return end < 0 ? words : words.subList(0, end);
   }
 
-  /** The last arguments, as they were typed. */
+  /** Returns the last {@code count} arguments as the original bytes. */
   List<byte[]> last(int count) {
     return bytes.subList(bytes.size() - count, bytes.size());
   }
@@ -68,7 +70,7 @@ record Invocation(List<String> words, List<byte[]> bytes, Map<String, String> en
       if (typed.isEmpty()) {
         words.add(LocaleText.complete(args[i], what));
       } else {
-        // What the program gets need not be text.
+        // The program's arguments are not validated, because they may be arbitrary bytes.
         words.add(own >= 0 && i > own ? args[i] : locale.read(typed.get().get(i), what));
       }
     }
@@ -79,8 +81,8 @@ record Invocation(List<String> words, List<byte[]> bytes, Map<String, String> en
   }
 
   /**
-   * The arguments of a Java program are the last ones of its JVM, unless they come from an argument
-   * file.
+   * Finds the original bytes of the arguments at the end of the JVM's command line. Returns empty
+   * if they are not there, which happens when they come from an argument file.
    */
   private static Optional<List<byte[]>> last(List<byte[]> all, String... args) {
     if (all.size() < args.length) {
@@ -111,7 +113,10 @@ record Invocation(List<String> words, List<byte[]> bytes, Map<String, String> en
     return ours;
   }
 
-  /** Splits what Linux tells at its NUL characters. Empty on other systems. */
+  /**
+   * Reads a file from {@code /proc} and splits it at NUL bytes. Returns empty on systems other than
+   * Linux.
+   */
   private static Optional<List<byte[]>> parts(Path file) {
     try {
       String[] parts = Files.readString(file, ISO_8859_1).split("\0", -1);

@@ -13,18 +13,18 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Text as terminals and other programs write it: in the charset of the locale, or in UTF-8 where
- * the locale has nothing but ASCII.
+ * Decodes and encodes text as terminals and other programs do: in the locale's charset, or in UTF-8
+ * if the locale supports only ASCII.
  *
  * @param charset the charset
  */
 record LocaleText(Charset charset) {
-  /** What helps where a locale cannot read or write a text. */
+  /** The advice that ends an error message when the locale cannot decode or encode a text. */
   static final String REMEDY = ": set LC_ALL=C.UTF-8";
 
   private static final char REPLACED = '\uFFFD';
 
-  /** The text of this process. */
+  /** Returns the instance for this process's locale. */
   static LocaleText ofThisProcess() {
     String name = System.getProperty("native.encoding", UTF_8.name());
     Charset locale = Charset.isSupported(name) ? Charset.forName(name) : UTF_8;
@@ -32,14 +32,16 @@ record LocaleText(Charset charset) {
   }
 
   /**
-   * Reads a text.
+   * Decodes bytes in the locale's charset.
    *
-   * @param what it is, for a message
-   * @throws IllegalArgumentException if it is in another charset, or may be
+   * @param what describes the text in an error message
+   * @throws IllegalArgumentException if the bytes are invalid in this charset, or could also be
+   *     UTF-8 with a different meaning
    */
   String read(byte[] bytes, String what) {
     String text = decode(bytes, charset).orElseThrow(() -> refusal(what + " is not in " + charset));
-    // Scripts in UTF-8 also run in locales that are older. Other text is hardly ever valid UTF-8.
+    // A script written in UTF-8 may run in a locale with a legacy charset. Non-ASCII text in a
+    // legacy charset is hardly ever valid UTF-8, so refuse bytes that decode both ways.
     if (!decode(bytes, UTF_8).orElse(text).equals(text)) {
       throw refusal(what + " may be in " + charset + ", like this locale, or in UTF-8");
     }
@@ -47,9 +49,9 @@ record LocaleText(Charset charset) {
   }
 
   /**
-   * Checks a text whose bytes are not known.
+   * Checks a text that the JVM has already decoded, when the original bytes are not available.
    *
-   * @throws IllegalArgumentException if the JVM has replaced a part of it
+   * @throws IllegalArgumentException if the JVM has replaced characters that it could not decode
    */
   static String complete(String text, String what) {
     if (text.indexOf(REPLACED) >= 0) {
@@ -58,7 +60,7 @@ record LocaleText(Charset charset) {
     return text;
   }
 
-  /** Returns a stream that writes what the charset does not have as JSON does. */
+  /** Returns a stream that prints characters outside the charset as JSON-style Unicode escapes. */
   PrintStream stream(FileDescriptor file) {
     return new PrintStream(new FileOutputStream(file), true, charset) {
       @Override

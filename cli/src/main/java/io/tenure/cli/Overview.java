@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param elections the elections that do not belong to a job
  */
 record Overview(List<JobStatus> jobs, List<Queue> elections, List<Queue> locks) {
-  /** A name with at least one holder. */
+  /** A lock or an election that has at least one holder. */
   record Queue(String name, List<Candidate> holders, int waiting) {}
 
   static Overview read(Operator operator) throws InterruptedException {
@@ -45,7 +45,10 @@ record Overview(List<JobStatus> jobs, List<Queue> elections, List<Queue> locks) 
     return new Queue(name, holders, contenders.size() - holders.size());
   }
 
-  /** Returns a sentence for each job and election whose leader has changed since an overview. */
+  /**
+   * Returns a sentence for each job and election whose leader has changed since the earlier
+   * overview.
+   */
   List<String> changesSince(Overview earlier) {
     Map<String, Candidate> before = earlier.leaders();
     Map<String, Candidate> now = leaders();

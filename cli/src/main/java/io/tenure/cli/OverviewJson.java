@@ -8,7 +8,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** An overview as lists and maps. Tokens are text, because many readers round such numbers. */
+/**
+ * Converts an overview to lists and maps for JSON output. Tokens are strings, because many JSON
+ * parsers round such large numbers.
+ */
 final class OverviewJson {
   private OverviewJson() {}
 

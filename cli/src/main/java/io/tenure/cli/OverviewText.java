@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** An overview as tables for people, with times in their own zone. */
+/** Formats an overview as human-readable tables, with times in the time zone of {@code now}. */
 record OverviewText(ZonedDateTime now, Terminal terminal) {
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm", Locale.ROOT);
   private static final DateTimeFormatter DATE =
@@ -115,7 +115,7 @@ record OverviewText(ZonedDateTime now, Terminal terminal) {
         : DATE.format(time);
   }
 
-  /** Returns the two largest units. */
+  /** Formats a duration with at most its two largest units, such as "3h 20m". */
   private static String span(Duration span) {
     if (span.toDays() > 0) {
       return span.toDays() + "d " + span.toHoursPart() + "h";

@@ -14,8 +14,9 @@ import java.util.stream.Stream;
 /** A program and all processes that it starts, except those that leave its group on purpose. */
 final class ProcessGroup {
   /**
-   * Asks the group to end, looks every tenth of a second whether it has, and kills what is left. It
-   * is a script since Java can send no signal to a group.
+   * A shell script that sends SIGTERM to the group, checks every 100 ms whether the group has
+   * ended, and finally kills what is left. A script is needed because Java cannot send a signal to
+   * a process group.
    */
   private static final String STOP =
       """
@@ -29,8 +30,9 @@ final class ProcessGroup {
       """;
 
   /**
-   * Runs the program as interactive shells do: in a group of its own, which has the terminal. The
-   * shell goes on with a program that was suspended, since its lock is not.
+   * A shell script that runs the program as an interactive shell would, in its own process group
+   * that controls the terminal. If the program is suspended, the script resumes it, because the
+   * program would otherwise keep the lock while doing nothing.
    */
   private static final String IN_FOREGROUND =
       """
@@ -48,7 +50,7 @@ final class ProcessGroup {
   private static final String SIGNAL = "kill -s \"$2\" -- \"-$1\" 2>/dev/null";
   private static final int STEP_MILLIS = 100;
 
-  /** Places in {@link #status}. */
+  /** This constant and the next two are indexes into the fields that {@link #status} returns. */
   private static final int STATE = 0;
 
   private static final int GROUP = 2;
@@ -63,8 +65,8 @@ final class ProcessGroup {
   }
 
   /**
-   * Starts a program in a new group, on this process's standard streams. If this process has the
-   * terminal, the program gets it.
+   * Starts a program in a new process group, with this process's standard streams. If this process
+   * is in the foreground of a terminal, the program takes over the terminal.
    *
    * @param program the program and its arguments, as they were typed
    * @param lock the value of {@code TENURE_LOCK} in its environment
@@ -86,7 +88,7 @@ final class ProcessGroup {
       return new ProcessGroup(leader, "" + leader.pid());
     } catch (IOException e) {
       throw new IllegalStateException(
-          "exec needs the program setsid, which is a part of util-linux and busybox", e);
+          "exec needs the program setsid, which is part of util-linux and busybox", e);
     }
   }
 
@@ -114,7 +116,10 @@ final class ProcessGroup {
     return !own.isEmpty() && own.get(GROUP).equals(own.get(FOREGROUND_GROUP));
   }
 
-  /** What Linux tells about a process after its name; empty if it has ended, or elsewhere. */
+  /**
+   * Returns the fields of a {@code /proc/PID/stat} file that follow the process name. The list is
+   * empty if the process has ended, or the system is not Linux.
+   */
   private static List<String> status(Path file) {
     try {
       String line = Files.readString(file, ISO_8859_1);
@@ -124,24 +129,26 @@ final class ProcessGroup {
     }
   }
 
-  /** The program itself, or a shell that ends with its exit code. */
+  /**
+   * Returns the program's process, or the wrapper shell that exits with the program's exit code.
+   */
   Process leader() {
     return leader;
   }
 
-  /** Asks the group to end. */
+  /** Sends SIGTERM to the group. */
   void terminate() throws InterruptedException {
     run(SIGNAL, "TERM");
   }
 
-  /** Ends the group, and kills what is left of it after a grace period. */
+  /** Sends SIGTERM to the group, and kills the processes that remain after the grace period. */
   void stop(Duration grace) throws InterruptedException {
     run(STOP, "" + grace.toMillis() / STEP_MILLIS);
   }
 
   /**
-   * Tells whether a process of the group runs. Zombies do not count: in a container they may stay,
-   * since this process is the one that should collect them there.
+   * Tells whether any process of the group is still running. Zombies do not count, because they may
+   * stay forever in a container, where this JVM is the init process that would have to reap them.
    */
   boolean isRunning() throws InterruptedException {
     Path processes = Path.of("/proc");

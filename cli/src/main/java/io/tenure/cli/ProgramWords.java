@@ -12,13 +12,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Passes words to a program as the bytes that were typed. Java passes only what its locale can
- * write; for anything else a shell starts the program.
+ * Passes arguments to a program as exactly the bytes that the user typed. Java can pass only text
+ * that its locale can encode, so for any other argument a shell starts the program.
  */
 final class ProgramWords {
   /**
-   * Reads the words as {@code printf} writes them, and runs them with the first one as the lock's
-   * name. The dot keeps the shell from removing line ends.
+   * A shell script that unescapes its arguments with {@code printf}, exports the first argument as
+   * the lock's name, and runs the rest as the program. The appended dot keeps the shell from
+   * stripping trailing newlines.
    */
   private static final String EXEC =
       """
@@ -36,10 +37,10 @@ final class ProgramWords {
   private ProgramWords() {}
 
   /**
-   * Returns what Java has to start.
+   * Returns the command line that Java must start in order to run the program.
    *
    * @param lock the value of {@code TENURE_LOCK}
-   * @param variables the names in the program's environment
+   * @param variables the names of the program's environment variables
    * @throws IllegalArgumentException if a shell is needed, and would drop some of the variables
    */
   static List<String> command(String lock, List<byte[]> program, Collection<String> variables) {
@@ -53,14 +54,19 @@ final class ProgramWords {
     }
     if (!passThroughShells(variables)) {
       throw new IllegalArgumentException(
-          "this locale cannot pass the arguments together with all variables" + LocaleText.REMEDY);
+          "this locale cannot pass these arguments to the program without dropping environment"
+              + " variables"
+              + LocaleText.REMEDY);
     }
     List<String> command = new ArrayList<>(List.of("sh", "-c", EXEC, "sh"));
     all.forEach(word -> command.add(escaped(word)));
     return command;
   }
 
-  /** Tells whether every shell passes on variables of these names. Some drop those with dots. */
+  /**
+   * Tells whether every shell passes on environment variables with these names. Some shells drop
+   * variables whose names contain dots.
+   */
   static boolean passThroughShells(Collection<String> variables) {
     return variables.stream().allMatch(name -> name.matches("\\w+|BASH_FUNC_.*"));
   }

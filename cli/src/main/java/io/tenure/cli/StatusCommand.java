@@ -36,7 +36,7 @@ final class StatusCommand {
     try (Operator operator = Operator.create(arguments.backend(), arguments.namespace())) {
       Overview shown = Overview.read(operator);
       print(shown);
-      // An error means that the reader of a pipe has gone.
+      // checkError() returns true once the reader of a pipe has exited.
       while (arguments.watch() && !out.checkError()) {
         TimeUnit.MILLISECONDS.sleep(REFRESH_MILLIS);
         try {
@@ -60,7 +60,10 @@ final class StatusCommand {
     }
   }
 
-  /** A screen is redrawn. A pipe gets only the changes, or one JSON document for each new state. */
+  /**
+   * Shows a new overview. A terminal is redrawn, while a pipe gets only the changes, or one JSON
+   * document for each new state.
+   */
   private void update(Overview shown, Overview next) {
     List<String> changes = next.changesSince(shown).stream().map(StatusCommand::stamped).toList();
     if (terminal.isInteractive()) {

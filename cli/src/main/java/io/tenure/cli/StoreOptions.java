@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The options that say which store is meant, and what it asks for. */
+/** The options that select the store and give the credentials and TLS settings for it. */
 final class StoreOptions {
   static final List<String> NAMES =
       List.of(
@@ -45,7 +45,7 @@ final class StoreOptions {
     this.namespace = Optional.ofNullable(environment.get("TENURE_NAMESPACE"));
   }
 
-  /** Reads an option and its value; returns false if it is not one of these. */
+  /** Reads an option and its value. Returns false if the option is not a store option. */
   boolean take(String option, CommandLine line) {
     switch (option) {
       case "--store" -> {
@@ -72,13 +72,13 @@ final class StoreOptions {
     try {
       return Path.of(line.valueOf(option));
     } catch (InvalidPathException e) {
-      // Does not print the argument, which may be a misplaced secret.
+      // Do not print the argument, because it may be a misplaced secret.
       throw new IllegalArgumentException(
-          "this locale cannot write the file name after " + option + LocaleText.REMEDY, e);
+          "this locale cannot encode the file name after " + option + LocaleText.REMEDY, e);
     }
   }
 
-  /** The clients' namespace; if none was given, that of clients that set none. */
+  /** Returns the given namespace, or the clients' default namespace if none was given. */
   String namespace() {
     return namespace.orElse("default");
   }
@@ -111,7 +111,7 @@ final class StoreOptions {
 
   private Access access(StoreProvider provider) {
     if (certificate.isPresent() != key.isPresent()) {
-      throw new IllegalArgumentException("--certificate and --key need each other");
+      throw new IllegalArgumentException("--certificate and --key must be given together");
     }
     if (!tls && (trust.isPresent() || key.isPresent())) {
       throw new IllegalArgumentException("--trust, --certificate and --key need --tls");

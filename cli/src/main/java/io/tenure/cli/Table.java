@@ -14,7 +14,10 @@ final class Table {
   private static final String GAP = "  ";
   private static final String CUT = "..";
 
-  /** The scripts from here on are mostly two columns wide, and so are emoji. */
+  /**
+   * Characters from this code point on are mostly two columns wide, including CJK scripts and
+   * emoji.
+   */
   private static final int FIRST_WIDE = 0x2E80;
 
   private final List<String> header;
@@ -30,7 +33,7 @@ final class Table {
     rows.add(new Row(isTrouble, Stream.of(cells).map(Printable::escape).toList()));
   }
 
-  /** Returns no line if there is no row. */
+  /** Returns the header and the rows, or an empty list if there are no rows. */
   List<String> lines(Terminal terminal) {
     if (rows.isEmpty()) {
       return List.of();
@@ -44,7 +47,10 @@ final class Table {
     return lines;
   }
 
-  /** Only the first two columns, which have names, are shortened below the length of a sentence. */
+  /**
+   * Returns column widths that fit the line. The first two columns contain names and shrink first,
+   * so that the sentences in the other columns stay readable.
+   */
   private int[] widths() {
     int[] widths = header.stream().mapToInt(Table::width).toArray();
     for (Row row : rows) {

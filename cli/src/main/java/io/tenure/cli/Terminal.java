@@ -4,7 +4,7 @@ import java.io.Console;
 import java.util.Map;
 
 /**
- * What the output can show.
+ * The capabilities of the terminal that the output goes to.
  *
  * @param isInteractive whether a person sees it on a screen that can be redrawn
  */
@@ -19,7 +19,10 @@ record Terminal(boolean isInteractive, boolean hasColour) {
         isInteractive, isInteractive && environment.getOrDefault("NO_COLOR", "").isEmpty());
   }
 
-  /** JDK 22 to 24 have a console also when the output is redirected. */
+  /**
+   * Tells whether the output goes to a terminal. JDK 22 to 24 return a console even when the output
+   * is redirected, so this method calls {@code Console.isTerminal} where it exists.
+   */
   @SuppressWarnings("SystemConsoleNull")
   private static boolean isAttached() {
     Console console = System.console();

@@ -1,6 +1,6 @@
 /**
- * The operator's command, and the parsing of stores' URIs. {@link io.tenure.cli.TenureCommand} is
- * the main class. This is not a library API.
+ * The {@code tenure} CLI for operators. {@link io.tenure.cli.TenureCommand} is the main class. This
+ * package is not a library API.
  */
 @NullMarked
 package io.tenure.cli;

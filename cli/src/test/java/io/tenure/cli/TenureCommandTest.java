@@ -59,15 +59,15 @@ class TenureCommandTest {
           generation raise COMPLETE --down                  | no option '--down'
           generation show --store memory://x --namespace n  | or etcd://
           generation show --store etcd://h:x --namespace n  | --store 'etcd://h:x': the servers must be
-          generation show COMPLETE --json=yes               | the option --json has no value
-          revoke --force=x COMPLETE --token 1               | the option --force has no value
+          generation show COMPLETE --json=yes               | the option --json takes no value
+          revoke --force=x COMPLETE --token 1               | the option --force takes no value
           generation show --store etcd://me:secret@h:1 --namespace n | must not contain credentials
           generation show --store etcd://h:1 --namespace a//b | a namespace's segment
           generation show COMPLETE --user root              | needs a password
           generation show COMPLETE --password-file x        | needs --user
           generation show COMPLETE --user root --password-file /nowhere/at/all | cannot read
           generation show COMPLETE --trust ca.pem           | need --tls
-          generation show COMPLETE --tls --key key.pem      | need each other
+          generation show COMPLETE --tls --key key.pem      | must be given together
           generation show COMPLETE --tls --trust /nowhere/at/all | /nowhere/at/all
           generation show --store consul://h:1 --namespace n --tls --trust /nowhere/at/all | /nowhere
           generation show --store zookeeper://h:1 --namespace n --tls --certificate a --key b | there is no file b
