@@ -182,6 +182,7 @@ public interface SingletonTask extends AutoCloseable {
    * SingletonTask task = SingletonTask.startShards(latch, 16, (lease, shard) -> {
    *   while (lease.isHeld()) {
    *     sendNextBatch(shard, lease.token());
+   *     Thread.sleep(100);   // Throws InterruptedException when the shard moves.
    *   }
    * });
    * }</pre>
