@@ -16,16 +16,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Keeps a client within its five connections while the server makes its transactions wait.
+ * Keeps a client within its five connections while the server makes its transactions wait. In this
+ * class, a <i>backend</i> is the PostgreSQL server process behind a connection.
  *
- * <p>A backend that waits for a synchronous standby or a lock does not notice that its client has
- * given up and closed the socket. Such a backend therefore still counts, until a check shows that
- * it no longer waits. Requests and renewals have four connections together. The fifth connection is
- * for the check, and takes the place of a backend that the check has cleared. So recovery from a
- * partition or a failover costs at most one more round trip. Thread-safe.
+ * <p>A backend that waits for a synchronous standby or for a lock does not notice that its client
+ * has given up and closed the socket. Such a backend therefore still counts toward the limit, until
+ * a check shows that it no longer waits. Requests and renewals share four connections. The fifth
+ * connection runs the check, and then replaces a backend that the check has found finished.
+ * Recovery from a partition or a failover therefore costs at most one extra round trip. This class
+ * is thread-safe.
  */
 final class AbandonedBackends {
-  /** Limits the rate of connections while the server is stalled. */
+  /**
+   * The minimum time between checks, which limits the rate of new connections while the server is
+   * stalled.
+   */
   private static final long RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private static final Sql STILL_WAITING =
@@ -52,7 +57,7 @@ final class AbandonedBackends {
     return new Quota(connections);
   }
 
-  /** The connections of one group of threads. Other groups cannot use them up. */
+  /** The connection allowance of one group of threads, which other groups cannot use up. */
   final class Quota {
     private final Semaphore free;
 
@@ -80,7 +85,10 @@ final class AbandonedBackends {
       }
     }
 
-    /** Returns the connection of the check, or empty if another thread's check has made room. */
+    /**
+     * Checks the abandoned backends and reserves a freed slot. Returns the connection that ran the
+     * check, or empty if another thread's check has already freed a slot.
+     */
     private Optional<OpenConnection> checkAndReserve(Opener opener) throws SQLException {
       fifthConnection.lock();
       try {
@@ -116,7 +124,7 @@ final class AbandonedBackends {
       free.release();
     }
 
-    /** The connection was lost during a request, so its backend may still be there. */
+    /** Records a connection that was lost during a request, whose backend may still be running. */
     void abandoned(OpenConnection connection) {
       abandoned.put(connection.db().tag(), this);
     }

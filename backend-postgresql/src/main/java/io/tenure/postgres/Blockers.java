@@ -19,25 +19,31 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Terminates backends that keep the rows of a dead session locked while they wait for its client.
+ * Terminates PostgreSQL backends (server processes) that keep the rows of a dead session locked
+ * while they wait for their client.
  *
- * <p>No timeout of the server covers a client that freezes in a batch or a large read after {@code
+ * <p>No server timeout covers a client that freezes during a batch or a large read after {@code
  * require}. A backend is terminated only after it has waited for its client, within the same
- * statement, for the session's whole TTL. A backend that works or waits for a standby is left
- * alone, and is named in the client's health. One thread at a time calls {@link #terminate}.
+ * statement, for the session's whole TTL. A backend that is working or waiting for a standby is
+ * left alone, and is reported in the client's health. Only one thread at a time calls {@link
+ * #terminate}.
  */
 final class Blockers {
   private static final ClientLog log = ClientLog.of(PostgresBackend.class);
   private static final String NO_PERMISSION = "42501";
 
-  /** SQL: changes with each transaction and each statement. NULL if the role may not see it. */
+  /**
+   * An SQL expression whose value changes with each transaction and each statement of a backend. It
+   * is NULL if the role may not see that backend's activity.
+   */
   private static final String PROGRESS =
       "extract(epoch FROM a.xact_start) || ' ' || extract(epoch FROM a.state_change)";
 
   /**
-   * Row locks are not listed in {@code pg_locks}. So each transaction of a session, and each call
-   * of {@code require}, takes an advisory lock on the session's id. The first version does not, and
-   * its transactions are found through the rows, which name their only locker.
+   * Finds the backends that lock a session's rows. Row locks are not listed in {@code pg_locks}, so
+   * each transaction of a session, and each call of {@code require}, takes an advisory lock on the
+   * session's id. Clients of Tenure's first version do not take that lock. Their transactions are
+   * found through the {@code xmax} of the rows, which identifies the locker if there is only one.
    */
   private static final Sql FIND =
       Sql.transaction(
@@ -60,10 +66,13 @@ final class Blockers {
 
   private final Warnings warnings;
 
-  /** By the id of the dead session. */
+  /** The state of each blocked dead session, by session id. */
   private final Map<Long, Blocked> blocked = new ConcurrentHashMap<>();
 
-  /** A backend that makes no progress is judged like a session that is not renewed. */
+  /**
+   * Tracks the blocking backends with the expiry rule for sessions: a backend that makes no
+   * progress for a TTL counts as dead.
+   */
   private record Blocked(long sinceNanos, ExpiryRule<Long> backends) {}
 
   Blockers(Warnings warnings) {
@@ -71,10 +80,11 @@ final class Blockers {
   }
 
   /**
-   * Looks at the backends that block a dead session, and terminates those that are due.
+   * Checks the backends that block a dead session, and terminates a backend that has stalled for
+   * the whole TTL.
    *
-   * @return when the next backend can be due, if any backend waits for its client. Zero means that
-   *     a backend was terminated
+   * @return the time until the next backend may be terminated, or empty if no backend waits for its
+   *     client. Zero means that a backend was terminated
    */
   Optional<Duration> terminate(Db db, SessionRow dead) throws SQLException {
     Blocked state =
@@ -139,7 +149,7 @@ final class Blockers {
         .formatted(culprits, dead.id());
   }
 
-  /** Forgets the sessions that are no longer dead and blocked. */
+  /** Forgets all sessions except the given dead sessions, and clears their warnings. */
   void retainAll(Set<Long> dead) {
     for (Long session : List.copyOf(blocked.keySet())) {
       if (!dead.contains(session)) {

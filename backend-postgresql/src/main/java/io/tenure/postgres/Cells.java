@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 
-/** Versioned cells, a row each. */
+/** Reads and writes versioned cells. Each cell is one row. */
 final class Cells {
   static final int MAX_WRITES = 128;
 
@@ -22,8 +22,9 @@ final class Cells {
       Sql.transaction("SELECT value, version, session FROM tenure_cell WHERE key = :key");
 
   /**
-   * A cell that does not exist has no row to lock. The guard and the session stay until the commit,
-   * so the server must end the transaction if this client is frozen before that.
+   * Begins a write. It takes advisory locks on the keys, because a cell that does not exist has no
+   * row to lock. The rows of the guard and the session stay locked until the commit, so the
+   * statement sets a timeout that ends the transaction if this client freezes.
    */
   private static final Sql FIND =
       Sql.begin(
@@ -58,7 +59,8 @@ final class Cells {
   /**
    * Reads a cell.
    *
-   * @param owner is told which session the cell is bound to, if any
+   * @param owner receives the id of the session that the cell is bound to, if there is such a
+   *     session
    */
   static Optional<Versioned> read(Db db, String key, LongConsumer owner) throws SQLException {
     Optional<Row> found = READ.last(db, Map.of("key", key)).stream().findFirst();
@@ -67,10 +69,11 @@ final class Cells {
   }
 
   /**
-   * Writes cells, all or none.
+   * Writes cells atomically.
    *
-   * @param session the session that writes; its id is 0 if there is none
-   * @throws History.Changed if the server is in another history, whose versions may be too small
+   * @param session the session that writes, or a key with the id 0 for a write without a session
+   * @throws History.Changed if the server is in another history, in which new versions may be too
+   *     small
    */
   static WriteOutcome write(
       Db db, Sessions.Key session, Optional<Entry> guard, List<Mutation> writes)

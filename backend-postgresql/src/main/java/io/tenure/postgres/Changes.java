@@ -17,13 +17,17 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The enqueues and removals of one session. Enqueues that wait together share a transaction, and so
- * do removals: the server needs as long for a transaction as for ten more changes inside it.
+ * Groups the enqueues and removals of one session. Enqueues that wait at the same time share a
+ * transaction, and so do removals, because a transaction costs the server as much as ten more
+ * changes inside it.
  */
 final class Changes {
   private static final int MAX_GROUP_SIZE = 32;
 
-  /** Enough for callers that are ready to wake up and come back. */
+  /**
+   * How long a group waits for more changes. That is enough for the callers of the previous group
+   * to wake up and send their next change.
+   */
   private static final Duration LINGER = Duration.ofNanos(250_000);
 
   private static final Result NOTHING = new Result(Map.of(), Set.of());
@@ -34,7 +38,10 @@ final class Changes {
   /** Either an enqueue or a removal. */
   private record Change(QueueName queue, Optional<EntrySpec> added, Optional<Entry> removed) {}
 
-  /** What a transaction has done, by the paths of the queues. Each queue has one change. */
+  /**
+   * What a transaction has added and removed, by queue path. A group has at most one change for
+   * each queue.
+   */
   private record Result(Map<String, Added> added, Set<String> removed) {}
 
   Changes(PostgresSession session, Enqueuing enqueuing) {
@@ -49,14 +56,20 @@ final class Changes {
                     (db, key, answer) -> nCopies(group.size(), attempt(db, key, answer, group))));
   }
 
-  /** Returns empty if this request has not added the entry. The caller then tries it alone. */
+  /**
+   * Enqueues as part of a group. If the result is empty, the group has not added the entry, and the
+   * caller retries it in its own transaction.
+   */
   CompletableFuture<Optional<Added>> add(QueueName queue, EntrySpec spec) {
     return groups
         .send(queue, new Change(queue, Optional.of(spec), Optional.empty()))
         .thenApply(result -> Optional.ofNullable(result.added.get(queue.path())));
   }
 
-  /** Returns false if this request has not removed the entry. The caller then tries it alone. */
+  /**
+   * Removes as part of a group. If the result is false, the group has not removed the entry, and
+   * the caller retries it in its own transaction.
+   */
   CompletableFuture<Boolean> remove(Entry entry) {
     return groups
         .send(entry.queue(), new Change(entry.queue(), Optional.empty(), Optional.of(entry)))
@@ -64,7 +77,8 @@ final class Changes {
   }
 
   /**
-   * A group gives up soon on a locked queue, because the changes of other queues wait behind it.
+   * Sends a group with a short lock timeout, so that one locked queue does not delay the changes of
+   * other queues.
    */
   private Result attempt(Db db, Sessions.Key key, RecentWrites.Answer answer, List<Change> group)
       throws SQLException {

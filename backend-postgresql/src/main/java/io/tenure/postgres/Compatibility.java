@@ -12,8 +12,11 @@ import org.postgresql.jdbc.PreferQueryMode;
 
 /** Refuses servers and driver settings with which Tenure's locks would not work. */
 final class Compatibility {
-  /** These databases speak the protocol, but their locks, snapshots and sequences differ. */
-  private static final Map<String, String> OTHERS =
+  /**
+   * Databases that speak PostgreSQL's protocol but have different locks, snapshots and sequences.
+   * Each key is a text by which the result of {@code version()} identifies the database.
+   */
+  private static final Map<String, String> INCOMPATIBLE_DATABASES =
       Map.of("CockroachDB", "CockroachDB", "-YB-", "YugabyteDB");
 
   private Compatibility() {}
@@ -27,7 +30,7 @@ final class Compatibility {
   }
 
   static void checkServer(String version) {
-    OTHERS.forEach(
+    INCOMPATIBLE_DATABASES.forEach(
         (mark, name) -> {
           if (version.contains(mark)) {
             throw new StoreException(

@@ -3,7 +3,7 @@ package io.tenure.postgres;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
-/** The connection of one worker thread, if it has one at the moment. Only that thread uses it. */
+/** Holds the current connection of one worker thread, if any. Only that thread uses the slot. */
 final class ConnectionSlot {
   private final AbandonedBackends.Quota quota;
   private final AbandonedBackends.Opener opener;
@@ -32,7 +32,7 @@ final class ConnectionSlot {
     }
   }
 
-  /** Cleans up after a request that has failed. */
+  /** Rolls back after a failed request, and abandons the connection if it is lost. */
   void rollBack() {
     OpenConnection used = connection;
     if (used != null && !used.rollBack()) {

@@ -4,15 +4,18 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 
-/** Where connections come from. */
+/** A source of connections. */
 interface Connector {
   /**
-   * Opens a connection, or borrows one.
+   * Opens a connection, or borrows it from a pool.
    *
-   * @param timeout how long the server may take; a pool has its own timeout
+   * @param timeout how long connecting may take. A pool uses its own timeout instead
    */
   Connection open(Duration timeout) throws SQLException;
 
-  /** Whether they belong to a pool, and are returned after each request. */
+  /**
+   * Returns whether the connections belong to the application's pool, and so are returned after
+   * each request.
+   */
   boolean isLent();
 }

@@ -17,11 +17,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The address of a database as people have it, for JDBC or for PostgreSQL's own programs.
+ * The address of a database, parsed from a JDBC URL or from a libpq connection URI.
  *
- * @param hosts one or several, with or without ports; empty if a socket factory finds the server
- * @param database its name, encoded
- * @param formerDatabase the database that earlier versions chose, if that is another database
+ * @param hosts one or more hosts, with or without ports. It is empty if a socket factory finds the
+ *     server
+ * @param database the URL-encoded name of the database
+ * @param formerDatabase the database that earlier versions of Tenure chose for this address, if it
+ *     differs
  * @param properties the settings of the driver, which may contain a password
  */
 record DatabaseAddress(
@@ -40,7 +42,7 @@ record DatabaseAddress(
   private static final List<String> SSL_MODES =
       List.of("disable", "allow", "prefer", "require", "verify-ca", "verify-full");
 
-  /** The names that PostgreSQL's own programs use, where the driver has others. */
+  /** Maps libpq's parameter names to the JDBC driver's names, where the two differ. */
   private static final Map<String, String> DRIVER_NAMES =
       Map.of(
           "application_name", "ApplicationName",
@@ -52,7 +54,7 @@ record DatabaseAddress(
           "require_auth", "requireAuth",
           "sslnegotiation", "sslNegotiation");
 
-  /** Parameters that protect a connection of libpq, and that the driver does not have. */
+  /** The security parameters of libpq that the JDBC driver does not support. */
   private static final List<String> UNSUPPORTED_PROTECTIONS =
       List.of(
           "requirepeer",
@@ -64,10 +66,10 @@ record DatabaseAddress(
           "sslcrldir");
 
   /**
-   * Reads an address.
+   * Parses an address.
    *
-   * @throws IllegalArgumentException if it has another form; the message does not repeat it, since
-   *     it may contain a password
+   * @throws IllegalArgumentException if the address is malformed. The message does not repeat the
+   *     address, because it may contain a password
    */
   static DatabaseAddress parse(String text) {
     Matcher parts = ADDRESS.matcher(text);
@@ -109,7 +111,8 @@ record DatabaseAddress(
             .filter(name -> !name.isEmpty() && !name.equals(decoded(inPath)))
             .map(name -> URLEncoder.encode(name, UTF_8))
             .orElse(inPath);
-    // Earlier versions refused an address without a host, so they have chosen no database for it.
+    // Earlier versions refused an address without a host, so such an address has no former
+    // database.
     boolean hasMoved = !database.equals(inPath) && parts.group("hosts") != null;
     return new DatabaseAddress(
         hosts, database, hasMoved ? Optional.of(inPath) : Optional.empty(), properties);
@@ -122,7 +125,7 @@ record DatabaseAddress(
             + " the end if needed");
   }
 
-  /** Takes the server from the parameters, for an address without a host. */
+  /** Takes the host and port from the parameters, for an address without a host. */
   private static String hosts(Properties properties) {
     String host = (String) properties.remove("host");
     String port = (String) properties.remove("port");
@@ -145,7 +148,10 @@ record DatabaseAddress(
     return hosts;
   }
 
-  /** The driver would fail at each attempt to connect, as if the server were down. */
+  /**
+   * Rejects invalid values early. Otherwise every attempt to connect would fail as if the server
+   * were down.
+   */
   private static void check(String hosts, Properties properties) {
     if (!SSL_MODES.contains(properties.getProperty("sslmode", "prefer").toLowerCase(Locale.ROOT))) {
       throw new IllegalArgumentException("sslmode must be one of " + SSL_MODES);
@@ -163,7 +169,7 @@ record DatabaseAddress(
     return UNSUPPORTED_PROTECTIONS.stream().filter(properties::containsKey).toList();
   }
 
-  /** Returns a sentence for each parameter that has no effect although the user relies on it. */
+  /** Returns a warning for each parameter that the user may rely on but that has no effect. */
   List<String> warnings() {
     List<String> warnings = new ArrayList<>();
     for (String parameter : ignoredProtections()) {
@@ -186,12 +192,12 @@ record DatabaseAddress(
     return warnings;
   }
 
-  /** Returns the schema of the parameter {@code schema}, which the driver does not know. */
+  /** Returns the value of {@code schema}, which is Tenure's parameter and not the driver's. */
   Optional<String> schema() {
     return Optional.ofNullable(properties.getProperty("schema")).map(Schema::checkName);
   }
 
-  /** Returns the interval of the parameter {@code pollMillis}, which the driver does not know. */
+  /** Returns the value of {@code pollMillis}, which is Tenure's parameter and not the driver's. */
   Optional<Duration> pollEvery() {
     Optional<String> millis = Optional.ofNullable(properties.getProperty("pollMillis"));
     if (millis.isPresent() && !millis.get().matches("[1-9][0-9]{1,3}|10000")) {
@@ -205,7 +211,7 @@ record DatabaseAddress(
     if (text.matches(".*%(?!\\p{XDigit}{2}).*")) {
       throw new IllegalArgumentException("a percent sign in an address must be written as %25");
     }
-    // A plus sign is one here, unlike in forms and in the parameters of JDBC.
+    // In a URI a plus sign is a literal plus, whereas in forms and JDBC parameters it is a space.
     return URLDecoder.decode(text.replace("+", "%2B"), UTF_8);
   }
 
@@ -218,7 +224,7 @@ record DatabaseAddress(
     return "jdbc:postgresql://" + hosts + "/" + encodedName;
   }
 
-  /** Without the properties, which may be secret. */
+  /** Leaves out the properties, which may contain secrets. */
   @Override
   public String toString() {
     return hosts + "/" + database;

@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param tag marks the connection's transactions for {@link AbandonedBackends}
  * @param lockTimeout how long a statement may wait for a lock
- * @param schema qualifies the names of tables; empty until it is known
+ * @param schema the schema that qualifies the table names, or empty until it is known
  * @param session the session on whose behalf the request runs, or 0
  */
 record Db(
@@ -29,7 +29,10 @@ record Db(
     return new Db(connection, tag, lockTimeout, schema, other);
   }
 
-  /** Shortens the wait for locks to a tenth, for requests that other requests wait behind. */
+  /**
+   * Returns a copy with a tenth of the lock timeout, for requests that would hold up other
+   * requests.
+   */
   Db impatient() {
     return new Db(connection, tag, lockTimeout.dividedBy(10), schema, session);
   }

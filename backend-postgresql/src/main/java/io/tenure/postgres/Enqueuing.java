@@ -30,8 +30,9 @@ final class Enqueuing {
         each(:payloads) payload) n""";
 
   /**
-   * The rows of the queues, and whether their sessions seem to be dead. Here and below, OFFSET
-   * keeps the planner from a join, which would read what is below the floors.
+   * Selects the rows of the queues, and whether each row's session seems to be dead. Here and
+   * below, OFFSET 0 keeps the planner from using a join, which would also scan the index below the
+   * {@linkplain #floors floors}.
    */
   private static final String PRESENT =
       """
@@ -42,7 +43,7 @@ final class Enqueuing {
         ORDER BY revision OFFSET 0) e"""
           .formatted(FLOORS, ExpiryQueries.isLate(1));
 
-  /** Whether no other request has added the entry, or has withdrawn it. */
+  /** An SQL condition: no other request has added or withdrawn the entry. */
   private static final String IS_NEW =
       """
       NOT EXISTS (SELECT FROM tenure_entry
@@ -51,17 +52,18 @@ final class Enqueuing {
         WHERE session = :session AND queue = n.queue AND id = n.id OFFSET 0)""";
 
   /**
-   * Independent entries, each with a revision of its own. The queues are read before, when most of
-   * them are empty. So there must not be two entries for one queue.
+   * Adds independent entries, each with its own revision. The queues are read before the insert,
+   * when most of them are empty. That result cannot contain the new entries, so a call must not add
+   * two entries to one queue.
    */
   private static final Sql EACH =
       Sql.locked(Entries.LOCK, PRESENT, insert("nextval('tenure_revision')", "1", IS_NEW));
 
   /**
-   * A set of entries, after the removal of what is left of an earlier attempt. The session's state
-   * comes last: if it is live then, it was so for all statements.
+   * Adds a set of entries atomically, after removing any partial set from an earlier attempt. The
+   * session's state is read last: if the session is live then, it was live for all statements.
    *
-   * <p>A retry may find entries that the primary has committed and a synchronous standby still
+   * <p>A retry may find entries that the primary has committed but that a synchronous standby still
    * lacks. A commit waits for the standby only if its transaction has written to the WAL. Locking
    * the session's row is such a write, so the answer always waits until the standby has the
    * entries.
@@ -84,8 +86,10 @@ final class Enqueuing {
           Sessions.STATE + " FOR KEY SHARE");
 
   /**
-   * The lock first, so that a request that is applied later finds the withdrawal. It is deleted
-   * with the session. The sum keeps the planner from the index of sessions, which has no floor.
+   * Withdraws an entry. The queue's lock is taken first, so that an enqueue that is applied later
+   * sees the withdrawal. The withdrawal's row is deleted with the session. Writing {@code session +
+   * 0} keeps the planner from using the index on sessions, which cannot skip the rows below the
+   * floor.
    */
   private static final Sql WITHDRAW =
       Sql.locked(
@@ -104,9 +108,10 @@ final class Enqueuing {
   private static final int MAX_FLOORS = 1_000;
 
   /**
-   * The revision of the first entry that was seen in a queue. New ones only join at the end, so
-   * there is nothing below it, but the remains of deleted rows, which would cost time until they
-   * are vacuumed. A floor is valid only for its session, which ends if the server loses writes.
+   * The <i>floor</i> of each queue: the revision of the first entry that this session last saw in
+   * it. New entries join only at the end, so below the floor there are only deleted rows, which
+   * would slow down scans until they are vacuumed. A floor is valid only for this session, which
+   * ends if the server loses writes.
    */
   private final Map<QueueName, Long> floors = new ConcurrentHashMap<>();
 
@@ -114,7 +119,10 @@ final class Enqueuing {
     return floors.getOrDefault(queue, 0L);
   }
 
-  /** Returns the queue and the revision of each new entry. Adds none unless the session is live. */
+  /**
+   * Builds an INSERT that returns the queue and the revision of each new entry. It adds nothing
+   * unless the session is live.
+   */
   private static String insert(String revision, String together, String condition) {
     return """
         INSERT INTO tenure_entry (queue, revision, id, kind, session, together, payload)
@@ -134,9 +142,10 @@ final class Enqueuing {
   }
 
   /**
-   * The answers to an enqueue, and the other sessions in its queues that seem to be dead.
+   * The result of an enqueue.
    *
-   * @param enqueued for each queue
+   * @param enqueued the result for each queue
+   * @param late the other sessions in these queues that seem to be dead
    */
   record Added(List<Enqueued> enqueued, Set<Long> late) {
     Added recordIn(RecentWrites.Answer answer) {
@@ -144,7 +153,11 @@ final class Enqueuing {
       return this;
     }
 
-    /** A repeated enqueue finds an older entry, which does not imply later departures. */
+    /**
+     * Also records how many entries are ahead. A retried enqueue may find an entry that was created
+     * earlier, and that entry's existence does not prove that the entries ahead of it have left
+     * since.
+     */
     Added recordWithQueuesIn(RecentWrites.Answer answer) {
       enqueued.forEach(one -> answer.hasAtMostAhead(one.self(), one.ahead().size()));
       return recordIn(answer);
@@ -154,8 +167,8 @@ final class Enqueuing {
   /**
    * Adds entries that do not depend on each other.
    *
-   * @return those that this request has added, by the paths of their queues. For the others, {@link
-   *     #all} finds out why not
+   * @return the entries that this request has added, by queue path. For any other entry, {@link
+   *     #all} finds out why it was not added
    */
   Map<String, Added> each(Db db, Sessions.Key session, Map<QueueName, EntrySpec> specs)
       throws SQLException {
@@ -178,9 +191,10 @@ final class Enqueuing {
   }
 
   /**
-   * Adds all entries or none, or finds them.
+   * Adds all entries or none. If the entries already exist, it returns them.
    *
-   * @throws StoreException if the session has ended, or an entry must not be created
+   * @throws StoreException if the session has ended, or an entry was withdrawn or belongs to
+   *     another session
    */
   Added all(Db db, Sessions.Key session, Map<QueueName, EntrySpec> specs) throws SQLException {
     List<List<Row>> found = ALL.run(db, values(session, specs));

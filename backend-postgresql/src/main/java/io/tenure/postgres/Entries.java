@@ -18,13 +18,13 @@ import java.util.stream.Stream;
 final class Entries {
   static final QueueView NONE = new QueueView(List.of(), 0);
 
-  /** Stands for the session of an operator, who has none. */
+  /** The placeholder session for an operator's requests, which have no session. */
   static final Sessions.Key NO_SESSION = new Sessions.Key(0, "");
 
   /**
-   * Each change of a queue holds its lock until the commit. So revisions grow in the order of
-   * commits, and who enqueues sees everything that is ahead. In the order of the keys, so that two
-   * transactions never wait for each other.
+   * Locks queues. Each change of a queue holds the queue's lock until the commit, so revisions grow
+   * in commit order, and an enqueue sees all entries ahead of it. The locks are taken in key order,
+   * so that two transactions cannot deadlock.
    */
   static final String LOCK =
       """
@@ -32,9 +32,10 @@ final class Entries {
         SELECT hashtextextended(each(:queues), 74656) AS key ORDER BY key) keys""";
 
   /**
-   * For a deleted row named "gone". Under the queue's lock, either this finds the waiter, or the
-   * waiter finds the row gone. Commits that notify wait for each other in the whole server, so
-   * there is none without a waiter.
+   * Notifies the waiters behind a deleted row, which the statement must name "gone". Because of the
+   * queue's lock, either this query finds the waiter, or the waiter finds that the row is gone.
+   * Commits that notify are serialized across the whole server, so no notification is sent if there
+   * is no waiter.
    */
   static final String NOTIFY_WAITER =
       """
@@ -57,8 +58,9 @@ final class Entries {
             AND strpos(substr(queue, length(:directory) + 2), '/') = 0""");
 
   /**
-   * It skips a row that a user's transaction keeps. It removes nothing in another history, because
-   * that server may not be the one that renews the session.
+   * Deletes entries, but skips a row that a user's transaction has locked. It deletes nothing in
+   * another {@linkplain History history}, because that server may not be the server that renews the
+   * session.
    */
   private static final String DELETE =
       """
@@ -92,7 +94,7 @@ final class Entries {
   enum Removal {
     REMOVED,
     WAS_GONE,
-    /** A user's transaction requires the lease. */
+    /** The row remains, because a user's transaction has locked it with {@code require}. */
     KEPT
   }
 
@@ -104,7 +106,10 @@ final class Entries {
     return new QueueView(entries(READ.last(db, values)), 0);
   }
 
-  /** Reads for a waiter, whose floor and whose grant are valid only while its session is live. */
+  /**
+   * Reads a queue for a waiter and checks the waiter's session, because both the floor and a grant
+   * are valid only while that session is live.
+   */
   static QueueView readAgain(Db db, Sessions.Key session, QueueName queue, long floor)
       throws SQLException {
     Map<String, ?> values = Map.of("queue", queue.path(), "floor", floor, "payloads", false);
@@ -118,7 +123,7 @@ final class Entries {
     return view.entries().stream().map(entry -> Long.valueOf(entry.locator())).collect(toSet());
   }
 
-  /** Leaves out what other programs have written. */
+  /** Converts rows to entries, and skips rows that other programs have written. */
   static List<Entry> entries(List<Row> rows) {
     return rows.stream()
         .filter(row -> EntrySpec.isId(row.text(2)) && EntrySpec.isKind(row.text(3)))

@@ -7,7 +7,7 @@ import io.tenure.spi.EntrySpec;
 import io.tenure.spi.StoreException;
 import java.util.Set;
 
-/** A watch on one entry. Its state changes on the thread of {@link Watches} only. */
+/** A watch on one entry. Only the thread of {@link Watches} changes its state. */
 final class EntryWatch implements Subscription {
   final PostgresSession session;
   final Entry entry;
@@ -31,14 +31,16 @@ final class EntryWatch implements Subscription {
   }
 
   /** Returns the text of the notification that announces the entry's departure or change. */
-  String news() {
+  String notificationText() {
     return entry.revision() + " " + entry.queue().path();
   }
 
   /**
-   * Takes the session's state, whether the entry exists, and its payload if it is the client's own.
+   * Processes a row with three columns: the session's state, whether the entry exists, and the
+   * payload if the entry is this client's own.
    *
-   * @return false if the row is from another history than the session's, and so says nothing
+   * @return false if the row comes from a different history than the session's, and so must be
+   *     ignored
    */
   boolean seen(Row row) {
     if (!row.has(0)) {
@@ -46,7 +48,8 @@ final class EntryWatch implements Subscription {
     } else if (!row.flag(0)) {
       return false;
     } else if (!row.flag(1)) {
-      // No proof can have begun since the read, because proofs run on this thread too.
+      // Recording the fact after the read is safe. No proof can have begun in between, because
+      // proofs run on this thread too.
       session.recent().expectAnswer().isGone(entry);
       end(listener::deleted);
     } else if (own && !revoked && EntrySpec.isRevoked(row.bytes(2))) {

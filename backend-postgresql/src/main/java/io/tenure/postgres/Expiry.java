@@ -23,49 +23,64 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Ends the sessions of dead clients, because PostgreSQL expires nothing. {@link ExpiryRule} decides
- * which sessions are dead.
+ * Ends the sessions of dead clients, because PostgreSQL expires nothing itself. {@link ExpiryRule}
+ * decides which sessions are dead. A session is <i>late</i> if, by the server's clock, it has not
+ * been renewed for its TTL.
  *
- * <p>A client observes the sessions that it waits for, and those whose entries or cells it has
- * read. Only an occasional sweep reads all sessions. The rows arrive with the regular look of
- * {@link Watches}, so observing costs no further round trip. Thread-safe.
+ * <p>A client observes the sessions that it waits for, and the sessions whose entries or cells it
+ * has read. Only an occasional sweep reads all sessions. The rows arrive with the regular poll of
+ * {@link Watches}, so observing costs no extra round trip. This class is thread-safe.
  */
 final class Expiry {
   private static final ClientLog log = ClientLog.of(Expiry.class);
 
-  /** The failover bound allows 3 seconds beyond the TTL, and this interval takes half of them. */
-  static final Duration LOOK_EVERY = Duration.ofMillis(1_500);
+  /**
+   * The interval between polls. The failover bound allows 3 seconds beyond the TTL, and this
+   * interval uses half of that.
+   */
+  static final Duration POLL_INTERVAL = Duration.ofMillis(1_500);
 
-  /** The interval while an enqueue waits for the end of a session. */
-  private static final Duration LOOK_SOON = Duration.ofMillis(200);
+  /** The interval between polls while an enqueue waits for the end of a session. */
+  private static final Duration FAST_POLL_INTERVAL = Duration.ofMillis(200);
 
   private final Requests requests;
   private final Tables tables;
   private final Blockers blockers;
   private final ExpiryRule<Long> rule = new ExpiryRule<>(Ticker.system());
 
-  /** Sessions that nobody waits for. They stay here only while they seem to be late. */
+  /**
+   * The sessions that are observed although no watch waits for them. A session stays in this set
+   * only while it seems to be late.
+   */
   private final Set<Long> followed = ConcurrentHashMap.newKeySet();
 
-  /** The queues in which each late session was found, until it is renewed or has ended. */
+  /**
+   * For each late session, the queues in which it was found. The mapping is removed when the
+   * session is renewed or has ended.
+   */
   private final Map<Long, Set<QueueName>> blocking = new ConcurrentHashMap<>();
 
-  /** The enqueues that wait, and the sessions that they wait for. */
+  /** The waiting enqueues, each with the late sessions that it waits for. */
   private final Map<CompletableFuture<Boolean>, Set<Long>> enqueues = new ConcurrentHashMap<>();
 
-  /** Dead sessions with an attempt that is queued or running. */
+  /** The dead sessions for which an attempt to end them is queued or running. */
   private final Set<Long> ending = ConcurrentHashMap.newKeySet();
 
   private final AtomicBoolean sweep = new AtomicBoolean();
-  private final AtomicLong dueNanos = new AtomicLong(System.nanoTime() + LOOK_EVERY.toNanos());
+  private final AtomicLong dueNanos = new AtomicLong(System.nanoTime() + POLL_INTERVAL.toNanos());
   private volatile Map<Long, SessionRow> latest = Map.of();
 
-  /** Completes after the last queued attempt. Only the keeper's thread uses it. */
+  /**
+   * Completes after the last queued attempt. Only the thread of the {@linkplain Store keeper} uses
+   * this field.
+   */
   private CompletableFuture<Boolean> attempts = completedFuture(true);
 
-  /** What one look asks for, besides the sessions ahead of this client's entries. */
-  record Question(Set<Long> followed, boolean sweep) {
-    static final Question NONE = new Question(Set.of(), false);
+  /**
+   * The sessions that one poll reads in addition to the sessions ahead of this client's entries.
+   */
+  record PollRequest(Set<Long> followed, boolean sweep) {
+    static final PollRequest NONE = new PollRequest(Set.of(), false);
   }
 
   Expiry(Requests requests, Tables tables, Warnings warnings) {
@@ -74,18 +89,18 @@ final class Expiry {
     this.blockers = new Blockers(warnings);
   }
 
-  /** Includes sessions in the next look. */
+  /** Includes the given sessions in the next poll. */
   void follow(Set<Long> sessions) {
     followed.addAll(sessions);
   }
 
-  /** Includes all sessions that seem to be late in the next look. */
+  /** Includes all sessions that seem to be late in the next poll. */
   void sweep() {
     sweep.set(true);
   }
 
-  /** Tells whether there is a reason to look although nothing is watched. */
-  boolean hasQuestion() {
+  /** Returns whether a poll is needed even if nothing is watched. */
+  boolean needsPoll() {
     return sweep.get() || !followed.isEmpty();
   }
 
@@ -93,19 +108,21 @@ final class Expiry {
     return nowNanos - dueNanos.get() >= 0;
   }
 
-  private void lookWithin(Duration time) {
+  private void pollWithin(Duration time) {
     long atNanos = System.nanoTime() + time.toNanos();
     dueNanos.updateAndGet(due -> due - atNanos < 0 ? due : atNanos);
   }
 
-  /** Begins a look, whose rows go to {@link #seen}. */
-  Question ask(long nowNanos) {
-    dueNanos.set(nowNanos + LOOK_EVERY.toNanos());
-    return new Question(Set.copyOf(followed), sweep.getAndSet(false));
+  /**
+   * Begins a poll and schedules the next. The caller passes the resulting rows to {@link #seen}.
+   */
+  PollRequest beginPoll(long nowNanos) {
+    dueNanos.set(nowNanos + POLL_INTERVAL.toNanos());
+    return new PollRequest(Set.copyOf(followed), sweep.getAndSet(false));
   }
 
-  /** Takes the rows of a look. Runs on the keeper's thread. */
-  void seen(Question question, List<SessionRow> rows) {
+  /** Processes the rows of a poll. It runs on the keeper's thread. */
+  void seen(PollRequest question, List<SessionRow> rows) {
     Map<Long, SessionRow> present = rows.stream().collect(toMap(SessionRow::id, row -> row));
     latest = present;
     followed.removeAll(question.followed());
@@ -116,7 +133,7 @@ final class Expiry {
         dead.add(row.id());
         expireInTurn(row);
       } else {
-        rule.remaining(row.id()).ifPresent(this::lookWithin);
+        rule.remaining(row.id()).ifPresent(this::pollWithin);
       }
       if (row.isSuspect() || dead.contains(row.id())) {
         followed.add(row.id());
@@ -133,12 +150,15 @@ final class Expiry {
             enqueue.complete(true);
           } else {
             followed.addAll(late);
-            lookWithin(LOOK_SOON);
+            pollWithin(FAST_POLL_INTERVAL);
           }
         });
   }
 
-  /** Sessions are ended one at a time, so that they cannot occupy all of the client's threads. */
+  /**
+   * Queues an attempt to end a session. The attempts run one at a time, so that they cannot occupy
+   * all of the client's threads.
+   */
   private void expireInTurn(SessionRow dead) {
     if (ending.add(dead.id())) {
       attempts =
@@ -161,33 +181,33 @@ final class Expiry {
         inSchema -> {
           boolean gone = ExpiryQueries.expire(inSchema, dead);
           if (!gone) {
-            blockers.terminate(inSchema, dead).ifPresent(this::lookWithin);
+            blockers.terminate(inSchema, dead).ifPresent(this::pollWithin);
           }
           return gone;
         });
   }
 
   /**
-   * Waits until sessions that seem to be dead have ended or are renewed. A single attempt to
-   * acquire their lock would otherwise end at once, and if there were only such attempts, nothing
-   * would ever end the sessions.
+   * Waits until the sessions that seem to be dead have ended or are renewed. Without this wait, a
+   * single attempt to acquire their lock would fail at once, and if clients made only such
+   * attempts, nobody would ever end the sessions.
    *
-   * @return whether that has happened in time; never fails
+   * @return whether all sessions ended or were renewed in time. The future never fails
    */
-  CompletableFuture<Boolean> awaitEnd(Set<Long> late, Set<QueueName> queues, Duration patience) {
+  CompletableFuture<Boolean> awaitEnd(Set<Long> late, Set<QueueName> queues, Duration timeout) {
     for (Long session : late) {
       blocking.computeIfAbsent(session, any -> ConcurrentHashMap.newKeySet()).addAll(queues);
     }
     CompletableFuture<Boolean> settled = new CompletableFuture<>();
     enqueues.put(settled, late);
     followed.addAll(late);
-    lookWithin(Duration.ZERO);
+    pollWithin(Duration.ZERO);
     return settled
-        .completeOnTimeout(false, patience.toNanos(), TimeUnit.NANOSECONDS)
+        .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
         .whenComplete((result, error) -> enqueues.remove(settled));
   }
 
-  /** Returns how long it may take to end the late sessions of a queue, including a reserve. */
+  /** Returns how long it may take to end the late sessions of a queue, plus the given reserve. */
   Duration pending(QueueName queue, Duration reserve) {
     return latest.values().stream()
         .filter(row -> blocking.getOrDefault(row.id(), Set.of()).contains(queue))
@@ -196,12 +216,15 @@ final class Expiry {
         .orElse(Duration.ZERO);
   }
 
-  /** Notes in the tables for how long late sessions have been silent, for the next client. */
+  /**
+   * Records in the tables how long the late sessions have been silent, so that the next client can
+   * continue the count.
+   */
   CompletableFuture<Boolean> handOver(Requests keeper) {
     if (latest.values().stream().noneMatch(SessionRow::isLate)) {
       return completedFuture(false);
     }
-    // On the keeper's thread, the rows and the rule cannot be in the middle of a change.
+    // This runs on the keeper's thread, so the rows and the rule cannot change concurrently.
     return keeper.ask(
         (Requests.IdempotentWork<Boolean>)
             db -> tables.ifPresent(db.impatient(), false, this::noteSilence));

@@ -6,15 +6,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** What {@link Expiry} reads and changes in the tables. */
+/** The SQL statements of {@link Expiry}. */
 final class ExpiryQueries {
-  /** SQL: whether a session is late enough to be observed although nobody waits for it. */
+  /** An SQL condition: a session is overdue enough to be observed even if nobody waits for it. */
   private static final String IS_SUSPECT = "(ended OR " + isLate(0.3) + ")";
 
   /**
-   * SQL: the sessions to observe. These are the sessions with the given ids, those with entries in
-   * the given ranges of queues, and during a sweep all that seem to be late. The server's clock
-   * only selects sessions and never decides, so it may jump.
+   * Selects the sessions to observe: the sessions with the given ids, the sessions with entries in
+   * the given ranges of queues, and, during a sweep, all sessions that seem to be late. The
+   * server's clock only selects which sessions are observed and never decides that a session is
+   * dead, so a clock jump does no harm.
    */
   static final String OBSERVED =
       """
@@ -26,7 +27,7 @@ final class ExpiryQueries {
         || ARRAY (SELECT id FROM tenure_session WHERE :sweep AND %1$s))"""
           .formatted(IS_SUSPECT, isLate(1), History.CURRENT);
 
-  /** SQL: whether a session has not been renewed since it was read. */
+  /** An SQL condition: a session has not been renewed since it was read. */
   private static final String IS_UNCHANGED =
       "(beats = :beats AND :history = %s)".formatted(History.CURRENT);
 
@@ -38,7 +39,10 @@ final class ExpiryQueries {
           """
               + IS_UNCHANGED);
 
-  /** Rows that another transaction has locked stay until a later attempt. */
+  /**
+   * Deletes the entries and cells of an ended session. Rows that another transaction has locked
+   * remain until a later attempt.
+   */
   private static final String REMOVE_ROWS =
       """
       WITH gone AS (
@@ -57,7 +61,10 @@ final class ExpiryQueries {
       ended AND NOT EXISTS (SELECT FROM tenure_entry WHERE session = :session)
         AND NOT EXISTS (SELECT FROM tenure_cell WHERE session = :session)""";
 
-  /** After a restore, a client of the first version can have a new session with the same id. */
+  /**
+   * Closes this client's session. It checks the history's prefix, because after a restore a client
+   * of Tenure's first version can have a new session with the same id.
+   */
   private static final Sql CLOSE =
       Sql.transaction(
           """
@@ -68,8 +75,9 @@ final class ExpiryQueries {
           "DELETE FROM tenure_session WHERE id = :session AND " + IS_EMPTY);
 
   /**
-   * Marks the session first, so that it cannot be renewed any more. The row stays while a
-   * transaction of the session is open, so that {@link Blockers} can still find that transaction.
+   * Ends a dead session. It first marks the session as ended, so that the session can no longer be
+   * renewed. The row remains while a transaction of the session is open, so that {@link Blockers}
+   * can still find that transaction.
    */
   private static final Sql EXPIRE =
       Sql.transaction(
@@ -89,9 +97,9 @@ final class ExpiryQueries {
   /**
    * The row of a session.
    *
-   * @param notedSilence for how long earlier clients have seen this number of heartbeats
-   * @param isSuspect whether it has ended, or has missed a heartbeat by the server's clock
-   * @param isLate whether it has not been renewed for its TTL, by the server's clock
+   * @param notedSilence how long earlier clients have seen the heartbeat count unchanged
+   * @param isSuspect whether the session has ended, or has missed a heartbeat by the server's clock
+   * @param isLate whether the session has not been renewed for its TTL, by the server's clock
    * @param history the server's current history
    */
   record SessionRow(
@@ -116,7 +124,10 @@ final class ExpiryQueries {
           row.text(7));
     }
 
-    /** In another history, the same counter may hide later heartbeats that were lost. */
+    /**
+     * Includes the history, because after a failover an unchanged heartbeat count may hide later
+     * heartbeats that the server lost.
+     */
     ExpiryRule.Sighting sighting() {
       return new ExpiryRule.Sighting(List.of(beats, history), ttl, notedSilence);
     }
@@ -124,7 +135,10 @@ final class ExpiryQueries {
 
   private ExpiryQueries() {}
 
-  /** SQL: whether the last renewal is older than a part of the TTL, or lies in the future. */
+  /**
+   * Returns an SQL condition: the last renewal is older than the given fraction of the TTL, or lies
+   * in the future.
+   */
   static String isLate(double part) {
     return "clock_timestamp() - renewed NOT BETWEEN interval '0'"
         + " AND ttl_millis * interval '"
@@ -141,7 +155,7 @@ final class ExpiryQueries {
   /**
    * Ends the session of another client, unless it has been renewed since it was read.
    *
-   * @return false if the session is dead, but another transaction keeps some of its rows
+   * @return false if the session is dead, but another transaction has locked some of its rows
    */
   static boolean expire(Db db, SessionRow read) throws SQLException {
     Map<String, ?> values = Map.of("beats", read.beats());

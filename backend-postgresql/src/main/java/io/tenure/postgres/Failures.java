@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionException;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
 
-/** What a failed request means. */
+/** Maps SQL exceptions to the outcome of a request. */
 final class Failures {
   static final String DROPPED = "Tenure's tables have been dropped";
 
@@ -16,10 +16,13 @@ final class Failures {
   private static final String NO_SCHEMA = "3F000";
   private static final String NO_TABLE = "42P01";
 
-  /** If it is the log's disk, the server stops at once, perhaps after it has written the commit. */
+  /**
+   * The outcome is unknown. If the WAL's disk is full, the server stops at once, possibly after it
+   * has written the commit.
+   */
   private static final String DISK_FULL = "53100";
 
-  /** It ends the connection, at worst just after the commit. */
+  /** The outcome is unknown. This timeout ends the connection, possibly just after the commit. */
   private static final String TRANSACTION_TIMEOUT = "25P04";
 
   private Failures() {}
@@ -27,7 +30,7 @@ final class Failures {
   /**
    * Maps an exception.
    *
-   * @param sent whether a request was sent, and not only a connection opened
+   * @param sent true if the request was sent, and false if the failure happened while connecting
    */
   static StoreException of(SQLException e, boolean sent) {
     if (isLockTimeout(e)) {
@@ -43,8 +46,9 @@ final class Failures {
   }
 
   /**
-   * Tells whether a standby has refused a transaction that may write. The state alone stands for
-   * any unsupported feature, and the message may be translated, so the routine decides.
+   * Returns whether a standby has refused a read-write transaction. The SQL state alone stands for
+   * any unsupported feature, and the message may be translated, so the check uses the name of the
+   * server routine that raised the error.
    */
   static boolean isStandby(SQLException e) {
     if (!"0A000".equals(e.getSQLState())) {
@@ -63,7 +67,7 @@ final class Failures {
     return NO_TABLE.equals(e.getSQLState()) || NO_SCHEMA.equals(e.getSQLState());
   }
 
-  /** Returns the failure that a dependent stage has wrapped. */
+  /** Returns the cause of a {@link CompletionException}, or any other error unchanged. */
   static Throwable unwrap(Throwable error) {
     Throwable cause = error.getCause();
     return error instanceof CompletionException && cause != null ? cause : error;
@@ -77,9 +81,12 @@ final class Failures {
       return Outcome.UNKNOWN;
     }
     return switch (state.length() < 2 ? "" : state.substring(0, 2)) {
-      // Data, constraints, authentication, no database or schema, permissions or tables, and size.
+      // A retry cannot fix these classes: invalid data, a violated constraint, failed
+      // authentication, a missing database or schema, a missing permission or table, and an
+      // exceeded size limit.
       case "22", "23", "28", "3D", "3F", "42", "54" -> Outcome.REFUSED;
-      // Read only, conflicts, no resources, a lock or timeout: the server has rolled it back.
+      // The server has rolled back after these classes: a read-only server, a conflict, a lack of
+      // resources, and an unavailable lock or a timeout.
       case "0A", "25", "40", "53", "55" -> Outcome.NOT_DONE;
       default ->
           sent && !state.equals("57014") && !state.equals("57P03")

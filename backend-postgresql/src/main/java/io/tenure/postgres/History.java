@@ -6,21 +6,22 @@ import java.sql.SQLException;
 import java.util.Map;
 
 /**
- * Identifies a period in which the server cannot have lost a committed write.
+ * Identifies a <i>history</i>: a period in which the server cannot have lost a committed write.
  *
- * <p>A history consists of the server's start time, the database and the table of entries. It
- * changes with each restart, each promotion of a standby and each restore, and every role may read
- * it on every managed service. A session belongs to one history at a time, and moves to the next
- * only if it can {@linkplain RecentWrites prove} that it has lost nothing.
+ * <p>A history's identifier consists of the server's start time, the database's name and the OID of
+ * the table of entries. It changes with each restart, each promotion of a standby and each restore,
+ * and every role may read it on every managed service. A session belongs to one history at a time,
+ * and moves to the next history only if it can {@linkplain RecentWrites prove} that it has lost
+ * nothing.
  *
- * <p>The first version of this backend keeps another kind of history in {@code tenure_server}. This
- * version never updates that row, so the two versions do not end each other's sessions.
+ * <p>The first version of this backend keeps a different kind of history in {@code tenure_server}.
+ * This version never updates that row, so the two versions do not end each other's sessions.
  */
 final class History {
   /** Distinguishes this version's histories from those of the first version. */
   static final String PREFIX = "started ";
 
-  /** SQL: the current history. */
+  /** An SQL expression for the current history. */
   static final String CURRENT =
       """
       ('%s' || extract(epoch FROM pg_postmaster_start_time()) || '/' || current_database()
@@ -28,13 +29,13 @@ final class History {
           .formatted(PREFIX);
 
   /**
-   * SQL: makes sure that no revision of an earlier history is given out again.
+   * Advances the sequence, so that no revision of an earlier history is given out again.
    *
-   * <p>The sequence continues from the microseconds since 1970, which grow faster than revisions
-   * and fit into 54 bits until the year 2540. A session in the current history shows that this was
-   * already done. The row lock excludes other clients that set the sequence, including those of the
-   * first version. If the clock is behind, the gap of 1,000 covers concurrent calls of {@code
-   * nextval}.
+   * <p>The sequence continues from the number of microseconds since 1970, which grows faster than
+   * revisions do and fits into 54 bits until the year 2540. If a session already exists in the
+   * current history, the sequence has already been advanced. The row lock excludes other clients
+   * that set the sequence, including clients of the first version. If the clock is behind, the gap
+   * of 1,000 covers concurrent calls of {@code nextval}.
    */
   static final String ADVANCE =
       """
@@ -60,7 +61,10 @@ final class History {
         && one.substring(one.indexOf('/')).equals(other.substring(other.indexOf('/')));
   }
 
-  /** A request has reached a server whose history is not the one that the client knows. */
+  /**
+   * Signals that a request reached a server whose history differs from the history that the client
+   * knows.
+   */
   static final class Changed extends StoreException {
     private static final long serialVersionUID = 1L;
 

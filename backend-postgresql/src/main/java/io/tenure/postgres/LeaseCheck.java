@@ -13,21 +13,26 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Ties a user's transaction to a lease. Runs on the user's thread and connection. Thread-safe. */
+/**
+ * Ties a user's transaction to a lease. It runs on the user's thread and connection, and is
+ * thread-safe.
+ */
 final class LeaseCheck {
   /**
-   * Locks the lease's rows, one for each name. A client that takes a name over must delete its row
+   * Locks the lease's rows, one for each name. A client that takes over a name must delete its row
    * first, and so has to wait for this transaction.
    *
-   * <p>The server ends the transaction if it gets no statement for the lease's TTL, unless the user
-   * has set a shorter time. The advisory lock shows the transaction to {@link Blockers}.
+   * <p>The server ends the transaction if it receives no statement for the lease's TTL, unless the
+   * user has set a shorter timeout. The advisory lock makes the transaction visible to {@link
+   * Blockers}.
    *
-   * <p>The session must be in the current history, because after a failover the row may be that of
-   * a waiter. The session is read inside a savepoint, whose rollback releases the lock on its
-   * table. Otherwise a VACUUM FULL could wait for this transaction, and all renewals would wait
-   * behind it. The rollback would also undo the timeout, so the TTL comes from the entry.
+   * <p>The session must be in the current history, because after a failover the row may belong to a
+   * mere waiter. The session is read inside a savepoint, whose rollback releases the lock on the
+   * table of sessions. Otherwise a VACUUM FULL could wait for this transaction, and all renewals
+   * would wait behind the VACUUM. That rollback would also undo a timeout that was set inside the
+   * savepoint, so the TTL is taken from the entry instead of the session.
    */
-  private static final String KEEP =
+  private static final String LOCK_ROWS =
       """
       SELECT count(*) = max(together), pg_advisory_xact_lock_shared(max(session)),
         CASE WHEN count(*) > 0 THEN set_config('idle_in_transaction_session_timeout', least(
@@ -47,7 +52,10 @@ final class LeaseCheck {
 
   private final SchemaChoice choice;
 
-  /** Where the last lease was found, for a backend whose own clients have chosen no schema. */
+  /**
+   * The schema in which the last lease was found. It is used while the backend's own clients have
+   * not chosen a schema.
+   */
   private volatile @Nullable Schema lastFound;
 
   LeaseCheck(SchemaChoice choice) {
@@ -61,12 +69,12 @@ final class LeaseCheck {
         throw new IllegalStateException(
             "the connection commits each statement by itself, so the lease on '"
                 + lease.name()
-                + "' would be kept for no later one: call setAutoCommit(false) before");
+                + "' would not protect later statements: call setAutoCommit(false) beforehand");
       }
     }
     lease.ensureHeld(Duration.ZERO);
     Optional<Schema> expected = choice.known().or(() -> Optional.ofNullable(lastFound));
-    if (expected.isPresent() && keep(transaction, expected.get(), lease)) {
+    if (expected.isPresent() && lockRows(transaction, expected.get(), lease)) {
       return;
     }
     if (choice.known().isEmpty()) {
@@ -75,7 +83,7 @@ final class LeaseCheck {
         throw noTables(lease, null);
       }
       Optional<Schema> found = find(transaction, schemas, lease);
-      if (found.isPresent() && keep(transaction, found.get(), lease)) {
+      if (found.isPresent() && lockRows(transaction, found.get(), lease)) {
         return;
       }
     }
@@ -88,7 +96,8 @@ final class LeaseCheck {
     if (find(connection, schemas(connection), lease).isPresent()) {
       return true;
     }
-    // A lease that is still held now had its row during the search, so the row is elsewhere.
+    // If the lease is still held now, its row existed during the search, so the row must be in
+    // another database.
     lease.ensureHeld(Duration.ZERO);
     return false;
   }
@@ -116,11 +125,11 @@ final class LeaseCheck {
     return Optional.empty();
   }
 
-  /** Returns false if the schema has no live lease with this token. */
-  private static boolean keep(Connection transaction, Schema schema, Lease lease)
+  /** Locks the lease's rows, or returns false if the schema has no live lease with this token. */
+  private static boolean lockRows(Connection transaction, Schema schema, Lease lease)
       throws SQLException {
     List<List<Row>> found;
-    try (PreparedStatement statement = transaction.prepareStatement(schema.qualify(KEEP))) {
+    try (PreparedStatement statement = transaction.prepareStatement(schema.qualify(LOCK_ROWS))) {
       statement.setLong(1, lease.token().revision());
       statement.setLong(2, lease.token().revision());
       statement.execute();

@@ -13,11 +13,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One round trip that reads everything a client follows: entries, whole queues, and the sessions of
- * other clients.
+ * The result of one poll: a single round trip that reads everything a client follows, namely
+ * entries, whole queues, and the sessions of other clients.
  *
- * @param entries a row for each entry, as {@link EntryWatch#seen} takes it
- * @param queues the entries of each queue, by the position of its watch, counting from 1
+ * @param entries a row for each watched entry, in the form that {@link EntryWatch#seen} expects
+ * @param queues the entries of each watched queue, by the position of its watch, counting from 1
  */
 record Look(List<Row> entries, Map<Long, List<Row>> queues, List<SessionRow> sessions) {
   private static final String ENTRIES =
@@ -41,7 +41,7 @@ record Look(List<Row> entries, Map<Long, List<Row>> queues, List<SessionRow> ses
   private static final Sql ONLY_ENTRIES = Sql.transaction(ENTRIES);
   private static final Sql EVERYTHING = Sql.transaction(ENTRIES, QUEUES, ExpiryQueries.OBSERVED);
 
-  /** The entries of a queue whose sessions a client observes. */
+  /** The range of revisions in a queue whose sessions the client observes. */
   private record Range(long first, long last) {
     Range span(Range other) {
       return new Range(Math.min(first, other.first), Math.max(last, other.last));
@@ -51,10 +51,13 @@ record Look(List<Row> entries, Map<Long, List<Row>> queues, List<SessionRow> ses
   /**
    * Reads the tables.
    *
-   * @param question empty if the sessions of other clients are not due
+   * @param question the sessions to read, or empty if no check of other clients' sessions is due
    */
   static Look take(
-      Db db, List<EntryWatch> entries, List<QueueWatch> queues, Optional<Expiry.Question> question)
+      Db db,
+      List<EntryWatch> entries,
+      List<QueueWatch> queues,
+      Optional<Expiry.PollRequest> question)
       throws SQLException {
     Map<String, Object> values = new HashMap<>();
     values.put("queues", Entries.paths(entries.stream().map(watch -> watch.entry.queue())));
@@ -74,8 +77,9 @@ record Look(List<Row> entries, Map<Long, List<Row>> queues, List<SessionRow> ses
     values.put("ranges", Entries.paths(ranges.keySet().stream()));
     values.put("firsts", ranges.values().stream().map(Range::first).toArray(Long[]::new));
     values.put("lasts", ranges.values().stream().map(Range::last).toArray(Long[]::new));
-    values.put("followed", question.orElse(Expiry.Question.NONE).followed().toArray(Long[]::new));
-    values.put("sweep", question.orElse(Expiry.Question.NONE).sweep());
+    values.put(
+        "followed", question.orElse(Expiry.PollRequest.NONE).followed().toArray(Long[]::new));
+    values.put("sweep", question.orElse(Expiry.PollRequest.NONE).sweep());
     List<List<Row>> found = EVERYTHING.run(db, values);
     return new Look(
         found.get(0),

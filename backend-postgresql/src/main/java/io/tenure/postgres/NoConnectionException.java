@@ -6,7 +6,10 @@ import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.util.concurrent.CompletableFuture;
 
-/** A request was not sent, because the application's pool gave no connection in time. */
+/**
+ * Signals that a request was not sent, because the application's pool provided no connection in
+ * time.
+ */
 final class NoConnectionException extends StoreException {
   private static final long serialVersionUID = 1L;
 
@@ -28,8 +31,9 @@ final class NoConnectionException extends StoreException {
   }
 
   /**
-   * Turns an exhausted pool into a refusal, which ends an acquire. The acquire may be called in a
-   * transaction that has the pool's last connection, and would then wait for itself.
+   * Turns an exhausted pool into a refusal, which ends an acquire instead of retrying it. The
+   * caller may be inside a transaction that holds the pool's last connection, and would then wait
+   * for itself.
    */
   static <T> CompletableFuture<T> endingAcquire(CompletableFuture<T> request) {
     return request.exceptionallyCompose(

@@ -9,9 +9,12 @@ import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
 
-/** What the server sends without a request. An instance belongs to the thread that listens. */
+/**
+ * Receives PostgreSQL's LISTEN/NOTIFY notifications. An instance belongs to the thread that
+ * listens.
+ */
 final class Notifications {
-  /** The name tells an administrator who listens. */
+  /** The application name that shows an administrator which connection is listening. */
   private static final String LISTENER = "tenure (listens)";
 
   private static final String NAME = "ApplicationName";
@@ -19,12 +22,18 @@ final class Notifications {
   private volatile @Nullable Connection listening;
   private @Nullable String formerName;
 
-  /** Tells whether {@link #stop} is still to be called. Any thread may ask. */
+  /**
+   * Returns whether a connection is listening, so that {@link #stop} still has to be called. Any
+   * thread may call this method.
+   */
   boolean isListening() {
     return listening != null;
   }
 
-  /** Begins to listen; false if this connection does so already, and has missed nothing. */
+  /**
+   * Starts to listen. Returns false if this connection was already listening, and so has missed no
+   * notification.
+   */
   boolean listen(Connection connection) throws SQLException {
     if (listening == connection) {
       return false;
@@ -44,7 +53,10 @@ final class Notifications {
     listening = null;
   }
 
-  /** Returns the texts of those that have come, or come within a positive time. */
+  /**
+   * Returns the payloads of the notifications that have arrived, waiting up to the given time for
+   * the first. The time must be positive.
+   */
   static Set<String> await(Connection connection, int millis) throws SQLException {
     Set<String> news = new HashSet<>();
     for (PGNotification one : connection.unwrap(PGConnection.class).getNotifications(millis)) {
@@ -54,10 +66,11 @@ final class Notifications {
   }
 
   /**
-   * Finds out without a round trip whether the server has ended an idle connection, for example by
-   * a restart: its last message is there then. Drops the notifications that have come.
+   * Checks without a round trip whether the server has closed an idle connection, for example in a
+   * restart. In that case the server's last message is waiting on the socket. The check discards
+   * any notifications that have arrived.
    *
-   * @throws SQLException if it has
+   * @throws SQLException if the server has closed the connection
    */
   static void checkOpen(Connection connection) throws SQLException {
     connection.unwrap(PGConnection.class).getNotifications();

@@ -8,12 +8,15 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * A connection that is set up for Tenure's requests. Closing it restores its settings, because not
- * every pool does that for the next user. One thread uses it.
+ * every pool does that for the next user. Only one thread uses it.
  */
 final class OpenConnection {
   private static final ClientLog log = ClientLog.of(OpenConnection.class);
 
-  /** Lets a late answer still find its connection. */
+  /**
+   * The network timeout exceeds the request timeout by this much, so that a slightly late answer
+   * does not cost the connection.
+   */
   private static final int EXTRA_MILLIS = 500;
 
   private final Connection connection;
@@ -23,7 +26,8 @@ final class OpenConnection {
 
   private OpenConnection(Connection connection, Duration timeout) throws SQLException {
     this.connection = connection;
-    // The server gives up on a lock before the client gives up on the server.
+    // The lock timeout is half the request timeout, so that the server gives up on a lock before
+    // the client gives up on the server.
     this.db = Db.of(connection, ThreadLocalRandom.current().nextLong(), timeout.dividedBy(2));
     this.formerAutoCommit = connection.getAutoCommit();
     this.formerNetworkMillis = connection.getNetworkTimeout();

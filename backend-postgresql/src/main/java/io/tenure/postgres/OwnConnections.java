@@ -18,9 +18,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
 
-/** Connections that the backend opens itself. Thread-safe. */
+/** Opens the backend's own connections. This class is thread-safe. */
 final class OwnConnections implements Connector {
-  /** SQL states that say that the role cannot use a database, and not that the server is down. */
+  /**
+   * The SQL states that mean that the role cannot use a database, as opposed to the server being
+   * down.
+   */
   private static final Set<String> UNUSABLE_DATABASE = Set.of("3D000", "42501", "28000");
 
   private final DatabaseAddress address;
@@ -33,10 +36,10 @@ final class OwnConnections implements Connector {
   private final AtomicReference<@Nullable String> database = new AtomicReference<>();
 
   /**
-   * Opens nothing yet.
+   * Creates the connector without opening a connection.
    *
    * @param user replaces the address's user
-   * @param password replaces the address's password; called for each connection
+   * @param password replaces the address's password, and is called for each connection
    */
   OwnConnections(
       DatabaseAddress address,
@@ -58,7 +61,10 @@ final class OwnConnections implements Connector {
     return open(requireNonNull(database.get()), timeout);
   }
 
-  /** Earlier versions ignored {@code dbname}, and their replicas may still be running. */
+  /**
+   * Keeps using the database in the address's path if it already has Tenure's tables. Earlier
+   * versions ignored {@code dbname}, and their replicas may still be running.
+   */
   private String chooseDatabase(Duration timeout) throws SQLException {
     Optional<String> former = address.formerDatabase();
     if (former.isEmpty() || !hasTables(former.get(), timeout)) {
@@ -95,7 +101,7 @@ final class OwnConnections implements Connector {
     password.ifPresent(
         source ->
             properties.setProperty(
-                "password", new String(Settings.ask(source, "PostgreSQL password"))));
+                "password", new String(Settings.callSupplier(source, "PostgreSQL password"))));
     PemSocketFactory.useIfNeeded(properties);
     if (!address.hosts().contains(",") || !properties.remove("targetServerType", "primary")) {
       return requireNonNull(new Driver().connect(address.url(name), properties));

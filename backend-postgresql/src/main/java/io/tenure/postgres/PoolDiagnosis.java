@@ -13,15 +13,18 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out why the application's pool gives no connection.
+ * Finds out why the application's pool provides no connection.
  *
  * <p>A pool that is exhausted and a pool that cannot reach the server both block their callers,
- * usually for longer than Tenure's request timeout. Only the pool's own exception tells the two
- * cases apart, and it arrives after the request has failed. So it is kept for later requests.
- * Thread-safe.
+ * usually for longer than Tenure's request timeout. Only the pool's own exception distinguishes the
+ * two cases, and it arrives after the request has failed. This class therefore keeps the exception
+ * to explain later failures. It is thread-safe.
  */
 final class PoolDiagnosis {
-  /** With the default request timeout, this outlasts the 30 seconds that common pools wait. */
+  /**
+   * A pool that stays silent for this many request timeouts counts as exhausted. With the default
+   * request timeout, that is longer than the 30 seconds that common pools wait.
+   */
   private static final int TIMEOUTS_WITHOUT_ANSWER = 8;
 
   private static final String EXHAUSTED =
@@ -31,12 +34,12 @@ final class PoolDiagnosis {
 
   private final long timeoutNanos;
 
-  /** When each thread that waits for the pool began to wait. */
+  /** The time at which each waiting thread began to wait for the pool. */
   private final Map<Thread, Long> waiting = new ConcurrentHashMap<>();
 
   private final AtomicLong obtained = new AtomicLong();
 
-  /** The pool's latest failure, unless it has given a connection since. */
+  /** The pool's latest failure, or null if the pool has provided a connection since. */
   private volatile @Nullable Failure failure;
 
   private record Failure(SQLException exception, boolean exhausted) {}
@@ -46,9 +49,9 @@ final class PoolDiagnosis {
   }
 
   /**
-   * Borrows a connection, and notes how that has ended.
+   * Borrows a connection, and records whether that succeeded.
    *
-   * @throws NoConnectionException if the pool says that it is exhausted
+   * @throws NoConnectionException if the pool reports that it is exhausted
    */
   Connection borrow(Connector pool) throws SQLException {
     long sinceNanos = System.nanoTime();

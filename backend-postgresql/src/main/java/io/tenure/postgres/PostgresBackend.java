@@ -22,24 +22,27 @@ import javax.sql.DataSource;
 /**
  * A backend that keeps everything in a few tables of a PostgreSQL database.
  *
- * <p>Each contender has a row; the fencing token is a number of the sequence {@code
- * tenure_revision}. A row exists until its holder removes it, or until another client has seen for
- * a whole time to live that the holder's session is not renewed. No deadline depends on a wall
- * clock, neither the database's nor a client's.
+ * <pre>{@code
+ * PostgresBackend backend = PostgresBackend.using(dataSource);
+ * try (CoordinationClient client = CoordinationClient.create(backend)) {
+ *   // Use the client's locks and elections here.
+ * }
+ * }</pre>
  *
- * <p><b>The tables</b> are created by the first client that writes, if its role may do that. {@link
- * #tablesSql()} returns the SQL for other setups. {@link Builder#schema} says where they are.
+ * <p>Each contender has a row, and the fencing token is a number from the sequence {@code
+ * tenure_revision}. A row exists until its holder removes it, or until another client has seen no
+ * renewal of the holder's session for a whole TTL. No deadline depends on a wall clock, neither the
+ * database's nor a client's.
+ *
+ * <p><b>The tables</b> are created by the first client that writes, if its role has the permission.
+ * For other setups, {@link #tablesSql()} returns the SQL. {@link Builder#schema} selects their
+ * schema.
  *
  * <p>Each client has at most five connections: one for renewals and notifications, up to three for
- * requests, and one for checking on requests that the server has left unanswered.
+ * requests, and one to check on requests that the server has left unanswered.
  *
  * <p>After a restart, a failover or a restore, a session continues only if the server still has all
- * its writes. Tokens continue to grow in any case.
- *
- * <pre>{@code
- * PostgresBackend backend = PostgresBackend.builder(dataSource).schema("locks").build();
- * CoordinationClient client = CoordinationClient.create(backend);
- * }</pre>
+ * of the session's writes. Tokens continue to grow in any case.
  */
 public final class PostgresBackend implements Backend {
   private static final Traits TRAITS =
@@ -64,9 +67,9 @@ public final class PostgresBackend implements Backend {
   /**
    * Creates a backend with default settings, which opens its own connections.
    *
-   * @param address {@code postgresql://host:port/database} or {@code jdbc:postgresql://…}, with the
-   *     driver's parameters at the end if needed, such as {@code ?sslmode=verify-full}. Of several
-   *     hosts, separated by commas, the primary is used
+   * @param address {@code postgresql://host:port/database} or {@code jdbc:postgresql://…}, followed
+   *     by the driver's parameters if needed, such as {@code ?sslmode=verify-full}. If the address
+   *     lists several hosts, separated by commas, the backend uses the primary
    * @return the backend
    * @throws IllegalArgumentException if the address is malformed
    */
@@ -79,9 +82,9 @@ public final class PostgresBackend implements Backend {
    *
    * <p>Each client keeps one connection of the pool while it has a session, so that a renewal never
    * waits for the pool. Each request needs a second connection, so acquire a lock before a
-   * transaction begins, and not inside it. A pool with a single connection is refused.
+   * transaction begins, not inside it. A pool with a single connection is refused.
    *
-   * @param source gives connections to the primary; stays open
+   * @param source provides connections to the primary. The backend never closes it
    * @return the backend
    */
   public static PostgresBackend using(DataSource source) {
@@ -110,26 +113,20 @@ public final class PostgresBackend implements Backend {
   }
 
   /**
-   * Returns the SQL that creates the tables, for a role that may do that, or for a migration. The
+   * Returns the SQL that creates the tables, to be run by a privileged role or in a migration. The
    * same text is in the file {@code io/tenure/postgres/tables.sql} of this artifact.
    *
-   * @return several statements, which can be repeated
+   * @return several statements, which are safe to run again
    */
   public static String tablesSql() {
     return Tables.sql();
   }
 
   /**
-   * Ties a transaction to a lease: it fails if the lease is over, and otherwise no other client can
-   * hold the name before the transaction has ended. So the lock and the data cannot disagree, even
-   * if this process is frozen at any moment. <b>It costs</b> one round trip, and failover takes
-   * longer by the rest of the transaction. <b>It does not cover</b> other databases and services,
-   * for which the {@linkplain Lease#token() token} counts, and transactions without this call.
-   *
-   * <p>The server ends the transaction if it gets no statement for the lease's time to live. If the
-   * process freezes inside a statement, a waiting client terminates its backend after twice that
-   * time. Neither ends a transaction that is prepared for a two-phase commit. Call this first in
-   * the transaction, with a connection to the database that keeps the locks:
+   * Ties a transaction to a lease. The call fails if the lease has ended. Otherwise, no other
+   * client can hold the name until the transaction has ended, so the lock and the data cannot
+   * disagree, even if this process freezes at any moment. Call this method first in the
+   * transaction, with a connection to the database that keeps the locks:
    *
    * <pre>{@code
    * try (Connection transaction = dataSource.getConnection()) {
@@ -140,32 +137,43 @@ public final class PostgresBackend implements Backend {
    * }
    * }</pre>
    *
-   * <p>The lease may be that of a lock, several locks, a shared lock, a latch, a schedule or a
-   * shard. Release it after the commit: its row cannot be removed before.
+   * <p>The call costs one round trip, and a failover has to wait for the rest of the transaction.
+   * <b>It does not protect</b> transactions without this call, or other databases and services.
+   * Guard those with the lease's {@linkplain Lease#token() token}.
    *
-   * @param transaction a connection that does not commit automatically, which may be that of a
-   *     Spring or JTA transaction. Its search path does not matter
+   * <p>The server ends the transaction if it receives no statement for the lease's TTL. If the
+   * process freezes inside a statement, a waiting client terminates the connection's server process
+   * after twice the TTL. Neither mechanism ends a transaction that is prepared for a two-phase
+   * commit.
+   *
+   * <p>The lease may belong to a lock, several locks, a shared lock, a latch, a schedule or a
+   * shard. Release the lease after the commit, because its row cannot be removed before then.
+   *
+   * @param transaction a connection with auto-commit turned off, which may belong to a Spring or
+   *     JTA transaction. Its search path does not matter
    * @param lease a lease of a client of this backend
-   * @throws LeaseLostException if the lease is over or belongs to another database, or if the
+   * @throws LeaseLostException if the lease has ended or belongs to another database, or if the
    *     server has just restarted and the client has not confirmed its session yet
-   * @throws IllegalStateException if the connection commits each statement, or its database has no
-   *     tables of Tenure
-   * @throws SQLException if the database fails; at the isolation levels above READ COMMITTED also,
-   *     with the state 40001, if the lease was lost after the transaction's first statement
+   * @throws IllegalStateException if the connection is in auto-commit mode, or its database does
+   *     not have Tenure's tables
+   * @throws SQLException if the database fails. At isolation levels above READ COMMITTED, it is
+   *     also thrown with the state 40001 if the lease was lost after the transaction's first
+   *     statement
    */
   public void require(Connection transaction, Lease lease) throws SQLException {
     leaseCheck.require(transaction, lease);
   }
 
   /**
-   * Tells whether a lease is stored in a connection's database, so that {@link #require} can
-   * protect transactions there. This is for frameworks that do not know how the client was
+   * Returns whether a lease is stored in a connection's database, so that {@link #require} can
+   * protect transactions there. This method is for frameworks that do not know how the client was
    * configured. It does I/O on the calling thread, and locks no row.
    *
-   * @param connection a connection to any PostgreSQL database, in either commit mode
+   * @param connection a connection to any PostgreSQL database, with or without auto-commit
    * @param lease a lease of any client and any store
    * @return false if the lease is stored elsewhere, or the connection's role may not use its tables
-   * @throws LeaseLostException if the lease is over and its row is gone, so that nobody can tell
+   * @throws LeaseLostException if the lease has ended and its row is gone, so that the question
+   *     cannot be answered
    * @throws SQLException if the database fails
    */
   public boolean isStoredIn(Connection connection, Lease lease) throws SQLException {
@@ -205,7 +213,7 @@ public final class PostgresBackend implements Backend {
     private Optional<Supplier<char[]>> password = Optional.empty();
     private boolean listens = true;
     private Optional<String> schema = Optional.empty();
-    private Duration pollEvery = Expiry.LOOK_EVERY;
+    private Duration pollEvery = Expiry.POLL_INTERVAL;
     private Function<String, ThreadFactory> threads =
         job -> task -> DaemonThread.of("tenure-postgresql-" + job, task);
 
@@ -216,12 +224,13 @@ public final class PostgresBackend implements Backend {
     }
 
     /**
-     * Sets the role, by default that of the address, or else the name of the process's user.
+     * Sets the role. The default is the user in the address, or else the operating system's user
+     * name.
      *
      * @param name the role's name
-     * @param secret its password, which is copied
+     * @param secret the role's password, which is copied
      * @return this builder
-     * @throws IllegalStateException if the connections are those of a {@link DataSource}
+     * @throws IllegalStateException if the backend uses a {@link DataSource}
      */
     public Builder user(String name, char[] secret) {
       char[] copy = secret.clone();
@@ -232,10 +241,10 @@ public final class PostgresBackend implements Backend {
      * Sets the role with a supplier of its password, which may change while clients run.
      *
      * @param name the role's name
-     * @param secret called before each new connection, on threads of the backend; must not block,
-     *     since renewals wait for it
+     * @param secret called before each new connection, on threads of the backend. It must not
+     *     block, because renewals wait for it
      * @return this builder
-     * @throws IllegalStateException if the connections are those of a {@link DataSource}
+     * @throws IllegalStateException if the backend uses a {@link DataSource}
      */
     public Builder user(String name, Supplier<char[]> secret) {
       if (lent.isPresent()) {
@@ -247,15 +256,15 @@ public final class PostgresBackend implements Backend {
     }
 
     /**
-     * Sets the schema of Tenure's tables, which must exist. Stop all replicas before you change it,
-     * because replicas with different schemas do not exclude each other.
+     * Sets the schema of Tenure's tables. The schema must exist. Stop all replicas before you
+     * change it, because replicas with different schemas do not exclude each other.
      *
-     * <p>By default, the schema is that of {@code ?schema=} in the address, or else the first
-     * schema of the search path that has the tables. If only another schema has tables, clients are
-     * refused instead of creating a second set, unless the search path comes from {@code
-     * currentSchema} or from the role.
+     * <p>By default, the backend uses the schema that {@code ?schema=} names in the address, or
+     * else the first schema on the search path that has the tables. If only a schema outside the
+     * search path has the tables, clients fail instead of creating a second set. They do create a
+     * second set if the search path comes from {@code currentSchema} or from the role.
      *
-     * @param name the name as the catalog has it: case-sensitive, and without quotes
+     * @param name the name as it appears in the catalog: case-sensitive, and without quotes
      * @return this builder
      * @throws IllegalArgumentException if the name is empty or longer than 63 bytes
      */
@@ -265,13 +274,14 @@ public final class PostgresBackend implements Backend {
     }
 
     /**
-     * Makes waiting clients read the tables regularly, instead of waiting for notifications. Behind
-     * a pooler that shares connections between transactions, such as PgBouncer in its transaction
-     * mode, notifications do not arrive. In an address, {@code ?pollMillis=100} means the same.
+     * Makes waiting clients poll the tables instead of waiting for notifications. Use this behind a
+     * pooler that shares connections between transactions, such as PgBouncer in transaction mode,
+     * where notifications do not arrive. The parameter {@code ?pollMillis=100} in an address has
+     * the same effect.
      *
-     * @param pause the time between two reads, which a hand-over may take longer
+     * @param pause the time between two polls. A hand-over may be delayed by up to this time
      * @return this builder
-     * @throws IllegalArgumentException if it is not 10 ms to 10 s
+     * @throws IllegalArgumentException if the pause is not between 10 ms and 10 s
      */
     public Builder pollEvery(Duration pause) {
       if (pause.compareTo(Duration.ofMillis(10)) < 0
@@ -288,7 +298,9 @@ public final class PostgresBackend implements Backend {
       address.orElseThrow().properties().setProperty(name, value);
     }
 
-    /** Sets the thread factory for each job. */
+    /**
+     * Sets the function that returns a thread factory for each group of threads, given its name.
+     */
     Builder threads(Function<String, ThreadFactory> factory) {
       this.threads = factory;
       return this;
@@ -301,7 +313,8 @@ public final class PostgresBackend implements Backend {
      */
     public PostgresBackend build() {
       Warnings warnings = new Warnings(PostgresBackend.class);
-      // A refusal would stop applications that already run with such an address.
+      // These are only warnings, because an error would stop applications that already run with
+      // such an address.
       address.ifPresent(present -> present.warnings().forEach(warnings::report));
       Connector connector =
           lent.orElseGet(() -> new OwnConnections(address.orElseThrow(), user, password, warnings));

@@ -28,7 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** A session: a row that the heartbeats change. */
+/** A session, which is stored as a row that each heartbeat updates. */
 final class PostgresSession implements StoreSession {
   private final Store store;
   private final Schema schema;
@@ -41,14 +41,17 @@ final class PostgresSession implements StoreSession {
   private final CompletableFuture<StoreException> ended = new CompletableFuture<>();
   private final AtomicReference<Use> use = new AtomicReference<>(Use.NONE_YET);
 
-  /** Whether a request of the session has ever had a connection besides the keeper's. */
+  /**
+   * Whether a request of this session has ever obtained a connection other than the {@linkplain
+   * Store keeper}'s.
+   */
   private enum Use {
     NONE_YET,
     USED,
     GIVEN_UP
   }
 
-  /** A request of a session, which records in {@code answer} what it has learned. */
+  /** A request of a session. It records the facts that it has learned in {@code answer}. */
   interface Work<T> {
     T run(Db db, Sessions.Key key, RecentWrites.Answer answer) throws SQLException;
   }
@@ -79,7 +82,7 @@ final class PostgresSession implements StoreSession {
     return ttl;
   }
 
-  /** Other clients count from the moment at which they see the row, which is later. */
+  /** The whole TTL is valid, because other clients start counting only when they see the row. */
   @Override
   public Duration validityFromOpen() {
     return ttl;
@@ -114,7 +117,8 @@ final class PostgresSession implements StoreSession {
 
   private <T> T run(Db db, Work<T> work) throws SQLException {
     try {
-      // The answer is expected first, so that it cannot miss a change of the key.
+      // The answer is registered before the key is read, so that it notices any later change of the
+      // key.
       RecentWrites.Answer answer = recent.expectAnswer();
       return work.run(db.in(schema).onBehalfOf(id), key(), answer);
     } catch (SQLException e) {
@@ -149,7 +153,10 @@ final class PostgresSession implements StoreSession {
     return run(db, work);
   }
 
-  /** If the server is in another history, the session moves there and the request is repeated. */
+  /**
+   * Sends a request. If the server is in another history, the session moves to that history and the
+   * request is sent again.
+   */
   private <T> CompletableFuture<T> askAcrossRestart(Requests.Work<T> work) {
     return store
         .ask(work)
@@ -161,14 +168,17 @@ final class PostgresSession implements StoreSession {
               return Failures.unwrap(error) instanceof History.Changed
                   ? store
                       .askKeeper(this::resume)
-                      .exceptionally(PostgresSession::notResumed)
+                      .exceptionally(PostgresSession::rethrowResumeFailure)
                       .thenCompose(resumed -> store.ask(work))
                   : failedFuture(error);
             });
   }
 
-  /** The request itself was not applied, even if the outcome of the move is unknown. */
-  private static boolean notResumed(Throwable error) {
+  /**
+   * Rethrows a failure to move the session as "not done" unless it is already definite. The
+   * original request was not applied, even if the outcome of the move is unknown.
+   */
+  private static boolean rethrowResumeFailure(Throwable error) {
     Throwable cause = Failures.unwrap(error);
     throw cause instanceof StoreException known && known.outcome() != Outcome.UNKNOWN
         ? known
@@ -176,8 +186,8 @@ final class PostgresSession implements StoreSession {
   }
 
   /**
-   * Ends a session that has nothing to protect, because its renewals may occupy the pool's only
-   * connection.
+   * Ends the session if it has never been used. It then protects nothing, and its renewals may be
+   * occupying the pool's only connection.
    */
   private StoreException giveUpIfUnused(NoConnectionException starved) {
     if (!use.compareAndSet(Use.NONE_YET, Use.GIVEN_UP)) {
@@ -213,7 +223,9 @@ final class PostgresSession implements StoreSession {
         (db, key, answer) -> enqueuing.all(db, key, specs).recordWithQueuesIn(answer));
   }
 
-  /** Gives the entries of sessions that seem to be dead the time to end. */
+  /**
+   * If the enqueue found sessions that seem to be dead, waits for them to end before it answers.
+   */
   private CompletableFuture<Added> withoutDead(
       Map<QueueName, EntrySpec> specs, CompletableFuture<Added> request) {
     return NoConnectionException.endingAcquire(request)
@@ -221,7 +233,10 @@ final class PostgresSession implements StoreSession {
             added -> added.late().isEmpty() ? completedFuture(added) : afterEnd(specs, added));
   }
 
-  /** The entries exist, so a failure from here on must not be reported as not done. */
+  /**
+   * Waits for the late sessions and reads the queues again. The entries already exist, so a failure
+   * here must be reported as unknown rather than as not done.
+   */
   private CompletableFuture<Added> afterEnd(Map<QueueName, EntrySpec> specs, Added added) {
     return store
         .awaitEnd(specs.keySet(), added.late())
@@ -289,7 +304,7 @@ final class PostgresSession implements StoreSession {
         .thenApply(done -> null);
   }
 
-  /** The version is not needed: the row is there, or it is gone for good. */
+  /** Ignores the version, because a row that is gone never comes back. */
   @Override
   public Subscription watch(Entry entry, long fromVersion, EntryListener listener) {
     return store.watches().entry(this, entry, false, listener);

@@ -8,8 +8,9 @@ import java.nio.file.Path;
 import java.util.Locale;
 
 /**
- * Reads {@code postgresql://host:5432/database?sslmode=verify-full}. Found by {@link
- * io.tenure.spi.StoreAddress}; programs use {@link PostgresBackend}.
+ * Creates a backend from an address of the form {@code
+ * postgresql://host:5432/database?sslmode=verify-full}. {@link io.tenure.spi.StoreAddress} finds
+ * this provider through the service loader. Applications use {@link PostgresBackend} instead.
  */
 public class PostgresStoreProvider implements StoreProvider {
   /** Called by the service loader. */
@@ -43,7 +44,10 @@ public class PostgresStoreProvider implements StoreProvider {
     return builder.build();
   }
 
-  /** The root is written like a search path, so anything but a single name stays a search path. */
+  /**
+   * Interprets the root, which has the syntax of a search path. A single name sets the schema, and
+   * anything else sets the search path.
+   */
   private static void setSchema(PostgresBackend.Builder builder, String root) {
     if (root.matches("[A-Za-z_][A-Za-z0-9_]*")) {
       builder.schema(root.toLowerCase(Locale.ROOT));
@@ -60,14 +64,14 @@ public class PostgresStoreProvider implements StoreProvider {
     if (access.certificate().isPresent()) {
       Path certificate = access.certificate().get();
       Path key = access.key().orElse(certificate);
-      // A mistake in the files is reported now, and not by each attempt to connect.
+      // Loading the files reports a mistake in them now, instead of on every attempt to connect.
       PemFiles.keyManagers(certificate, key);
       builder.property("sslcert", certificate.toString());
       builder.property("sslkey", key.toString());
     }
   }
 
-  /** Reads {@code postgres://…}, which means the same. */
+  /** Accepts {@code postgres://…} as a synonym for {@code postgresql://…}. */
   public static final class Alias extends PostgresStoreProvider {
     /** Called by the service loader. */
     public Alias() {}

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Connects to the one of several hosts that accepts writes. Thread-safe.
+ * Connects to whichever of several hosts accepts writes. This class is thread-safe.
  *
- * <p>The driver can do this too, but it believes what a host announces at login. PgBouncer keeps
- * announcing the role that its server had at first, so the driver would miss a promotion.
+ * <p>The driver can do this too, but it trusts the role that a host announces at login. PgBouncer
+ * keeps announcing the role that its server had at first, so the driver would miss a promotion.
  */
 final class PrimaryFinder {
   private static final String CANNOT_CONNECT = "08001";
@@ -45,7 +45,8 @@ final class PrimaryFinder {
         failures.add(e);
       }
     }
-    // A wrong password is a refusal only if no host is merely unavailable.
+    // A specific error, such as a wrong password, is thrown only if all hosts agree on it.
+    // Otherwise the primary may merely be unavailable, and a retry may succeed.
     throw failures.stream().map(SQLException::getSQLState).distinct().count() == 1
         ? failures.get(0)
         : new SQLException(

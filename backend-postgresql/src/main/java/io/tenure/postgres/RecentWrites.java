@@ -14,18 +14,21 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * What a session has written, or has relied on, since its last acknowledged heartbeat.
+ * Records what a session has written, or has relied on, since its last acknowledged heartbeat.
  *
- * <p>A restart, a failover or a restore can lose only the end of the write-ahead log. So a server
- * that has a heartbeat also has everything that was acknowledged before the heartbeat was sent.
- * This class keeps one fact for each later answer. If the heartbeat is there and all facts hold,
- * the session has lost nothing.
+ * <p>A restart, a failover or a restore can lose only the end of the write-ahead log. A server that
+ * still has a heartbeat therefore also has everything that was acknowledged before the heartbeat
+ * was sent. For each later answer, this class keeps a <i>fact</i>: a condition that the tables must
+ * satisfy. A <i>proof</i> checks these facts on the restarted server. If the heartbeat is there and
+ * all facts hold, the session has lost nothing.
  *
  * <p>A fact can also fail because another client has changed the row since. The session then ends
- * without need, which is safe. Thread-safe.
+ * unnecessarily, which is safe. This class is thread-safe.
  */
 final class RecentWrites {
-  /** Bounds the memory. A session with more facts cannot prove anything until its next renewal. */
+  /**
+   * Limits the memory use. A session with more facts cannot prove anything until its next renewal.
+   */
   private static final int MAX_FACTS = 50_000;
 
   @GuardedBy("this")
@@ -34,13 +37,13 @@ final class RecentWrites {
   @GuardedBy("this")
   private long recorded;
 
-  /** Changes when a proof begins and when it ends, so it is odd during a proof. */
+  /** Increases when a proof begins and when it ends, so it is odd during a proof. */
   private volatile long epoch;
 
   /**
-   * The rows that a server has.
+   * The rows that a proof has read from the server.
    *
-   * @param queues for each queue, the session of each revision
+   * @param queues for each queue, the session that owns each revision
    * @param cells the version of each cell
    */
   record Contents(Map<String, Map<Long, Long>> queues, Map<String, Long> cells) {
@@ -66,7 +69,10 @@ final class RecentWrites {
     return new Answer(epoch);
   }
 
-  /** Records what one answer says. Each method throws if the answer has missed a proof. */
+  /**
+   * Records the facts from one answer. Each method throws if a proof has begun since the request
+   * was sent, because that proof has not checked these facts.
+   */
   final class Answer {
     private final long epochOfRequest;
 
@@ -86,7 +92,10 @@ final class RecentWrites {
           subject(entry), rows -> !rows.queue(entry.queue().path()).containsKey(entry.revision()));
     }
 
-    /** A view may lead to a grant, so the entries that it lacks must not come back. */
+    /**
+     * Records a view. A view may lead to a grant, so entries that it no longer shows must not
+     * reappear.
+     */
     void shows(QueueView view, long session) {
       List<Entry> entries = view.entries();
       for (int i = 0; i < entries.size(); i++) {
@@ -106,14 +115,17 @@ final class RecentWrites {
               rows.queue(path).keySet().stream().filter(one -> one < revision).count() <= count);
     }
 
-    /** An empty version means that the cell was deleted. */
+    /** Records a write of a cell. An empty version means that the cell was deleted. */
     void wroteCell(String key, OptionalLong version) {
       record(
           new Subject(Kind.CELL, key, 0),
           rows -> rows.cells().getOrDefault(key, -1L) == version.orElse(-1));
     }
 
-    /** For rare writes that are not worth a fact of their own. */
+    /**
+     * Makes any proof fail until the next heartbeat. It is used for rare writes that do not justify
+     * their own kind of fact.
+     */
     void cannotBeProved() {
       record(new Subject(Kind.UNPROVABLE, "", 0), rows -> false);
     }
@@ -142,17 +154,23 @@ final class RecentWrites {
     return recorded;
   }
 
-  /** Drops the facts that an acknowledged heartbeat implies. */
+  /** Drops the facts that an acknowledged heartbeat has made unnecessary. */
   synchronized void confirm(long position) {
     facts.values().removeIf(fact -> fact.number() <= position);
   }
 
-  /** Drops the fact that an entry exists, because a removal may be applied without an answer. */
+  /**
+   * Drops the fact that an entry exists, because its removal may be applied even if no answer
+   * arrives.
+   */
   synchronized void mayBeRemoved(Entry entry) {
     facts.remove(subject(entry));
   }
 
-  /** Begins a proof. Until it is closed, no answer is accepted. One thread at a time calls this. */
+  /**
+   * Begins a proof. No answer is accepted until the proof is closed. Only one thread at a time
+   * calls this method.
+   */
   synchronized Proof beginProof() {
     epoch = epoch + 1;
     return new Proof(Map.copyOf(facts));

@@ -7,8 +7,9 @@ import java.sql.SQLException;
 import java.util.OptionalLong;
 
 /**
- * Sends the heartbeats of one session, and carries the session over a restart of the server if it
- * has lost nothing. Only the keeper's thread calls the methods that take a connection.
+ * Sends the heartbeats of one session, and lets the session survive a restart of the server if it
+ * has lost nothing. Only the thread of the {@linkplain Store keeper} calls the methods that take a
+ * connection.
  */
 final class Renewals {
   private static final ClientLog log = ClientLog.of(PostgresBackend.class);
@@ -19,7 +20,10 @@ final class Renewals {
   /** The counter that the last acknowledged heartbeat returned. */
   private long beats;
 
-  /** The history to which the session may have moved without an answer. */
+  /**
+   * The history of the last attempt to move the session. The move may have been applied even if its
+   * answer was lost.
+   */
   private String attempted;
 
   Renewals(Sessions.Key key, RecentWrites recent) {
@@ -28,7 +32,7 @@ final class Renewals {
     this.attempted = key.history();
   }
 
-  /** Returns the session with its current history. Called on any thread. */
+  /** Returns the session with its current history. Any thread may call this method. */
   Sessions.Key key() {
     return key;
   }

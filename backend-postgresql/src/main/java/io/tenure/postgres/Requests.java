@@ -20,8 +20,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs requests on a few threads with a connection each. Threads and connections exist only while
- * there are requests, and a while longer.
+ * Runs requests on a few threads, each with its own connection. Threads and connections are created
+ * on demand, and end after an idle time.
  */
 final class Requests {
   private static final ClientLog log = ClientLog.of(Requests.class);
@@ -42,17 +42,17 @@ final class Requests {
   @GuardedBy("lock")
   private final Queue<Request<?>> waiting = new ArrayDeque<>();
 
-  /** Threads that take requests. */
+  /** The number of threads that still take requests. */
   @GuardedBy("lock")
   private int running;
 
-  /** Threads whose connection is not closed yet. */
+  /** The number of threads that have not yet closed their connection. */
   @GuardedBy("lock")
   private int alive;
 
   /**
-   * Wakes the threads that wait for a request, the one that worked last first: its connection has
-   * the warm caches, and the others end if they are not needed.
+   * The idle threads, most recently used first. That thread's connection has warm caches, and
+   * preferring it lets the unneeded threads end.
    */
   @GuardedBy("lock")
   private final Deque<Condition> idle = new ArrayDeque<>();
@@ -60,24 +60,25 @@ final class Requests {
   @GuardedBy("lock")
   private boolean closed;
 
-  /** What to do with a connection. */
+  /** The work that a request does with a connection. */
   interface Work<T> {
     T run(Db db) throws SQLException;
   }
 
   /**
-   * Work that may be repeated if its connection turns out to be dead. It skips the check of an idle
-   * connection, for which the driver waits a millisecond and drops notifications.
+   * Work that may be repeated if its connection turns out to be dead. Such work skips the liveness
+   * check of an idle connection, which takes the driver a millisecond and discards notifications.
    */
   interface IdempotentWork<T> extends Work<T> {}
 
-  /** A request, which is sent unless it has timed out before. */
+  /** A queued request. It is not sent if it times out before a thread takes it. */
   private record Request<T>(Work<T> work, CompletableFuture<T> answer, AtomicBoolean taken) {}
 
   /**
-   * Starts nothing yet.
+   * Creates an instance without starting a thread.
    *
-   * @param pinned tells whether idle connections must be kept, even if a pool has lent them
+   * @param pinned returns whether idle connections must be kept, even if they are borrowed from a
+   *     pool
    */
   Requests(
       Connector connector,
@@ -93,7 +94,7 @@ final class Requests {
     this.threads = threads;
     this.timeout = timeout;
     this.pool = new PoolDiagnosis(timeout);
-    // This timeout comes before the core's, which has a less useful message.
+    // This timeout is slightly shorter than the core's, because it produces a more useful message.
     this.timeouts = new RequestTimeouts(timeout.multipliedBy(9).dividedBy(10));
   }
 
@@ -156,7 +157,7 @@ final class Requests {
         connector.isLent() ? pool.borrow(connector) : connector.open(timeout), timeout);
   }
 
-  /** The life of a thread. */
+  /** The main loop of a worker thread. */
   private void work() {
     ConnectionSlot slot = new ConnectionSlot(quota, this::open);
     for (Optional<Request<?>> next = next(slot); next.isPresent(); next = next(slot)) {
@@ -175,7 +176,7 @@ final class Requests {
     }
   }
 
-  /** Waits for a request; empty if the thread is not needed any more. */
+  /** Waits for a request, and returns empty if the thread is no longer needed. */
   private Optional<Request<?>> next(ConnectionSlot slot) {
     lock.lock();
     try {
@@ -197,7 +198,7 @@ final class Requests {
     Condition needed = lock.newCondition();
     try {
       while (waiting.isEmpty() && !closed && (leftNanos > 0 || pinned.getAsBoolean())) {
-        // A thread that has lost its connection may be unable to open another, so it comes last.
+        // A thread that has lost its connection may be unable to open another, so it is woken last.
         if (slot.isEmpty() && !connector.isLent()) {
           idle.addLast(needed);
         } else {
@@ -237,7 +238,8 @@ final class Requests {
       slot.rollBack();
       wrongServer = e instanceof History.Changed && !pinned.getAsBoolean();
     }
-    // The server's name may lead to the primary next time.
+    // After reaching the wrong server, the thread reconnects, because the host name may then
+    // resolve to the primary. A borrowed connection goes back to its pool unless it is pinned.
     if (wrongServer || (connector.isLent() && !pinned.getAsBoolean())) {
       slot.close();
     }
@@ -253,10 +255,10 @@ final class Requests {
   }
 
   /**
-   * Waits until all connections are closed or returned, since the application may close its pool
+   * Waits until all connections are closed or returned, because the application may close its pool
    * next.
    *
-   * @return how much of the time is left
+   * @return the remaining time in nanoseconds
    */
   long awaitEnd(long boundNanos) throws InterruptedException {
     long leftNanos = boundNanos;
@@ -271,7 +273,10 @@ final class Requests {
     return leftNanos;
   }
 
-  /** Ends the threads and their connections after the requests that wait. Does not block. */
+  /**
+   * Lets the threads finish the waiting requests and then close their connections. It does not
+   * block.
+   */
   void close() {
     lock.lock();
     try {

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A row of an answer. Columns count from 0. */
+/** A row of a query's result. Columns are counted from 0. */
 record Row(@Nullable Object[] values) {
   /**
-   * Reads the rows of each statement that returns some, in the order of the statements.
+   * Reads the rows of each statement that returns a result set, in the order of the statements.
    *
-   * @param skipped how many of these are left out at the beginning
+   * @param skipped how many result sets to skip at the beginning
    */
   static List<List<Row>> all(PreparedStatement executed, int skipped) throws SQLException {
     List<List<Row>> answers = new ArrayList<>();

@@ -20,12 +20,12 @@ final class Schema {
   /** The qualified form of each statement. All statements are constants, so the map is small. */
   private final Map<String, String> qualified = new ConcurrentHashMap<>();
 
-  /** Takes the name as the catalog has it, without quotes. */
+  /** Wraps a schema's name as it appears in the catalog, without quotes. */
   Schema(String name) {
     this.name = name;
   }
 
-  /** Returns a user's name for a schema, unless PostgreSQL would refuse or truncate it. */
+  /** Returns the name unchanged, or throws if PostgreSQL would refuse or truncate it. */
   static String checkName(String name) {
     if (name.isEmpty() || name.indexOf(0) >= 0 || name.getBytes(UTF_8).length > MAX_NAME_BYTES) {
       throw new IllegalArgumentException(
@@ -49,7 +49,7 @@ final class Schema {
 
   private String qualify(MatchResult relation) {
     String table = ".tenure_" + relation.group(2);
-    // An escape string means the same with either value of standard_conforming_strings.
+    // An E'' string has the same meaning whatever standard_conforming_strings is set to.
     return relation.group(1) == null
         ? quoted() + table
         : "E'" + quoted().replace("\\", "\\\\").replace("'", "''") + table;

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * Chooses the schema of a backend's tables, once for all its clients.
  *
  * <p>The search path of a pooled connection is not reliable: a rollback can undo the pool's
- * setting, and a tenant's setting can stay behind. Two replicas that created a set of tables each
- * would both lead. So tables are created beside another set only if a setting names the schema.
- * Thread-safe.
+ * setting, and a tenant's setting can stay behind. If two replicas each created their own set of
+ * tables, both would lead. A second set of tables is therefore created only if a setting names the
+ * schema. This class is thread-safe.
  */
 final class SchemaChoice {
   private static final ClientLog log = ClientLog.of(PostgresBackend.class);
@@ -36,7 +36,10 @@ final class SchemaChoice {
         (SELECT source IN ('client', 'user', 'database user') FROM pg_settings
           WHERE name = 'search_path')""";
 
-  /** SQL: the schemas whose tables this role can write. The search path's set comes first. */
+  /**
+   * Selects the schemas with Tenure's tables that this role can write. The schema that the search
+   * path finds comes first.
+   */
   static final String WRITABLE =
       """
       SELECT n.nspname::text FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
@@ -57,7 +60,7 @@ final class SchemaChoice {
    *
    * @param first the first schema that exists
    * @param withTables the first schema that has Tenure's tables
-   * @param named whether it comes from the address or from the role
+   * @param named whether the path was set explicitly, in the address or for the role
    */
   private record SearchPath(Optional<String> first, Optional<String> withTables, boolean named) {
     static SearchPath of(List<Row> answer) {
@@ -82,10 +85,11 @@ final class SchemaChoice {
   }
 
   /**
-   * Returns the schema in which the tables are or belong. Runs in an open transaction.
+   * Returns the schema that has the tables or should get them. It runs in an open transaction.
    *
    * @return empty if no schema of the search path exists
-   * @throws StoreException if only another schema has tables, and no setting names a schema
+   * @throws StoreException if only a schema outside the search path has the tables, and no setting
+   *     names a schema
    */
   Optional<Schema> propose(Db db) throws SQLException {
     if (known().isPresent()) {
@@ -100,7 +104,10 @@ final class SchemaChoice {
         .map(Schema::new);
   }
 
-  /** Earlier versions ignored the parameter, and their replicas may still be running. */
+  /**
+   * Returns the schema from the address, unless the tables are already in use in another schema.
+   * Earlier versions ignored the parameter, and their replicas may still be running.
+   */
   private String fromAddress(String named, SearchPath current, List<String> writable) {
     Optional<String> inUse = current.withTables().filter(writable::contains);
     if (inUse.isEmpty() || writable.contains(named)) {
@@ -113,7 +120,10 @@ final class SchemaChoice {
     return inUse.get();
   }
 
-  /** The initial path is the one that the connection had before anybody set another. */
+  /**
+   * Chooses the schema by the search path. The initial path is the connection's default, before any
+   * SET command changed it.
+   */
   private Optional<String> fromSearchPath(
       SearchPath current, SearchPath initial, List<String> writable) {
     if (initial.named()
@@ -136,7 +146,10 @@ final class SchemaChoice {
     return current.schema();
   }
 
-  /** Keeps a schema whose tables exist, unless another client of the backend was faster. */
+  /**
+   * Makes a schema with existing tables the final choice, unless another client of the backend has
+   * already chosen. Returns the chosen schema.
+   */
   Schema settle(Schema found) {
     chosen.compareAndSet(null, found);
     Schema schema = known().orElseThrow();

@@ -15,7 +15,10 @@ import java.util.OptionalLong;
 
 /** The statements for the rows of a client's own sessions. */
 final class Sessions {
-  /** SQL: no row if the session has ended, and false if the server is in another history. */
+  /**
+   * Selects a session's state: no row if the session has ended, false if the server is in another
+   * history, and otherwise true.
+   */
   static final String STATE = state(":session", ":history");
 
   private static final Sql OPEN =
@@ -27,7 +30,10 @@ final class Sessions {
           WHERE EXISTS (SELECT FROM tenure_server) RETURNING id, history"""
               .formatted(History.CURRENT));
 
-  /** It touches no other table, so maintenance of those tables cannot delay it. */
+  /**
+   * Renews a session. It touches only the table of sessions, so maintenance of the other tables
+   * cannot delay it.
+   */
   private static final Sql HEARTBEAT =
       Sql.transaction(
           """
@@ -70,7 +76,7 @@ final class Sessions {
       checkHistory(state);
     }
 
-    /** Like {@link #check}, for requests that are harmless after the session has ended. */
+    /** Checks only the history, for requests that are harmless after the session has ended. */
     void checkHistory(List<Row> state) {
       if (!state.isEmpty() && !state.get(0).flag(0)) {
         throw new History.Changed();
@@ -84,7 +90,9 @@ final class Sessions {
 
   private Sessions() {}
 
-  /** Like {@link #STATE}, for other expressions. */
+  /**
+   * Builds the query of {@link #STATE} for any SQL expressions for the session's id and history.
+   */
   static String state(String id, String history) {
     return "SELECT history = %s AND history = %s FROM tenure_session WHERE NOT ended AND id = %s"
         .formatted(history, History.CURRENT, id);
@@ -104,7 +112,10 @@ final class Sessions {
         .findFirst();
   }
 
-  /** Returns the new number of heartbeats, or empty if the row is not as the client knows it. */
+  /**
+   * Renews a session, and returns its new heartbeat count. The result is empty if the row is
+   * missing or does not match what the client knows.
+   */
   static OptionalLong renew(Db db, Key session, long beats) throws SQLException {
     return HEARTBEAT.last(db, session.and(Map.of("beats", beats))).stream()
         .mapToLong(row -> row.number(0))

@@ -13,12 +13,12 @@ import java.util.function.Supplier;
 /**
  * The settings of a backend.
  *
- * @param connector where connections come from
- * @param schema which schema has the tables
+ * @param connector the source of connections
+ * @param schema chooses the schema that has the tables
  * @param warnings the problems of the settings, which all clients of the backend report
  * @param listens whether to wait for notifications
- * @param pollEvery how often to read what is watched
- * @param threads the thread factory for each job
+ * @param pollEvery how often to read the watched entries and queues
+ * @param threads returns the thread factory for each group of threads
  */
 record Settings(
     Connector connector,
@@ -28,7 +28,7 @@ record Settings(
     Duration pollEvery,
     Function<String, ThreadFactory> threads) {
   /** Calls a user's supplier. */
-  static <T> T ask(Supplier<T> source, String what) {
+  static <T> T callSupplier(Supplier<T> source, String what) {
     try {
       return requireNonNull(source.get(), what);
     } catch (RuntimeException e) {

@@ -11,12 +11,13 @@ import org.postgresql.PGConnection;
 import org.postgresql.util.PGobject;
 
 /**
- * One or several statements with parameters such as {@code :queue}, which are sent together: one
- * round trip.
+ * One or more statements with named parameters such as {@code :queue}, which are sent together in
+ * one round trip.
  *
- * <p>In a select list, {@code each(:queues)} gives a row for each element of an array. If all such
- * arrays have one element, the statements are sent with plain parameters instead: the server sets
- * up each plan anew for every execution, and those with arrays take it a third longer.
+ * <p>In a select list, {@code each(:queues)} yields a row for each element of an array. If all such
+ * arrays have exactly one element, the statements are sent with plain parameters instead. The
+ * server initializes each plan again for every execution, and that takes a third longer for plans
+ * with arrays.
  */
 final class Sql {
   /**
@@ -58,7 +59,7 @@ final class Sql {
   private final String forOne;
   private final List<Parameter> parameters;
 
-  /** How many answers at the beginning are of no use. */
+  /** The number of leading result sets that callers do not need. */
   private final int skipped;
 
   private record Parameter(String name, boolean isEach) {
@@ -86,27 +87,35 @@ final class Sql {
     this.skipped = skipped;
   }
 
-  /** A statement in the transaction that the connection has, if any. */
+  /** Creates a statement that runs in the connection's current transaction, if there is one. */
   static Sql single(String statement) {
     return new Sql(statement, 0);
   }
 
-  /** Statements in one transaction, each of which sees all that was committed before it began. */
+  /**
+   * Creates a transaction. Each statement sees everything that was committed before that statement
+   * began.
+   */
   static Sql transaction(String... statements) {
     return new Sql(BEGIN + ";" + committed(statements), 1);
   }
 
-  /** A {@link #transaction} that begins with a query for locks, whose rows are left out. */
+  /**
+   * Creates a {@link #transaction} that begins with a query that takes locks. That query's rows are
+   * left out of the result.
+   */
   static Sql locked(String locks, String... statements) {
     return new Sql(BEGIN + ";" + locks + ";\n" + committed(statements), 2);
   }
 
-  /** The beginning of a transaction that {@link #end} continues on the same connection. */
+  /**
+   * Creates the first part of a transaction, which {@link #end} continues on the same connection.
+   */
   static Sql begin(String... statements) {
     return new Sql(BEGIN + ";" + String.join(";\n", statements), 1);
   }
 
-  /** The rest of a transaction. */
+  /** Creates the last part of a transaction, including its commit. */
   static Sql end(String... statements) {
     return new Sql(committed(statements), 0);
   }
@@ -115,7 +124,10 @@ final class Sql {
     return String.join(";\n", statements) + ";\nCOMMIT";
   }
 
-  /** SQL: the key of an advisory lock in a row of {@code pg_locks}, or NULL for other locks. */
+  /**
+   * Returns an SQL expression for the key of an advisory lock in a row of {@code pg_locks}. It is
+   * NULL for other kinds of lock.
+   */
   static String advisoryKey(String row) {
     return """
         CASE WHEN %1$s.locktype = 'advisory' AND %1$s.objsubid = 1
@@ -123,7 +135,7 @@ final class Sql {
         .formatted(row);
   }
 
-  /** Returns the rows of each statement that returns some. */
+  /** Runs the statements, and returns the rows of each statement that has a result set. */
   List<List<Row>> run(Db db, Map<String, ?> values) throws SQLException {
     boolean isOne = isOne(db, values);
     String text = isOne ? forOne : forMany;
@@ -150,7 +162,7 @@ final class Sql {
     return true;
   }
 
-  /** Returns the rows of the last statement that returns some. */
+  /** Runs the statements, and returns the rows of the last statement that has a result set. */
   List<Row> last(Db db, Map<String, ?> values) throws SQLException {
     List<List<Row>> answers = run(db, values);
     return answers.get(answers.size() - 1);
@@ -158,7 +170,8 @@ final class Sql {
 
   private static Object converted(Connection connection, Object value) throws SQLException {
     if (value instanceof String text && connection.isWrapperFor(PGConnection.class)) {
-      // With stringtype=unspecified, the driver would send each statement with a text on its own.
+      // The type is explicit, because with stringtype=unspecified the driver would send each
+      // statement that has a text parameter in a separate round trip.
       PGobject typed = new PGobject();
       typed.setType("text");
       typed.setValue(text);

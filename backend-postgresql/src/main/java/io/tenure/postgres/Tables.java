@@ -14,15 +14,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The tables of a client. They are checked before its first request, created before its first
- * write, and checked again when a request finds them dropped or emptied. Thread-safe.
+ * Finds, checks and creates Tenure's tables for one client. They are checked before the client's
+ * first request, created before its first write, and checked again when a request finds them
+ * dropped or emptied. This class is thread-safe.
  */
 final class Tables {
   static final int FORMAT = 1;
 
   private static final Sql BEGIN = Sql.begin("SELECT");
 
-  /** Several replicas may start at once on an empty database. The lock covers all its schemas. */
+  /**
+   * Begins a transaction under a database-wide lock, because several replicas may start at once on
+   * an empty database.
+   */
   private static final Sql BEGIN_EXCLUSIVELY =
       Sql.begin(
           "SET LOCAL idle_in_transaction_session_timeout = '10s'",
@@ -47,7 +51,7 @@ final class Tables {
 
   private final SchemaChoice choice;
 
-  /** What the last check has found. */
+  /** The result of the last check. */
   private volatile State state = State.MISSING;
 
   private enum State {
@@ -56,7 +60,9 @@ final class Tables {
     /** The tables exist, but {@code tenure_server} has lost its row. */
     EMPTIED,
     COMPLETE,
-    /** The tables are complete, and the connection and the role are fit for writing. */
+    /**
+     * The tables are complete, and the connection and the role have passed the checks for writing.
+     */
     WRITABLE
   }
 
@@ -77,10 +83,11 @@ final class Tables {
     }
   }
 
-  /** Runs work that needs no tables to be created, and returns a default if there are none. */
+  /** Runs work if the tables exist, and otherwise returns the default without creating them. */
   <T> T ifPresent(Db db, T otherwise, Requests.Work<T> work) throws SQLException {
     return againIfDropped(
-        db, same -> exist(db) ? work.run(db.in(choice.known().orElseThrow())) : otherwise);
+        db,
+        same -> findAndValidate(db) ? work.run(db.in(choice.known().orElseThrow())) : otherwise);
   }
 
   /** Runs work that writes, after creating or repairing the tables if necessary. */
@@ -111,7 +118,7 @@ final class Tables {
     state = State.MISSING;
   }
 
-  private boolean exist(Db db) throws SQLException {
+  private boolean findAndValidate(Db db) throws SQLException {
     if (state != State.MISSING) {
       return true;
     }
@@ -133,7 +140,7 @@ final class Tables {
       return;
     }
     Compatibility.checkDriverForWrites(db.connection());
-    if (!exist(db) || state == State.EMPTIED) {
+    if (!findAndValidate(db) || state == State.EMPTIED) {
       repairOrExplain(db);
     }
     checkSequence(db.in(choice.known().orElseThrow()));
@@ -169,7 +176,10 @@ final class Tables {
     return !formats.isEmpty();
   }
 
-  /** The permission is rarely used, so its absence would otherwise show only in a failover. */
+  /**
+   * Checks the permission to advance the sequence. It is rarely needed, so its absence would
+   * otherwise show only during a failover.
+   */
   private static void checkSequence(Db db) throws SQLException {
     Row answer = MAY_ADVANCE.last(db, Map.of()).get(0);
     if (!answer.flag(0)) {
@@ -181,7 +191,10 @@ final class Tables {
     }
   }
 
-  /** Chooses the schema under the lock, so that only one of two rival sets is created. */
+  /**
+   * Creates or repairs the tables. The schema is chosen under the lock, so that two replicas cannot
+   * create sets of tables in different schemas.
+   */
   private void repairOrExplain(Db db) throws SQLException {
     BEGIN_EXCLUSIVELY.run(db, Map.of());
     Schema schema =
@@ -218,7 +231,8 @@ final class Tables {
               + e.getMessage()
               + ". Run this SQL as a role that may, or give it to Flyway or Liquibase: the cause of"
               + " this error has it, and PostgresBackend.tablesSql() returns it",
-          // The message of a StoreException is one line of bounded length.
+          // The SQL goes into the cause, because the message of a StoreException is a single line
+          // of limited length.
           new SQLException(sql(), e.getSQLState(), e));
     }
   }

@@ -30,18 +30,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All watches of a client, and the loop that reads the tables for them and for {@link Expiry}.
+ * All watches of a client, and the loop that polls the tables for them and for {@link Expiry}.
  *
- * <p>The loop runs on the connection that also renews the session, in steps so short that no
- * renewal is late. Each step waits for notifications. What has happened is always read from the
- * tables, and everything is read regularly, so a notification only saves time.
+ * <p>The loop runs on the keeper's connection, which also renews the session. Its steps are short
+ * enough that no renewal is late, and each step waits for notifications. The loop always reads what
+ * has happened from the tables, and it polls everything regularly, so a notification only saves
+ * time and a lost notification does no harm.
  */
 final class Watches {
   private static final ClientLog log = ClientLog.of(Watches.class);
   private static final int STEP_MILLIS = 50;
   private static final int RETRY_MILLIS = 200;
 
-  /** An uncontended acquire and its release would otherwise begin and end the listening. */
+  /**
+   * How long the connection keeps listening after the last watch has ended. Without this delay,
+   * every uncontended acquire and release would send LISTEN and UNLISTEN.
+   */
   private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Requests keeper;
@@ -52,7 +56,7 @@ final class Watches {
   private final Set<EntryWatch> entries = ConcurrentHashMap.newKeySet();
   private final Set<QueueWatch> queues = ConcurrentHashMap.newKeySet();
 
-  /** Watches that have not looked yet. */
+  /** The new watches, which have not read the tables yet. */
   private final Set<Subscription> fresh = ConcurrentHashMap.newKeySet();
 
   private final AtomicBoolean running = new AtomicBoolean();
@@ -60,18 +64,21 @@ final class Watches {
   private volatile boolean closed;
   private volatile long lookedAtNanos = System.nanoTime();
 
-  // The rest belongs to the keeper's thread.
+  // Only the keeper's thread uses the following fields.
   private long usedAtNanos;
 
-  /** Short after news: a watch that begins now may have missed it, and looks at the next step. */
+  /**
+   * How long a step waits for notifications. The wait is short right after a notification, because
+   * a watch that begins then may have missed it and reads the tables only in the next step.
+   */
   private int stepMillis = STEP_MILLIS;
 
   /**
-   * Starts nothing yet.
+   * Creates an instance without starting the loop.
    *
-   * @param keeper has one thread and one connection
-   * @param mayListen false while the keeper's connection is shared with others
-   * @param every how often to look at everything
+   * @param keeper runs the loop, on one thread and one connection
+   * @param mayListen returns false while the keeper's connection is shared with other users
+   * @param every how often to poll everything
    */
   Watches(
       Requests keeper, Tables tables, Expiry expiry, BooleanSupplier mayListen, Duration every) {
@@ -100,7 +107,7 @@ final class Watches {
     return watch;
   }
 
-  /** Tells whether the keeper's connection receives notifications, and so must not be returned. */
+  /** Returns whether the keeper's connection is listening, and so must not go back to its pool. */
   boolean isListening() {
     return notifications.isListening();
   }
@@ -110,17 +117,22 @@ final class Watches {
   }
 
   private boolean hasWork() {
-    return !closed && (hasWatches() || expiry.hasQuestion());
+    return !closed && (hasWatches() || expiry.needsPoll());
   }
 
-  /** Starts the loop unless it runs. The loop ends by itself when it has nothing to follow. */
+  /**
+   * Starts the loop unless it is running. The loop ends by itself when it has nothing to follow.
+   */
   void start() {
     if (running.compareAndSet(false, true)) {
       next();
     }
   }
 
-  /** Takes a connection only if there is something to do with it, since it may be a pool's. */
+  /**
+   * Schedules the next step. It takes a connection only if there is work to do, because the
+   * connection may come from the application's pool.
+   */
   private void next() {
     long nowNanos = System.nanoTime();
     if (keeper.isClosed() || !(hasWork() || isListening())) {
@@ -160,7 +172,10 @@ final class Watches {
     return nowNanos - lookedAtNanos >= everyNanos;
   }
 
-  /** Its reads give up soon on a lock, so that maintenance of a table delays no renewal. */
+  /**
+   * Runs one step. Its reads have a short lock timeout, so that maintenance of a table cannot delay
+   * a renewal.
+   */
   private boolean step(Db patient) throws SQLException {
     Db db = patient.impatient();
     long nowNanos = System.nanoTime();
@@ -186,22 +201,22 @@ final class Watches {
       throw e;
     }
     if (listens) {
-      awaitNews(db);
+      awaitNotifications(db);
     }
     return true;
   }
 
-  private Optional<Expiry.Question> question(long nowNanos) {
-    return expiry.isDue(nowNanos) ? Optional.of(expiry.ask(nowNanos)) : Optional.empty();
+  private Optional<Expiry.PollRequest> question(long nowNanos) {
+    return expiry.isDue(nowNanos) ? Optional.of(expiry.beginPoll(nowNanos)) : Optional.empty();
   }
 
-  private void awaitNews(Db db) throws SQLException {
+  private void awaitNotifications(Db db) throws SQLException {
     Set<String> news = Notifications.await(db.connection(), stepMillis);
     stepMillis = news.isEmpty() ? Math.min(2 * stepMillis, STEP_MILLIS) : 1;
     if (!news.isEmpty()) {
       read(
           db,
-          watch -> news.contains(watch.news()),
+          watch -> news.contains(watch.notificationText()),
           watch -> news.stream().anyMatch(one -> one.endsWith(" " + watch.queue)),
           Optional.empty());
     }
@@ -211,7 +226,7 @@ final class Watches {
       Db db,
       Predicate<EntryWatch> whichEntries,
       Predicate<QueueWatch> whichQueues,
-      Optional<Expiry.Question> question)
+      Optional<Expiry.PollRequest> question)
       throws SQLException {
     List<EntryWatch> someEntries = entries.stream().filter(whichEntries).toList();
     List<QueueWatch> someQueues = queues.stream().filter(whichQueues).toList();
@@ -236,7 +251,10 @@ final class Watches {
     }
   }
 
-  /** A watch whose session is in another history looks again after the session has moved. */
+  /**
+   * Passes the rows to the watches. If a watch's session is in an earlier history, the session is
+   * moved first, and the watch reads again in the next step.
+   */
   private void report(Db db, List<EntryWatch> watches, List<Row> rows) throws SQLException {
     Map<PostgresSession, List<EntryWatch>> behind = new HashMap<>();
     for (int i = 0; i < watches.size(); i++) {
@@ -256,7 +274,7 @@ final class Watches {
     }
   }
 
-  /** Ends all watches without a report. */
+  /** Ends all watches without notifying their listeners. */
   void close() {
     closed = true;
     entries.clear();

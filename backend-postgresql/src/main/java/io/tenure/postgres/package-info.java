@@ -9,10 +9,10 @@
  *
  * <ul>
  *   <li><b>Connections.</b> {@code Requests} has the threads, {@code AbandonedBackends} limits
- *       their connections, and {@code PoolDiagnosis} explains a pool that gives no connection.
- *   <li><b>Statements.</b> {@code Sql} sends those of {@code Sessions}, {@code Enqueuing}, {@code
- *       Entries}, {@code Cells} and {@code Look}. {@code SchemaChoice} and {@code Tables} find or
- *       create the tables. {@code LeaseCheck} runs in the user's transaction.
+ *       their connections, and {@code PoolDiagnosis} finds out why a pool provides no connection.
+ *   <li><b>Statements.</b> {@code Sql} sends the statements of {@code Sessions}, {@code Enqueuing},
+ *       {@code Entries}, {@code Cells} and {@code Look}. {@code SchemaChoice} and {@code Tables}
+ *       find or create the tables. {@code LeaseCheck} runs in the user's transaction.
  *   <li><b>Restarts and failovers.</b> {@code History} notices them. {@code Renewals} lets a
  *       session continue if the server has all its {@code RecentWrites}.
  *   <li><b>Other clients.</b> {@code Watches} follows their entries, {@code Expiry} ends their dead
