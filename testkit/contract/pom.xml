@@ -25,6 +25,10 @@
   <dependencies>
     <dependency>
       <groupId>io.tenure</groupId>
+      <artifactId>tenure-backend-cas</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tenure</groupId>
       <artifactId>tenure-core</artifactId>
     </dependency>
     <dependency>

@@ -1,15 +1,185 @@
 package io.tenure.internal.cas;
 
+import io.tenure.Subscription;
+import io.tenure.Versioned;
+import io.tenure.cas.CasBackend;
 import io.tenure.cas.CasDriver;
+import io.tenure.spi.ClientLog;
 import io.tenure.spi.ClientSpec;
+import io.tenure.spi.Detail;
+import io.tenure.spi.Entry;
+import io.tenure.spi.Mutation;
+import io.tenure.spi.QueueName;
+import io.tenure.spi.QueueView;
+import io.tenure.spi.Scheduler;
 import io.tenure.spi.StoreConnection;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import io.tenure.spi.StoreSession;
+import io.tenure.spi.Ticker;
+import io.tenure.spi.WriteOutcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
-/** One client's connection. */
-public final class CasConnection {
-  private CasConnection() {}
+/** One client's connection, with the requests that need no session. */
+public final class CasConnection implements StoreConnection {
+  private static final ClientLog log = ClientLog.of(CasBackend.class);
 
-  public static StoreConnection open(
-      Settings settings, ClientSpec spec, CasDriver.Factory drivers) {
-    throw new UnsupportedOperationException("the engine follows in the next commit");
+  private final Engine engine;
+  private final Context context;
+  private final AsyncDriver driver;
+  private final AtomicBoolean closed = new AtomicBoolean();
+
+  /**
+   * Creates a connection that takes its time and its timers from the caller, and closes the
+   * scheduler.
+   */
+  public CasConnection(
+      Settings settings, ClientSpec spec, AsyncDriver driver, Ticker ticker, Scheduler scheduler) {
+    this.context = new Context(settings, spec, ticker, scheduler);
+    this.driver = driver;
+    this.engine = new Engine(context, driver);
+    engine.start();
+  }
+
+  /** Opens a connection with the system's clock and threads of its own. */
+  public static CasConnection open(Settings settings, ClientSpec spec, CasDriver.Factory drivers) {
+    if (spec.ttl().compareTo(settings.maxTtl()) > 0) {
+      throw new IllegalArgumentException(
+          "the TTL is %s, but the backend's maxTtl allows at most %s on %s"
+              .formatted(spec.ttl(), settings.maxTtl(), settings.store()));
+    }
+    return new CasConnection(
+        settings,
+        spec,
+        new ThreadedDriver(settings.store(), spec, drivers),
+        Ticker.system(),
+        Scheduler.create("tenure-cas-timer"));
+  }
+
+  @Override
+  public CompletionStage<StoreSession> openSession() {
+    CompletableFuture<StoreSession> answer = new CompletableFuture<>();
+    context.lane.execute(() -> new CasSession(engine).open(answer));
+    return answer;
+  }
+
+  @Override
+  public CompletionStage<QueueView> read(QueueName queue, Detail detail) {
+    String name = Row.nameOf(queue);
+    return engine.committer.onNames(
+        List.of(name), change -> change.checkedBucketOf(name).view(queue, detail));
+  }
+
+  @Override
+  public Subscription watch(
+      QueueName queue, Detail detail, Consumer<QueueView> onView, Consumer<Throwable> onEnd) {
+    return engine.watches.add(new QueueWatch(engine.watches, queue, detail, onView, onEnd));
+  }
+
+  @Override
+  public CompletionStage<Optional<Versioned>> get(String key) {
+    return engine.committer.onNames(List.of(Row.CELL + key), change -> Operations.get(change, key));
+  }
+
+  @Override
+  public CompletionStage<WriteOutcome> write(List<Mutation> writes) {
+    return engine.committer.onNames(
+        Operations.names(Optional.empty(), writes),
+        change -> Operations.write(change, Row.NONE, Optional.empty(), writes));
+  }
+
+  @Override
+  public int maxBytesAtOnce() {
+    return Math.min(StoreConnection.super.maxBytesAtOnce(), context.settings.maxRecordBytes());
+  }
+
+  @Override
+  public Duration pendingExpiry(QueueName queue) {
+    String name = Row.nameOf(queue);
+    return engine.cache.content(context.keys.bucketOf(name)).rows(name).stream()
+        .map(row -> engine.peers.pendingExpiry(row.session()))
+        .max(Duration::compareTo)
+        .orElse(Duration.ZERO);
+  }
+
+  @Override
+  public List<String> problems() {
+    return Stream.concat(engine.layout.problems().stream(), driver.problems().stream()).toList();
+  }
+
+  /** Reads all buckets of queues, so the list is no snapshot. */
+  @Override
+  public CompletionStage<List<String>> queues(String directory) {
+    String prefix = Row.QUEUE + (directory.isEmpty() ? "" : directory + "/");
+    List<String> keys = context.keys.queueBuckets();
+    return engine.committer.onBuckets(
+        keys,
+        change ->
+            keys.stream()
+                .flatMap(key -> change.peek(key).rows().stream())
+                .map(Row::name)
+                .filter(name -> name.startsWith(prefix) && name.indexOf('/', prefix.length()) < 0)
+                .map(name -> name.substring(prefix.length()))
+                .distinct()
+                .toList());
+  }
+
+  @Override
+  public CompletionStage<Boolean> change(Entry entry, Optional<byte[]> payload) {
+    return engine.committer.onNames(
+        List.of(Row.nameOf(entry.queue())),
+        change -> Operations.changeEntry(change, entry, payload));
+  }
+
+  /** Returns the number of open watches, for the contract's check that none is left. */
+  public int openWatches() {
+    return engine.watches.count();
+  }
+
+  /** Removes what dead sessions have left in some buckets, as every client does in turn. */
+  public CompletionStage<Boolean> visit(String bucket) {
+    return engine.visit(List.of(bucket));
+  }
+
+  @Override
+  public void close() {
+    if (closed.getAndSet(true)) {
+      return;
+    }
+    CompletableFuture<Boolean> tidy = new CompletableFuture<>();
+    context.lane.execute(() -> Stages.afterwards(tidyUp(), () -> tidy.complete(true)));
+    boolean interrupted = Thread.interrupted();
+    try {
+      if (!context.scheduler.await(tidy, context.spec.requestTimeout().toNanos())) {
+        log.debug("{} did not answer while the connection was closed", context.settings.store());
+      }
+    } catch (InterruptedException e) {
+      interrupted = true;
+    }
+    context.lane.execute(
+        () -> {
+          engine.watches.failObservers(
+              new StoreException(Outcome.NOT_DONE, "the connection is closed"));
+          context.close();
+        });
+    driver.close();
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private CompletableFuture<Boolean> tidyUp() {
+    List<CompletableFuture<?>> requests = new ArrayList<>();
+    List.copyOf(engine.unclosed).forEach(session -> requests.add(session.close()));
+    requests.add(engine.peers.noteSilences());
+    return Stages.all(requests);
   }
 }

@@ -14,8 +14,9 @@ public record Settings(
   public static final Duration MIN_TTL = Duration.ofSeconds(1);
   public static final Duration MAX_TTL = Duration.ofDays(1);
 
+  static final int MAX_WRITES_AT_ONCE = 64;
+
   private static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
-  private static final int MAX_WRITES_AT_ONCE = 64;
 
   /**
    * A waiter looks at its predecessor's session at least eight times per TTL. It looks at the

@@ -1,0 +1,31 @@
+package io.tenure.internal.cas;
+
+import io.tenure.cas.CasDriver;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Runs the calls of a {@link CasDriver} without blocking the caller. */
+public interface AsyncDriver {
+  /**
+   * Runs a call later, and opens the driver first if necessary.
+   *
+   * @param urgent true for a call about a session, which must not wait behind contended buckets
+   * @return completes on any thread, at the latest after the driver's own timeout
+   */
+  <T> CompletableFuture<T> call(boolean urgent, Call<T> call);
+
+  /** Closes the present driver. Later calls go to a new driver. */
+  void reopen();
+
+  /** Returns the problems of the present driver. Any thread may call this method. */
+  List<String> problems();
+
+  /** Closes the driver, which may block. */
+  void close();
+
+  /** One request to the store. */
+  @FunctionalInterface
+  interface Call<T> {
+    T on(CasDriver driver) throws Exception;
+  }
+}

@@ -1,0 +1,236 @@
+package io.tenure.internal.cas;
+
+import static java.util.Objects.requireNonNull;
+
+import io.tenure.cas.CasDriver.Stored;
+import io.tenure.cas.CasDriver.Swap;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This client's copies of the buckets, and the requests that read and swap them. Only {@link
+ * Committer} sends these requests, one at a time, so a copy never goes back unless the store does.
+ */
+final class BucketCache {
+  private final Context context;
+  private final Requests requests;
+  private final StoreLayout layout;
+  private final Peers peers;
+
+  /** The open sessions of this client, by their ids. */
+  private final Map<String, CasSession> sessions;
+
+  /** Concurrent, because {@link #content} is also called outside the lane. */
+  private final Map<String, Copy> copies = new ConcurrentHashMap<>();
+
+  /** The buckets whose last swap has failed or has not been answered. */
+  private final Set<String> outdated = new HashSet<>();
+
+  /** The number of the last write of each bucket, until a read after a heartbeat has checked it. */
+  private final Map<String, Long> unverified = new LinkedHashMap<>();
+
+  private Listener listener = (key, bucket, changed, requestNumber) -> {};
+  private long lastRequest;
+
+  /** A bucket as a request has shown it, with the number and the sending time of that request. */
+  record Copy(long tag, Bucket bucket, long requestNumber, long sentNanos) {}
+
+  /** Receives each copy that a read or a swap has confirmed. */
+  @FunctionalInterface
+  interface Listener {
+    void confirmed(String key, Bucket bucket, boolean changed, long requestNumber);
+  }
+
+  BucketCache(
+      Context context,
+      Requests requests,
+      StoreLayout layout,
+      Peers peers,
+      Map<String, CasSession> sessions) {
+    this.context = context;
+    this.requests = requests;
+    this.layout = layout;
+    this.peers = peers;
+    this.sessions = sessions;
+  }
+
+  void listen(Listener newListener) {
+    listener = newListener;
+  }
+
+  /** Returns the number of the last request. Every later request gets a greater number. */
+  long lastRequest() {
+    return lastRequest;
+  }
+
+  boolean isOwnOpenSession(String session) {
+    return sessions.containsKey(session);
+  }
+
+  /** Returns the copy of a bucket, unless there is no copy that a swap could be based on. */
+  @Nullable Copy usable(String key) {
+    return outdated.contains(key) ? null : copies.get(key);
+  }
+
+  /** Returns the last known content of a bucket, however old it is. */
+  Bucket content(String key) {
+    Copy copy = copies.get(key);
+    return copy == null ? Bucket.EMPTY : copy.bucket();
+  }
+
+  /** Reads buckets and other clients' sessions in one request, with the layout and own sessions. */
+  CompletableFuture<Boolean> read(Set<String> buckets, List<String> others) {
+    List<CasSession> own = List.copyOf(sessions.values());
+    long layoutTag = layout.knownTag();
+    Map<String, Long> knownTags = new HashMap<>();
+    Map<String, Copy> known = new HashMap<>();
+    knownTags.put(Keys.LAYOUT, layoutTag);
+    for (String key : buckets) {
+      Copy copy = copies.get(key);
+      knownTags.put(key, copy == null ? 0 : copy.tag());
+      if (copy != null) {
+        known.put(key, copy);
+      }
+    }
+    others.forEach(session -> knownTags.put(Keys.session(session), 0L));
+    own.forEach(session -> knownTags.put(Keys.session(session.id()), 0L));
+    long number = ++lastRequest;
+    long sentNanos = context.ticker.read();
+    return requests
+        .read(false, knownTags)
+        .thenCompose(
+            found -> {
+              layout.verify(found.get(Keys.LAYOUT), layoutTag);
+              Map<String, Copy> fresh = new LinkedHashMap<>();
+              for (String key : buckets) {
+                Stored stored = requirePresent(key, found.get(key));
+                fresh.put(
+                    key,
+                    new Copy(stored.tag(), decode(key, stored, known.get(key)), number, sentNanos));
+              }
+              // A waiter whose own session has ended must not see its predecessor leave.
+              own.stream()
+                  .filter(it -> !found.containsKey(Keys.session(it.id())))
+                  .forEach(CasSession::recordIsGone);
+              fresh.forEach(this::publish);
+              return Stages.all(
+                  others.stream()
+                      .map(it -> peers.observe(it, found.get(Keys.session(it)), number))
+                      .toList());
+            });
+  }
+
+  private Stored requirePresent(String key, @Nullable Stored stored) {
+    if (stored == null) {
+      layout.suspectMissing(key);
+      throw requests.reportDataLoss("the record '" + key + "' is missing");
+    }
+    return stored;
+  }
+
+  private Bucket decode(String key, Stored stored, @Nullable Copy previous) {
+    if (previous != null && previous.tag() == stored.tag()) {
+      return previous.bucket();
+    }
+    Bucket bucket = Bucket.decode(key, stored.value());
+    if (previous != null && !bucket.canFollow(previous.bucket())) {
+      throw requests.reportDataLoss("the record '" + key + "' has gone back to an earlier state");
+    }
+    return bucket;
+  }
+
+  /** Replaces buckets, all or none, if the store still has the copies that they were made from. */
+  CompletableFuture<Boolean> swap(SortedMap<String, Bucket> changed) {
+    long number = ++lastRequest;
+    long sentNanos = context.ticker.read();
+    List<Swap> swaps = new ArrayList<>(changed.size());
+    changed.forEach(
+        (key, bucket) -> {
+          Copy copy = requireNonNull(copies.get(key));
+          Set<String> channels = Wakeups.channels(copy.bucket(), bucket, context.channel);
+          swaps.add(new Swap(key, copy.tag(), context.tagged(bucket.encode()), channels));
+          outdated.add(key);
+          unverified.put(key, number);
+        });
+    return requests
+        .swap(false, swaps)
+        .whenComplete(
+            (swapped, failure) -> {
+              // A heartbeat that was sent during this request says nothing about this write.
+              lastRequest++;
+              changed.keySet().forEach(key -> unverified.put(key, lastRequest));
+            })
+        .thenApply(
+            swapped -> {
+              if (swapped) {
+                for (Swap swap : swaps) {
+                  Bucket bucket = requireNonNull(changed.get(swap.key()));
+                  publish(swap.key(), new Copy(swap.next().tag(), bucket, number, sentNanos));
+                }
+              }
+              return swapped;
+            });
+  }
+
+  private void publish(String key, Copy copy) {
+    Copy previous = copies.put(key, copy);
+    outdated.remove(key);
+    listener.confirmed(
+        key, copy.bucket(), previous == null || previous.tag() != copy.tag(), copy.requestNumber());
+  }
+
+  /** Returns the written buckets that have not been verified yet. */
+  List<String> unverified() {
+    return List.copyOf(unverified.keySet());
+  }
+
+  /** Notes that all writes up to a request have been verified. */
+  void verifiedUpTo(long requestNumber) {
+    unverified.values().removeIf(written -> written <= requestNumber);
+  }
+
+  /** Returns the buckets that contain rows of a session, or may contain them after a late swap. */
+  Set<String> bucketsOf(String session) {
+    Set<String> keys = new TreeSet<>(outdated);
+    copies.forEach(
+        (key, copy) -> {
+          if (copy.bucket().rows().stream().anyMatch(row -> row.session().equals(session))) {
+            keys.add(key);
+          }
+        });
+    return keys;
+  }
+
+  /**
+   * Drops the copies that were not used since a request, so that a client does not keep the whole
+   * store.
+   */
+  void evictUnusedSince(long requestNumber, Predicate<String> isWatched) {
+    copies
+        .entrySet()
+        .removeIf(
+            entry ->
+                entry.getValue().requestNumber() <= requestNumber
+                    && !unverified.containsKey(entry.getKey())
+                    && !isWatched.test(entry.getKey())
+                    && entry.getValue().bucket().rows().stream()
+                        .noneMatch(row -> row.session().startsWith(context.channel)));
+  }
+
+  void forgetAll() {
+    copies.clear();
+    outdated.clear();
+    unverified.clear();
+  }
+}

@@ -1,0 +1,254 @@
+package io.tenure.internal.cas;
+
+import io.tenure.Subscription;
+import io.tenure.spi.Enqueued;
+import io.tenure.spi.Entry;
+import io.tenure.spi.EntryListener;
+import io.tenure.spi.EntrySpec;
+import io.tenure.spi.Mutation;
+import io.tenure.spi.QueueName;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import io.tenure.spi.StoreSession;
+import io.tenure.spi.WriteOutcome;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A session of this client. Swaps of buckets do not check the session's record, because no client
+ * ends a session before its owner's deadline has passed.
+ */
+final class CasSession implements StoreSession {
+  private final Engine engine;
+  private final Context context;
+  private final String id;
+  private final Heartbeats heartbeats;
+  private final CompletableFuture<StoreException> ended = new CompletableFuture<>();
+
+  /** Why the session cannot be used any more, which includes that it was closed. */
+  private @Nullable StoreException endReason;
+
+  CasSession(Engine engine) {
+    this.engine = engine;
+    this.context = engine.context;
+    this.id = context.channel + context.scheduler.uniqueId().substring(context.channel.length());
+    this.heartbeats = new Heartbeats(engine, this, id);
+  }
+
+  /** Creates the record, and then the registration. Runs in the lane. */
+  void open(CompletableFuture<StoreSession> answer) {
+    context.limit(answer, () -> Outcome.UNKNOWN);
+    String name = Row.SESSION + id;
+    CompletableFuture<Boolean> opened =
+        engine
+            .committer
+            .onNames(List.of(name), change -> true)
+            .thenCompose(usable -> engine.layout.recordQuarantine())
+            .thenCompose(recorded -> createRecord())
+            .thenCompose(created -> whileLive(List.of(name), change -> register(change, name)));
+    Stages.whenDone(
+        opened,
+        done -> {
+          if (!answer.complete(this)) {
+            Stages.afterwards(close(), () -> {});
+          }
+        },
+        failure -> {
+          answer.completeExceptionally(context.failure(failure, Outcome.UNKNOWN));
+          Stages.afterwards(close(), () -> engine.unclosed.remove(this));
+        });
+  }
+
+  private CompletableFuture<Boolean> createRecord() {
+    engine.unclosed.add(this);
+    return heartbeats
+        .create()
+        .thenApply(
+            created -> {
+              if (endReason == null) {
+                engine.live.put(id, this);
+              }
+              return true;
+            });
+  }
+
+  private boolean register(Change change, String name) {
+    change.add(new Row(name, change.touch(List.of(name)), id, Row.NONE, ""));
+    return true;
+  }
+
+  Optional<StoreException> endReason() {
+    return Optional.ofNullable(endReason);
+  }
+
+  void recordIsGone() {
+    engine.peers.markDead(id);
+    end(gone());
+  }
+
+  private StoreException gone() {
+    return new StoreException(
+        Outcome.SESSION_GONE, "session " + id + " no longer exists in " + context.settings.store());
+  }
+
+  void end(StoreException reason) {
+    if (stop(reason)) {
+      ended.complete(reason);
+      engine.watches.fail(this, reason);
+    }
+  }
+
+  private boolean stop(StoreException reason) {
+    engine.live.remove(id);
+    boolean wasLive = endReason == null;
+    if (wasLive) {
+      endReason = reason;
+    }
+    return wasLive;
+  }
+
+  private <T> CompletableFuture<T> whileLive(Collection<String> names, Function<Change, T> work) {
+    return engine.committer.onNames(
+        names,
+        change -> {
+          if (endReason != null) {
+            throw endReason;
+          }
+          return work.apply(change);
+        });
+  }
+
+  @Override
+  public String id() {
+    return id;
+  }
+
+  @Override
+  public Duration ttl() {
+    return context.spec.ttl();
+  }
+
+  @Override
+  public Duration validityFromOpen() {
+    return ttl();
+  }
+
+  @Override
+  public CompletionStage<Duration> heartbeat() {
+    CompletableFuture<Duration> answer = new CompletableFuture<>();
+    context.lane.execute(() -> heartbeats.send(answer));
+    return answer;
+  }
+
+  @Override
+  public CompletionStage<StoreException> ended() {
+    return ended;
+  }
+
+  @Override
+  public CompletionStage<Enqueued> enqueue(QueueName queue, EntrySpec spec) {
+    return whileLive(
+        List.of(Row.nameOf(queue)),
+        change -> Operations.enqueue(change, id, Map.of(queue, spec)).get(0));
+  }
+
+  @Override
+  public CompletionStage<List<Enqueued>> enqueueAll(Map<QueueName, EntrySpec> specs) {
+    return whileLive(
+        specs.keySet().stream().map(Row::nameOf).toList(),
+        change -> Operations.enqueue(change, id, specs));
+  }
+
+  @Override
+  public CompletionStage<Boolean> remove(Entry own) {
+    return engine.committer.onNames(
+        List.of(Row.nameOf(own.queue())),
+        change -> Operations.changeEntry(change, own, Optional.empty()));
+  }
+
+  @Override
+  public CompletionStage<Boolean> withdraw(QueueName queue, String entryId) {
+    return engine.committer.onNames(
+        List.of(Row.nameOf(queue)), change -> Operations.withdraw(change, id, queue, entryId));
+  }
+
+  @Override
+  public CompletionStage<@Nullable Void> update(Entry own, byte[] payload) {
+    return whileLive(
+            List.of(Row.nameOf(own.queue())),
+            change -> Operations.changeEntry(change, own, Optional.of(payload)))
+        .thenAccept(
+            changed -> {
+              if (!changed) {
+                throw new StoreException(Outcome.NOT_DONE, "the entry " + own + " is gone");
+              }
+            });
+  }
+
+  @Override
+  public Subscription watch(Entry entry, long fromVersion, EntryListener listener) {
+    return engine.watches.add(
+        new EntryWatch(engine.watches, this, entry, false, fromVersion, listener));
+  }
+
+  @Override
+  public Subscription watchOwn(Entry own, long fromVersion, EntryListener listener) {
+    return engine.watches.add(
+        new EntryWatch(engine.watches, this, own, true, fromVersion, listener));
+  }
+
+  @Override
+  public CompletionStage<WriteOutcome> write(Optional<Entry> guard, List<Mutation> writes) {
+    return engine.committer.onNames(
+        Operations.names(guard, writes),
+        change -> {
+          if (endReason != null
+              && (guard.isEmpty() || endReason.outcome() != Outcome.SESSION_GONE)) {
+            throw endReason;
+          }
+          return Operations.write(change, id, guard, writes);
+        });
+  }
+
+  /**
+   * Deletes the record first. Any client may then remove the rows, including those of late swaps.
+   */
+  @Override
+  public CompletableFuture<@Nullable Void> close() {
+    CompletableFuture<@Nullable Void> answer = new CompletableFuture<>();
+    context.lane.execute(
+        () -> {
+          if (stop(gone())) {
+            engine.watches.fail(this, gone());
+          }
+          if (!engine.unclosed.contains(this)) {
+            answer.complete(null);
+            return;
+          }
+          context.limit(answer, () -> Outcome.UNKNOWN);
+          Stages.whenDone(
+              heartbeats.delete().thenCompose(deleted -> removeRows()),
+              removed -> {
+                engine.unclosed.remove(this);
+                answer.complete(null);
+              },
+              failure -> answer.completeExceptionally(context.failure(failure, Outcome.UNKNOWN)));
+        });
+    return answer;
+  }
+
+  private CompletableFuture<Boolean> removeRows() {
+    engine.peers.markDead(id);
+    return Stages.all(
+        engine.cache.bucketsOf(id).stream()
+            .map(key -> engine.committer.onBuckets(List.of(key), change -> change.sweep(key)))
+            .toList());
+  }
+}

@@ -1,0 +1,168 @@
+package io.tenure.internal.cas;
+
+import static java.util.Objects.requireNonNull;
+
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** The new content of the buckets that one swap is going to replace. This class does no I/O. */
+final class Change {
+  private final Context context;
+  private final BucketCache cache;
+  private final Peers peers;
+  private final long storeMicros;
+  private final SortedMap<String, Bucket> changed = new TreeMap<>();
+
+  /** The sessions on whose rows the answers depend. */
+  private final Set<String> sessionsToCheck = new LinkedHashSet<>();
+
+  Change(Context context, BucketCache cache, Peers peers, long storeMicros) {
+    this.context = context;
+    this.cache = cache;
+    this.peers = peers;
+    this.storeMicros = storeMicros;
+  }
+
+  SortedMap<String, Bucket> changed() {
+    return changed;
+  }
+
+  Set<String> sessionsToCheck() {
+    return sessionsToCheck;
+  }
+
+  /** Returns a bucket, including the rows of dead sessions. */
+  Bucket peek(String key) {
+    Bucket draft = changed.get(key);
+    return draft != null ? draft : cache.content(key);
+  }
+
+  /**
+   * Removes the rows of dead sessions from a bucket, and returns the bucket. It would be unsafe to
+   * skip such rows instead, because only a new tag stops a guarded write that their owner has
+   * already sent.
+   */
+  Bucket sweep(String key) {
+    Bucket bucket = peek(key);
+    for (Row row : bucket.rows()) {
+      if (peers.isDead(row)) {
+        return put(
+            key,
+            nextNumber(List.of(key)),
+            bucket.rows().stream().filter(it -> !peers.isDead(it)).toList());
+      }
+    }
+    return bucket;
+  }
+
+  /** Returns the swept bucket of a name. */
+  Bucket bucketOf(String name) {
+    return sweep(context.keys.bucketOf(name));
+  }
+
+  /** Returns the swept bucket of a name, and has the sessions of that name's rows checked. */
+  Bucket checkedBucketOf(String name) {
+    Bucket bucket = bucketOf(name);
+    bucket.rows(name).forEach(row -> check(row.session()));
+    return bucket;
+  }
+
+  /** Has a session read before the answer is given, unless it has been read recently. */
+  void check(String session) {
+    sessionsToCheck.add(session);
+  }
+
+  /**
+   * Gives the buckets of some names the same new number, so that all of them are swapped.
+   *
+   * @return the number
+   */
+  long touch(Collection<String> names) {
+    List<String> keys = names.stream().map(context.keys::bucketOf).toList();
+    keys.forEach(this::sweep);
+    long number = nextNumber(keys);
+    keys.forEach(key -> put(key, number, peek(key).rows()));
+    return number;
+  }
+
+  /** The store's clock matters only after a loss of data, when it keeps the tokens growing. */
+  private long nextNumber(List<String> keys) {
+    long number = storeMicros;
+    for (String key : keys) {
+      number = Math.max(number, peek(key).number() + 1);
+    }
+    return number;
+  }
+
+  /** Appends a row whose number {@link #touch} has just returned. */
+  void add(Row row) {
+    edit(row.name(), rows -> rows.add(row));
+  }
+
+  /** Removes a row from a bucket that has been touched. */
+  void remove(Row row) {
+    edit(row.name(), rows -> rows.remove(row));
+  }
+
+  /** Replaces a row in a bucket that has been touched. */
+  void replace(Row row, Row next) {
+    edit(row.name(), rows -> rows.set(rows.indexOf(row), next));
+  }
+
+  private void edit(String name, Consumer<List<Row>> edit) {
+    String key = context.keys.bucketOf(name);
+    Bucket before = requireNonNull(changed.get(key), "the bucket was not touched");
+    List<Row> rows = new ArrayList<>(before.rows());
+    edit.accept(rows);
+    int size = put(key, before.number(), rows).size();
+    if (size > context.settings.maxRecordBytes() && size > before.size()) {
+      throw new StoreException(
+          Outcome.REFUSED,
+          ("'%s' does not fit into %s: the record '%s' would grow to %d bytes in %d entries and"
+                  + " cells, but the limit is %d bytes. Release locks, delete cells, or make the"
+                  + " values and the metadata smaller")
+              .formatted(
+                  name,
+                  context.settings.store(),
+                  key,
+                  size,
+                  rows.size(),
+                  context.settings.maxRecordBytes()));
+    }
+  }
+
+  private Bucket put(String key, long number, List<Row> rows) {
+    Bucket bucket = new Bucket(number, rows);
+    changed.put(key, bucket);
+    return bucket;
+  }
+
+  /** Applies work to some buckets, and undoes its changes if it throws. */
+  <T> T atomically(Collection<String> keys, Function<Change, T> work) {
+    Map<String, Bucket> before = new HashMap<>();
+    for (String key : keys) {
+      Bucket draft = changed.get(key);
+      if (draft != null) {
+        before.put(key, draft);
+      }
+    }
+    try {
+      return work.apply(this);
+    } catch (RuntimeException e) {
+      keys.forEach(changed::remove);
+      changed.putAll(before);
+      throw e;
+    }
+  }
+}

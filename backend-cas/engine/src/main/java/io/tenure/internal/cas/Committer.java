@@ -1,0 +1,250 @@
+package io.tenure.internal.cas;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.tenure.internal.support.Causes;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Applies steps to the buckets, one batch at a time.
+ *
+ * <p>A step's answer is given only when every bucket that it depends on is proved current. A swap
+ * proves that for the buckets that it replaces. Any other bucket must have been read after the step
+ * was submitted.
+ */
+final class Committer {
+  /** An older copy is read before it is swapped, because another client has probably changed it. */
+  private static final long TRUST_NANOS = Duration.ofMillis(50).toNanos();
+
+  private static final long MAX_BACKOFF_NANOS = Duration.ofMillis(50).toNanos();
+  static final int MAX_BUCKETS = 32;
+  private static final int MAX_STEPS = 256;
+  private static final int MAX_SESSIONS_PER_READ = 200;
+
+  private final Context context;
+  private final StoreLayout layout;
+  private final BucketCache cache;
+  private final Peers peers;
+  private final Deque<Step<?>> waiting = new ArrayDeque<>();
+  private final List<Step<?>> batch = new ArrayList<>();
+  private int conflicts;
+  private boolean busy;
+
+  private static final class Step<T> {
+    final Collection<String> keys;
+    final Function<Change, T> work;
+    final CompletableFuture<T> answer = new CompletableFuture<>();
+
+    /** The number of the last request that was sent before this step was submitted. */
+    long afterRequest;
+
+    /** Whether a swap with this step may have been applied. */
+    boolean inDoubt;
+
+    Step(Collection<String> keys, Function<Change, T> work) {
+      this.keys = keys;
+      this.work = work;
+    }
+
+    /** Returns the action that gives the answer once the change is in the store. */
+    Runnable apply(Change change) {
+      try {
+        T result = change.atomically(keys, work);
+        return () -> answer.complete(result);
+      } catch (StoreException e) {
+        return () -> answer.completeExceptionally(e);
+      }
+    }
+
+    Outcome outcome() {
+      return inDoubt ? Outcome.UNKNOWN : Outcome.NOT_DONE;
+    }
+  }
+
+  Committer(Context context, StoreLayout layout, BucketCache cache, Peers peers) {
+    this.context = context;
+    this.layout = layout;
+    this.cache = cache;
+    this.peers = peers;
+  }
+
+  /** Like {@link #onBuckets}, for the buckets of some {@linkplain Row#name() names}. */
+  <T> CompletableFuture<T> onNames(Collection<String> names, Function<Change, T> work) {
+    List<String> keys = new ArrayList<>(names.size());
+    names.forEach(name -> keys.add(context.keys.bucketOf(name)));
+    return onBuckets(keys, work);
+  }
+
+  /**
+   * Applies work to the current state of some buckets. Any thread may call this method.
+   *
+   * @param work may be applied several times, and must use only the given buckets
+   */
+  <T> CompletableFuture<T> onBuckets(Collection<String> keys, Function<Change, T> work) {
+    Step<T> step = new Step<>(keys, work);
+    context.lane.execute(
+        () -> {
+          step.afterRequest = cache.lastRequest();
+          context.limit(step.answer, step::outcome);
+          // While a driver hangs, the steps that have timed out must not pile up.
+          while (!waiting.isEmpty() && waiting.element().answer.isDone()) {
+            waiting.remove();
+          }
+          waiting.add(step);
+          if (!busy) {
+            busy = true;
+            // Steps that are already in the lane can then join the batch.
+            context.lane.execute(this::startBatch);
+          }
+        });
+    return step.answer;
+  }
+
+  private void startBatch() {
+    batch.clear();
+    conflicts = 0;
+    Set<String> keys = new HashSet<>();
+    while (!waiting.isEmpty() && batch.size() < MAX_STEPS) {
+      keys.addAll(waiting.element().keys);
+      if (keys.size() > MAX_BUCKETS && !batch.isEmpty()) {
+        break;
+      }
+      batch.add(waiting.remove());
+    }
+    busy = !batch.isEmpty();
+    if (busy) {
+      attempt();
+    }
+  }
+
+  private void attempt() {
+    batch.removeIf(step -> step.answer.isDone());
+    if (batch.isEmpty()) {
+      context.lane.execute(this::startBatch);
+      return;
+    }
+    Stages.whenDone(layout.prepare().thenCompose(prepared -> advance()), Runnable::run, this::fail);
+  }
+
+  /** Sends the batch's next request, and returns what is to be done after its answer. */
+  private CompletableFuture<Runnable> advance() {
+    if (batch.stream()
+        .anyMatch(step -> step.keys.stream().anyMatch(key -> cache.usable(key) == null))) {
+      return readThenRetry(unproved(Set.of()), List.of());
+    }
+    Change change = new Change(context, cache, peers, layout.storeMicros());
+    List<Runnable> answers = applySteps(change);
+    Set<String> unproved = unproved(change.changed().keySet());
+    long afterRequest = batch.get(batch.size() - 1).afterRequest;
+    List<String> sessions =
+        change.sessionsToCheck().stream()
+            .filter(session -> !cache.isOwnOpenSession(session))
+            .filter(session -> peers.needsRead(session, afterRequest))
+            .limit(MAX_SESSIONS_PER_READ)
+            .toList();
+    if (!unproved.isEmpty() || !sessions.isEmpty()) {
+      return readThenRetry(unproved, sessions);
+    }
+    if (change.changed().isEmpty()) {
+      return completedFuture(() -> finish(answers));
+    }
+    batch.forEach(step -> step.inDoubt = true);
+    long sentNanos = context.ticker.read();
+    return cache
+        .swap(change.changed())
+        .thenApply(swapped -> swapped ? () -> finish(answers) : () -> backOff(sentNanos));
+  }
+
+  /**
+   * Applies as many steps as fit into one request, and leaves the other steps to the next batch.
+   */
+  private List<Runnable> applySteps(Change change) {
+    List<Runnable> answers = new ArrayList<>(batch.size());
+    long bytes = 0;
+    Set<String> counted = new HashSet<>();
+    for (Step<?> step : batch) {
+      answers.add(step.apply(change));
+      for (String key : step.keys) {
+        Bucket changed = change.changed().get(key);
+        bytes += changed != null && counted.add(key) ? changed.size() : 0;
+      }
+      if (bytes > context.settings.maxRecordBytes()) {
+        break;
+      }
+    }
+    shrinkBatchTo(answers.size());
+    return answers;
+  }
+
+  /** Returns the buckets that must be read before the batch can be swapped or answered. */
+  private Set<String> unproved(Set<String> toBeSwapped) {
+    long nowNanos = context.ticker.read();
+    Set<String> keys = new LinkedHashSet<>();
+    for (Step<?> step : batch) {
+      for (String key : step.keys) {
+        BucketCache.Copy copy = cache.usable(key);
+        boolean isProved =
+            copy != null
+                && (copy.requestNumber() > step.afterRequest
+                    || (toBeSwapped.contains(key) && nowNanos - copy.sentNanos() < TRUST_NANOS));
+        if (!isProved) {
+          keys.add(key);
+        }
+      }
+    }
+    return keys;
+  }
+
+  private CompletableFuture<Runnable> readThenRetry(Set<String> keys, List<String> sessions) {
+    return cache.read(keys, sessions).thenApply(read -> this::attempt);
+  }
+
+  private void backOff(long sentNanos) {
+    batch.forEach(step -> step.inDoubt = false);
+    if (++conflicts == 1) {
+      attempt();
+      return;
+    }
+    // A contended bucket must not keep failing the steps that happen to share its batch.
+    shrinkBatchTo((batch.size() + 1) / 2);
+    long roundTripNanos = context.ticker.read() - sentNanos;
+    long maxNanos = Math.min(roundTripNanos << Math.min(conflicts, 5), MAX_BACKOFF_NANOS);
+    context.after((long) (context.scheduler.random() * (double) maxNanos), this::attempt);
+  }
+
+  private void shrinkBatchTo(int size) {
+    while (batch.size() > size) {
+      waiting.addFirst(batch.remove(batch.size() - 1));
+    }
+  }
+
+  private void finish(List<Runnable> answers) {
+    answers.forEach(Runnable::run);
+    context.lane.execute(this::startBatch);
+  }
+
+  private void fail(Throwable thrown) {
+    StoreException failure = context.failure(thrown, Outcome.UNKNOWN);
+    for (Step<?> step : batch) {
+      // Only the swap can have applied a step. Other writes are about the layout or about sessions.
+      boolean isNotDone = failure.outcome() == Outcome.UNKNOWN && !step.inDoubt;
+      step.answer.completeExceptionally(
+          isNotDone
+              ? new StoreException(Outcome.NOT_DONE, Causes.message(failure), failure)
+              : failure);
+    }
+    context.lane.execute(this::startBatch);
+  }
+}

@@ -1,0 +1,93 @@
+package io.tenure.internal.cas;
+
+import io.tenure.spi.StoreException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** Connects the parts of one connection, and does the work that concerns all of them. */
+final class Engine {
+  private static final long CLEANUP_NANOS = Duration.ofSeconds(15).toNanos();
+
+  final Context context;
+  final Requests requests;
+  final StoreLayout layout;
+  final Peers peers;
+  final BucketCache cache;
+  final Committer committer;
+  final Watches watches;
+
+  /** The sessions that have a record and have neither ended nor been closed, by their ids. */
+  final Map<String, CasSession> live = new LinkedHashMap<>();
+
+  /** The sessions whose record may still exist. */
+  final Set<CasSession> unclosed = new LinkedHashSet<>();
+
+  private int nextToVisit;
+  private long lastRequestAtCleanup;
+
+  Engine(Context context, AsyncDriver driver) {
+    this.context = context;
+    this.requests = new Requests(context, driver, this::dataLost);
+    this.layout = new StoreLayout(context, requests, this::notified);
+    this.peers = new Peers(context, requests, layout);
+    this.cache = new BucketCache(context, requests, layout, peers, live);
+    this.committer = new Committer(context, layout, cache, peers);
+    this.watches = new Watches(context, layout, cache, peers, committer);
+    this.nextToVisit = (int) (context.scheduler.random() * context.keys.buckets().size());
+  }
+
+  void start() {
+    context.lane.execute(() -> context.after(CLEANUP_NANOS, this::cleanUp));
+  }
+
+  private void notified(String key) {
+    watches.notified(key);
+  }
+
+  /** Everything that this client knows about the store is void. */
+  private void dataLost(StoreException loss) {
+    layout.reset();
+    cache.forgetAll();
+    peers.forgetAll();
+    List.copyOf(live.values()).forEach(session -> session.end(loss));
+    watches.failObservers(loss);
+  }
+
+  /**
+   * Frees memory, and visits the next buckets in turn. The visits remove what crashed clients have
+   * left under names that no client asks for again.
+   */
+  private void cleanUp() {
+    context.after(CLEANUP_NANOS, this::cleanUp);
+    peers.forgetOld();
+    cache.evictUnusedSince(lastRequestAtCleanup, watches::isWatched);
+    lastRequestAtCleanup = cache.lastRequest();
+    if (live.isEmpty()) {
+      return;
+    }
+    List<String> all = context.keys.buckets();
+    List<String> keys = new ArrayList<>();
+    for (int i = 0; i < Math.min(Committer.MAX_BUCKETS, all.size()); i++) {
+      nextToVisit = (nextToVisit + 1) % all.size();
+      keys.add(all.get(nextToVisit));
+    }
+    // A failed visit needs no report, because the heartbeats report an outage.
+    Stages.afterwards(visit(keys), () -> {});
+  }
+
+  /** Checks all sessions with rows in some buckets, and removes the rows of the dead sessions. */
+  CompletableFuture<Boolean> visit(List<String> keys) {
+    return committer.onBuckets(
+        keys,
+        change -> {
+          keys.forEach(key -> change.sweep(key).rows().forEach(row -> change.check(row.session())));
+          return true;
+        });
+  }
+}

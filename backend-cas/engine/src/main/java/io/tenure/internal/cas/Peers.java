@@ -1,0 +1,176 @@
+package io.tenure.internal.cas;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.tenure.cas.CasDriver.Stored;
+import io.tenure.internal.support.ExpiryRule;
+import io.tenure.internal.support.ExpiryRule.Verdict;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What this client has seen of the sessions of other clients. It ends a session that the {@link
+ * ExpiryRule} finds dead by deleting the session's record, unless the record has changed since.
+ */
+final class Peers {
+  private static final long MEMORY_NANOS = Duration.ofHours(1).toNanos();
+  private static final int MAX_LOOKS_PER_TTL = 16;
+
+  private final Context context;
+  private final Requests requests;
+  private final StoreLayout layout;
+  private final ExpiryRule<String> rule;
+
+  /** Concurrent, because {@link #pendingExpiry} is called outside the lane. */
+  private final Map<String, Peer> living = new ConcurrentHashMap<>();
+
+  /** The time at which each dead session was found dead. */
+  private final Map<String, Long> dead = new HashMap<>();
+
+  /**
+   * The last sighting of a session.
+   *
+   * @param readNumber the number of the request that has read the record
+   * @param ageNanos an estimate of the last renewal's age at the time of the sighting
+   */
+  private record Peer(
+      long tag, SessionRecord stored, long seenNanos, long readNumber, long ageNanos) {
+    long ttlNanos() {
+      return stored.ttl().toNanos();
+    }
+  }
+
+  Peers(Context context, Requests requests, StoreLayout layout) {
+    this.context = context;
+    this.requests = requests;
+    this.layout = layout;
+    this.rule = new ExpiryRule<>(context.ticker);
+  }
+
+  boolean isDead(Row row) {
+    return !dead.isEmpty() && dead.containsKey(row.session());
+  }
+
+  /** Notes that the record of a session is gone, which is final. */
+  void markDead(String session) {
+    living.remove(session);
+    rule.forget(session);
+    dead.put(session, context.ticker.read());
+  }
+
+  /** Tells whether a session should be read, unless a request after the given one has read it. */
+  boolean needsRead(String session, long afterRequest) {
+    Peer peer = living.get(session);
+    if (peer == null) {
+      return !session.equals(Row.NONE) && !dead.containsKey(session);
+    }
+    return peer.readNumber() <= afterRequest
+        && (context.ticker.read() - peer.seenNanos() > peer.ttlNanos() / MAX_LOOKS_PER_TTL
+            || rule.silence(session).toNanos() >= peer.ttlNanos());
+  }
+
+  /** Tells whether a session seems to have missed heartbeats. That never ends the session. */
+  boolean isLate(String session) {
+    Peer peer = living.get(session);
+    return peer != null && peer.ageNanos() > peer.ttlNanos() / 3;
+  }
+
+  /** Returns the TTL of a session, or this client's own TTL if that is shorter. */
+  long shorterTtlNanos(String session) {
+    Peer peer = living.get(session);
+    long ownNanos = context.spec.ttl().toNanos();
+    return peer == null ? ownNanos : Math.min(ownNanos, peer.ttlNanos());
+  }
+
+  /** Returns how long it takes at most to end a session that seems dead, and otherwise zero. */
+  Duration pendingExpiry(String session) {
+    Peer peer = living.get(session);
+    return peer != null
+            && peer.ageNanos() + context.ticker.read() - peer.seenNanos() >= peer.ttlNanos()
+        ? context.settings.traits().worstExpiry(peer.stored().ttl())
+        : Duration.ZERO;
+  }
+
+  /** Takes the record of a session after it has been read, and ends the session if it is dead. */
+  CompletableFuture<Boolean> observe(String session, @Nullable Stored found, long readNumber) {
+    if (found == null) {
+      markDead(session);
+      return completedFuture(true);
+    }
+    SessionRecord stored = SessionRecord.decode(session, found.value());
+    Verdict verdict = rule.observe(session, stored.sighting());
+    long nowNanos = context.ticker.read();
+    long ageNanos = estimateAge(living.get(session), stored, verdict, nowNanos);
+    living.put(session, new Peer(found.tag(), stored, nowNanos, readNumber, ageNanos));
+    if (verdict != Verdict.DEAD) {
+      return completedFuture(true);
+    }
+    return requests
+        .delete(false, Keys.session(session), found.tag())
+        .thenApply(
+            deleted -> {
+              if (deleted) {
+                markDead(session);
+              }
+              return true;
+            });
+  }
+
+  /** Uses the store's clock only if this client's own sightings say too little. */
+  private long estimateAge(
+      @Nullable Peer previous, SessionRecord stored, Verdict verdict, long nowNanos) {
+    if (previous != null) {
+      long sinceNanos = nowNanos - previous.seenNanos();
+      if (verdict != Verdict.RENEWED) {
+        return previous.ageNanos() + sinceNanos;
+      }
+      if (sinceNanos < previous.ttlNanos() / 3) {
+        return 0;
+      }
+    }
+    long byClockMicros =
+        Math.min(layout.storeMicros() - stored.renewedMicros(), stored.ttl().toNanos() / 1_000);
+    return Math.max(Math.max(0, byClockMicros) * 1_000, stored.silence().toNanos());
+  }
+
+  /**
+   * Notes in the store for how long late sessions have been silent. The next client continues from
+   * there, so that a dead session ends even if no client lives for a whole TTL.
+   */
+  CompletableFuture<Boolean> noteSilences() {
+    List<CompletableFuture<Boolean>> notes = new ArrayList<>();
+    new TreeMap<>(living)
+        .forEach(
+            (session, peer) -> {
+              if (isLate(session)) {
+                byte[] noted = peer.stored().withSilence(rule.silence(session)).encode();
+                notes.add(
+                    requests.swap(
+                        false, List.of(context.swap(Keys.session(session), peer.tag(), noted))));
+              }
+            });
+    return Stages.all(notes);
+  }
+
+  /** Forgets the sessions that have not been seen for an hour. Forgetting is always safe. */
+  void forgetOld() {
+    long oldestNanos = context.ticker.read() - MEMORY_NANOS;
+    living.values().removeIf(peer -> peer.seenNanos() + peer.ttlNanos() - oldestNanos < 0);
+    dead.values().removeIf(foundNanos -> foundNanos - oldestNanos < 0);
+    rule.retainAll(living.keySet());
+  }
+
+  void forgetAll() {
+    living.clear();
+    dead.clear();
+    rule.retainAll(Set.of());
+  }
+}

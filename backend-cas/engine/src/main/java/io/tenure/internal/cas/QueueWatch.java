@@ -1,0 +1,61 @@
+package io.tenure.internal.cas;
+
+import io.tenure.Subscription;
+import io.tenure.spi.Detail;
+import io.tenure.spi.QueueName;
+import io.tenure.spi.QueueView;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A watch on a whole queue, for an observer. */
+final class QueueWatch implements Subscription {
+  final String name;
+  private final Watches watches;
+  private final QueueName queue;
+  private final Detail detail;
+  private final Consumer<QueueView> onView;
+  private final Consumer<Throwable> onEnd;
+  private final AtomicBoolean over = new AtomicBoolean();
+  private @Nullable List<Row> shown;
+
+  /** The first view must come from a request that was sent after this request. */
+  long afterRequest;
+
+  QueueWatch(
+      Watches watches,
+      QueueName queue,
+      Detail detail,
+      Consumer<QueueView> onView,
+      Consumer<Throwable> onEnd) {
+    this.name = Row.nameOf(queue);
+    this.watches = watches;
+    this.queue = queue;
+    this.detail = detail;
+    this.onView = onView;
+    this.onEnd = onEnd;
+  }
+
+  void show(Bucket bucket, long requestNumber) {
+    List<Row> rows = bucket.rows(name);
+    if (requestNumber > afterRequest && !over.get() && !rows.equals(shown)) {
+      shown = rows;
+      onView.accept(bucket.view(queue, detail));
+    }
+  }
+
+  void fail(Throwable cause) {
+    if (over.compareAndSet(false, true)) {
+      watches.remove(this);
+      onEnd.accept(cause);
+    }
+  }
+
+  @Override
+  public void close() {
+    if (over.compareAndSet(false, true)) {
+      watches.remove(this);
+    }
+  }
+}

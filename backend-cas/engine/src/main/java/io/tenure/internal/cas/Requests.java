@@ -1,0 +1,111 @@
+package io.tenure.internal.cas;
+
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.tenure.cas.CasDriver;
+import io.tenure.cas.CasDriver.Server;
+import io.tenure.cas.CasDriver.Stored;
+import io.tenure.cas.CasDriver.Swap;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Sends requests through the driver, and completes their stages in the lane. Every stage fails with
+ * a {@link StoreException}.
+ */
+final class Requests {
+  private final Context context;
+  private final AsyncDriver driver;
+  private final Consumer<StoreException> onDataLoss;
+
+  /** Counts the drivers, so that a late answer from a replaced server is not believed. */
+  private int generation;
+
+  Requests(Context context, AsyncDriver driver, Consumer<StoreException> onDataLoss) {
+    this.context = context;
+    this.driver = driver;
+    this.onDataLoss = onDataLoss;
+  }
+
+  CompletableFuture<Server> server() {
+    return send(false, Outcome.NOT_DONE, CasDriver::server);
+  }
+
+  CompletableFuture<Boolean> subscribe(Consumer<String> changedKeys) {
+    return send(false, Outcome.NOT_DONE, it -> it.subscribe(context.channel, changedKeys));
+  }
+
+  CompletableFuture<Map<String, Stored>> read(boolean urgent, Map<String, Long> knownTags) {
+    return send(urgent, Outcome.NOT_DONE, it -> it.read(knownTags));
+  }
+
+  CompletableFuture<Boolean> swap(boolean urgent, List<Swap> swaps) {
+    return send(urgent, Outcome.UNKNOWN, it -> it.swap(swaps));
+  }
+
+  CompletableFuture<Boolean> delete(boolean urgent, String key, long expectedTag) {
+    return send(urgent, Outcome.UNKNOWN, it -> it.delete(key, expectedTag));
+  }
+
+  CompletableFuture<Boolean> create(boolean urgent, Map<String, Stored> records) {
+    return send(
+        urgent,
+        Outcome.UNKNOWN,
+        it -> {
+          it.create(records);
+          return true;
+        });
+  }
+
+  private <T> CompletableFuture<T> send(
+      boolean urgent, Outcome otherwise, AsyncDriver.Call<T> call) {
+    if (context.isClosed()) {
+      return failedFuture(new StoreException(Outcome.NOT_DONE, "the connection is closed"));
+    }
+    int sentTo = generation;
+    CompletableFuture<T> answer = new CompletableFuture<>();
+    Stages.whenDone(
+        driver.call(urgent, call),
+        value ->
+            context.lane.execute(
+                () -> {
+                  if (sentTo == generation) {
+                    answer.complete(value);
+                  } else {
+                    answer.completeExceptionally(outdated(otherwise));
+                  }
+                }),
+        thrown ->
+            context.lane.execute(
+                () -> {
+                  StoreException failure = context.failure(thrown, otherwise);
+                  if (failure.outcome() == Outcome.STORE_REGRESSED) {
+                    failure = sentTo == generation ? reportDataLoss(failure) : outdated(otherwise);
+                  }
+                  answer.completeExceptionally(failure);
+                }));
+    return answer;
+  }
+
+  private StoreException outdated(Outcome outcome) {
+    return new StoreException(outcome, context.settings.store() + " lost data during this request");
+  }
+
+  /** Reports evidence that the store has lost writes, and returns the exception to throw. */
+  StoreException reportDataLoss(String evidence) {
+    return reportDataLoss(
+        new StoreException(
+            Outcome.STORE_REGRESSED, context.settings.store() + " has lost data: " + evidence));
+  }
+
+  private StoreException reportDataLoss(StoreException loss) {
+    generation++;
+    driver.reopen();
+    onDataLoss.accept(loss);
+    return loss;
+  }
+}

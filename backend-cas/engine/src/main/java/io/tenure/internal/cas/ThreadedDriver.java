@@ -1,0 +1,153 @@
+package io.tenure.internal.cas;
+
+import static java.util.Objects.requireNonNull;
+
+import io.tenure.cas.CasBackend;
+import io.tenure.cas.CasDriver;
+import io.tenure.internal.support.Causes;
+import io.tenure.spi.ClientLog;
+import io.tenure.spi.ClientSpec;
+import io.tenure.spi.DaemonThread;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** Calls a blocking driver on two threads: one thread for sessions, and the other for buckets. */
+final class ThreadedDriver implements AsyncDriver {
+  private static final ClientLog log = ClientLog.of(CasBackend.class);
+
+  private final String store;
+  private final ClientSpec spec;
+  private final CasDriver.Factory factory;
+  private final ExecutorService buckets = startThread("tenure-cas-buckets");
+  private final ExecutorService sessions = startThread("tenure-cas-sessions");
+  private volatile Handle handle = new Handle();
+
+  ThreadedDriver(String store, ClientSpec spec, CasDriver.Factory factory) {
+    this.store = store;
+    this.spec = spec;
+    this.factory = factory;
+  }
+
+  private static ExecutorService startThread(String name) {
+    ThreadPoolExecutor thread =
+        new ThreadPoolExecutor(
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            task -> DaemonThread.of(name, task));
+    thread.prestartCoreThread();
+    return thread;
+  }
+
+  @Override
+  public <T> CompletableFuture<T> call(boolean urgent, Call<T> call) {
+    // A call that was meant for one server must never reach the driver of the next server.
+    Handle present = handle;
+    CompletableFuture<T> answer = new CompletableFuture<>();
+    try {
+      (urgent ? sessions : buckets).execute(() -> run(present, call, answer));
+    } catch (RejectedExecutionException e) {
+      answer.completeExceptionally(closed());
+    }
+    return answer;
+  }
+
+  private static <T> void run(Handle present, Call<T> call, CompletableFuture<T> answer) {
+    try {
+      answer.complete(call.on(present.open()));
+    } catch (Exception | Error e) {
+      answer.completeExceptionally(e);
+    }
+  }
+
+  @Override
+  public void reopen() {
+    Handle former = handle;
+    handle = new Handle();
+    try {
+      buckets.execute(former::close);
+    } catch (RejectedExecutionException e) {
+      handle.close();
+    }
+  }
+
+  @Override
+  public List<String> problems() {
+    CasDriver driver = handle.driver.get();
+    return driver == null ? List.of() : driver.problems();
+  }
+
+  /**
+   * Does not interrupt the threads, because an interrupt closes the files of embedded databases.
+   */
+  @Override
+  public void close() {
+    buckets.shutdown();
+    sessions.shutdown();
+    handle.close();
+  }
+
+  private static StoreException closed() {
+    return new StoreException(Outcome.NOT_DONE, "the connection is closed");
+  }
+
+  /** One driver, which the first call opens. */
+  private final class Handle {
+    private final AtomicReference<@Nullable CasDriver> driver = new AtomicReference<>();
+    private volatile boolean closed;
+
+    synchronized CasDriver open() {
+      CasDriver present = driver.get();
+      if (present == null && !closed) {
+        present = connect();
+        driver.set(present);
+      }
+      if (present == null || closed) {
+        close();
+        throw closed();
+      }
+      return present;
+    }
+
+    /** Asks for the server's identity first, because that binds the driver to its server. */
+    private CasDriver connect() {
+      CasDriver opened = null;
+      try {
+        opened = requireNonNull(factory.open(spec), "the factory returned no driver");
+        opened.server();
+        return opened;
+      } catch (Exception e) {
+        closeQuietly(opened);
+        throw e instanceof StoreException known
+            ? known
+            : new StoreException(Outcome.NOT_DONE, store + ": " + Causes.describe(e), e);
+      }
+    }
+
+    void close() {
+      closed = true;
+      closeQuietly(driver.getAndSet(null));
+    }
+
+    private void closeQuietly(@Nullable CasDriver open) {
+      try {
+        if (open != null) {
+          open.close();
+        }
+      } catch (RuntimeException e) {
+        log.warn("the driver for {} could not be closed: {}", store, Causes.describe(e));
+      }
+    }
+  }
+}

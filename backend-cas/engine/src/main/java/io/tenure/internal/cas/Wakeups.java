@@ -1,0 +1,61 @@
+package io.tenure.internal.cas;
+
+import io.tenure.spi.EntryName;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Chooses the clients that a change of a queue concerns, for stores that can notify them. */
+final class Wakeups {
+  private static final int CHANNEL_LENGTH = 16;
+
+  private Wakeups() {}
+
+  /** Returns the channel of the connection that owns a session. */
+  static String channelOf(String session) {
+    return session.substring(0, Math.min(session.length(), CHANNEL_LENGTH));
+  }
+
+  /**
+   * Returns the channels of the owners of changed entries, and of the waiters that may be watching
+   * a removed entry. A waiter that is missed here still polls.
+   */
+  static Set<String> channels(Bucket before, Bucket after, String ownChannel) {
+    if (before.rows().stream().allMatch(row -> row.session().startsWith(ownChannel))) {
+      return Set.of();
+    }
+    Set<Row> unchanged = Collections.newSetFromMap(new IdentityHashMap<>());
+    unchanged.addAll(after.rows());
+    Set<String> channels = new TreeSet<>();
+    for (Row row : before.rows()) {
+      if (row.name().startsWith(Row.QUEUE) && !unchanged.contains(row)) {
+        channels.add(channelOf(row.session()));
+        addWaitersBehind(row, after, channels);
+      }
+    }
+    channels.remove(ownChannel);
+    return channels;
+  }
+
+  private static void addWaitersBehind(Row removed, Bucket after, Set<String> channels) {
+    int woken = 0;
+    for (Row row : after.rows(removed.name())) {
+      if (row.number() > removed.number()) {
+        channels.add(channelOf(row.session()));
+        if (++woken >= holderLimit(row)) {
+          return;
+        }
+      }
+    }
+  }
+
+  /** A waiter watches at most as many entries ahead as its kind tolerates holders. */
+  private static int holderLimit(Row row) {
+    String kind = EntryName.parse(row.entry()).map(EntryName::kind).orElse("r");
+    if (kind.matches("s[0-9]+")) {
+      return Integer.parseInt(kind.substring(1));
+    }
+    return kind.equals("w") ? 1 : Integer.MAX_VALUE;
+  }
+}

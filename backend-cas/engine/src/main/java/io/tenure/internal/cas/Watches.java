@@ -1,0 +1,261 @@
+package io.tenure.internal.cas;
+
+import io.tenure.Subscription;
+import io.tenure.spi.Scheduler;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The watches of one connection. One request polls all buckets that are due. A poll misses nothing,
+ * because it shows the whole bucket.
+ */
+final class Watches {
+  private final Context context;
+  private final StoreLayout layout;
+  private final BucketCache cache;
+  private final Peers peers;
+  private final Committer committer;
+  private final Map<String, WatchedBucket> buckets = new LinkedHashMap<>();
+
+  /** The buckets whose pause has to be planned again. */
+  private final Set<String> unplanned = new LinkedHashSet<>();
+
+  private final Set<String> notified = new HashSet<>();
+  private Scheduler.@Nullable Cancellable timer;
+  private long timerDueNanos;
+  private boolean polling;
+  private volatile int count;
+
+  Watches(
+      Context context, StoreLayout layout, BucketCache cache, Peers peers, Committer committer) {
+    this.context = context;
+    this.layout = layout;
+    this.cache = cache;
+    this.peers = peers;
+    this.committer = committer;
+    cache.listen(this::show);
+  }
+
+  /** Returns the number of open watches. Any thread may call this method. */
+  int count() {
+    return count;
+  }
+
+  boolean isWatched(String key) {
+    return buckets.containsKey(key);
+  }
+
+  /** Starts a watch. Any thread may call this method. */
+  Subscription add(EntryWatch watch) {
+    context.lane.execute(
+        () -> {
+          String key = keyOf(watch);
+          update(
+              key,
+              watched -> (watch.isOwn ? watched.owners : watched.waiters).add(watch),
+              !watch.isOwn);
+          watch.show(cache.content(key));
+          watch.session.endReason().ifPresent(watch::failed);
+        });
+    return watch;
+  }
+
+  /** Starts a watch. Any thread may call this method. */
+  Subscription add(QueueWatch watch) {
+    context.lane.execute(
+        () -> {
+          watch.afterRequest = cache.lastRequest();
+          update(context.keys.bucketOf(watch.name), watched -> watched.observers.add(watch), true);
+          Stages.whenDone(
+              committer.onNames(List.of(watch.name), change -> change.checkedBucketOf(watch.name)),
+              read -> {},
+              watch::fail);
+        });
+    return watch;
+  }
+
+  void remove(EntryWatch watch) {
+    context.lane.execute(
+        () ->
+            update(
+                keyOf(watch),
+                watched -> (watch.isOwn ? watched.owners : watched.waiters).remove(watch),
+                false));
+  }
+
+  void remove(QueueWatch watch) {
+    context.lane.execute(
+        () ->
+            update(
+                context.keys.bucketOf(watch.name),
+                watched -> watched.observers.remove(watch),
+                false));
+  }
+
+  private String keyOf(EntryWatch watch) {
+    return context.keys.bucketOf(Row.nameOf(watch.entry.queue()));
+  }
+
+  @SuppressWarnings("NonAtomicVolatileUpdate") // Only the lane writes the count.
+  private void update(String key, Consumer<WatchedBucket> update, boolean isMovement) {
+    long nowNanos = context.ticker.read();
+    WatchedBucket watched = buckets.computeIfAbsent(key, absent -> new WatchedBucket(nowNanos));
+    int before = watched.size();
+    update.accept(watched);
+    count += watched.size() - before;
+    if (watched.size() == 0) {
+      buckets.remove(key);
+    } else if (watched.size() > before) {
+      watched.movedNanos = isMovement ? nowNanos : watched.movedNanos;
+      planSoon(key);
+    }
+  }
+
+  private void show(String key, Bucket bucket, boolean changed, long requestNumber) {
+    WatchedBucket watched = buckets.get(key);
+    if (watched != null) {
+      watched.show(bucket, changed, requestNumber);
+      if (changed && !(watched.waiters.isEmpty() && watched.observers.isEmpty())) {
+        watched.movedNanos = context.ticker.read();
+        planSoon(key);
+      }
+    }
+  }
+
+  /** Plans after the tasks that are in the lane, so that a thousand new watches cost one plan. */
+  private void planSoon(String key) {
+    if (unplanned.add(key) && unplanned.size() == 1) {
+      context.lane.execute(this::plan);
+    }
+  }
+
+  private void plan() {
+    for (String key : unplanned) {
+      WatchedBucket watched = buckets.get(key);
+      if (watched != null) {
+        watched.planPause(cache.content(key), peers, layout.notifies());
+        pollNoLaterThan(watched.polledNanos + watched.pauseNanos);
+      }
+    }
+    unplanned.clear();
+  }
+
+  private void pollNoLaterThan(long dueNanos) {
+    if (polling || (timer != null && timerDueNanos - dueNanos <= 0)) {
+      return;
+    }
+    if (timer != null) {
+      timer.cancel();
+    }
+    timerDueNanos = dueNanos;
+    timer = context.after(dueNanos - context.ticker.read(), this::poll);
+  }
+
+  /** Includes the buckets that are half due, so that their polls merge into one request. */
+  private void poll() {
+    timer = null;
+    long nowNanos = context.ticker.read();
+    Map<String, WatchedBucket> due = new LinkedHashMap<>();
+    if (buckets.values().stream().anyMatch(it -> nowNanos - it.polledNanos >= it.pauseNanos)) {
+      buckets.forEach(
+          (key, watched) -> {
+            if (nowNanos - watched.polledNanos >= watched.pauseNanos / 2) {
+              due.put(key, watched);
+            }
+          });
+    }
+    if (due.isEmpty()) {
+      pollAgain();
+      return;
+    }
+    polling = true;
+    Stages.whenDone(
+        committer.onBuckets(due.keySet(), change -> checkAndSweep(change, due)),
+        done -> polled(due, nowNanos),
+        failure -> pollFailed(due, context.failure(failure, Outcome.NOT_DONE)));
+  }
+
+  private boolean checkAndSweep(Change change, Map<String, WatchedBucket> due) {
+    due.forEach(
+        (key, watched) -> {
+          if (!watched.waiters.isEmpty() || !watched.observers.isEmpty()) {
+            // The next poll sweeps the buckets that do not fit into this swap.
+            boolean fits = change.changed().size() < Committer.MAX_BUCKETS;
+            watched
+                .sessionsToCheck(fits ? change.sweep(key) : change.peek(key), peers)
+                .forEach(change::check);
+          }
+        });
+    return true;
+  }
+
+  private void polled(Map<String, WatchedBucket> due, long sentNanos) {
+    due.forEach(
+        (key, watched) -> {
+          watched.polledNanos = sentNanos;
+          watched.planPause(cache.content(key), peers, layout.notifies());
+        });
+    pollAgain();
+  }
+
+  /** Ends the observers' watches, because the core must report that their views may be outdated. */
+  private void pollFailed(Map<String, WatchedBucket> due, StoreException failure) {
+    long nowNanos = context.ticker.read();
+    for (WatchedBucket watched : due.values()) {
+      watched.polledNanos = nowNanos;
+      watched.pauseNanos = WatchedBucket.MAX_PAUSE_NANOS;
+      watched.observers.forEach(watch -> watch.fail(failure));
+      if (failure.outcome() == Outcome.REFUSED) {
+        watched.waiters.forEach(watch -> watch.failed(failure));
+      }
+    }
+    pollAgain();
+  }
+
+  private void pollAgain() {
+    polling = false;
+    long nowNanos = context.ticker.read();
+    buckets.values().stream()
+        .mapToLong(watched -> watched.polledNanos + watched.pauseNanos - nowNanos)
+        .min()
+        .ifPresent(leftNanos -> pollNoLaterThan(nowNanos + leftNanos));
+  }
+
+  /**
+   * Reads a bucket that another client has changed. The bucket need not be watched yet, because the
+   * message may have overtaken the start of the watch.
+   */
+  void notified(String key) {
+    if (!context.keys.isBucket(key) || !notified.add(key)) {
+      return;
+    }
+    // Messages that are already in the lane share this read. A failure is left to the next poll.
+    context.lane.execute(
+        () -> {
+          notified.remove(key);
+          Stages.afterwards(committer.onBuckets(List.of(key), change -> true), () -> {});
+        });
+  }
+
+  /** Ends the watches of one session. */
+  void fail(CasSession session, StoreException reason) {
+    for (WatchedBucket watched : buckets.values()) {
+      Stream.concat(watched.owners.stream(), watched.waiters.stream())
+          .filter(watch -> watch.session == session)
+          .forEach(watch -> watch.failed(reason));
+    }
+  }
+
+  void failObservers(StoreException reason) {
+    buckets.values().forEach(watched -> watched.observers.forEach(watch -> watch.fail(reason)));
+  }
+}

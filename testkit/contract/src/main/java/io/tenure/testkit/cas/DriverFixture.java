@@ -1,0 +1,295 @@
+package io.tenure.testkit.cas;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.cas.CasBackend;
+import io.tenure.cas.CasDriver;
+import io.tenure.cas.CasDriver.Stored;
+import io.tenure.internal.cas.CasConnection;
+import io.tenure.internal.cas.Keys;
+import io.tenure.internal.cas.Row;
+import io.tenure.spi.Backend;
+import io.tenure.spi.ClientSpec;
+import io.tenure.spi.QueueName;
+import io.tenure.spi.StoreConnection;
+import io.tenure.spi.Traits;
+import io.tenure.testkit.BackendFixture;
+import io.tenure.testkit.Eventually;
+import io.tenure.testkit.Link;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.WeakHashMap;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+
+/**
+ * The fixture with which {@link io.tenure.testkit.BackendContract} tests a {@link CasDriver}. It
+ * inspects and disturbs the store only through that driver.
+ *
+ * <pre>{@code
+ * class MongoContractTest extends BackendContract {
+ *   protected BackendFixture newFixture() {
+ *     return new DriverFixture("MongoDB 8.0", CasBackend.create("MongoDB", MongoDriver::new));
+ *   }
+ * }
+ * }</pre>
+ *
+ * <p>A subclass that owns a server overrides {@link #restart()} and {@link #close()}. After it has
+ * restarted the server, the subclass calls {@link #reconnect()}.
+ */
+public class DriverFixture implements BackendFixture {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  private final String store;
+  private final CasBackend backend;
+  private final RawRecords records;
+  private final CasConnection janitor;
+  private final TappedDriver.Counts counts =
+      new TappedDriver.Counts(new AtomicLong(), new AtomicLong());
+  private final Set<CasConnection> connections =
+      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+  /**
+   * Connects to the store and sets it up.
+   *
+   * @param store the store with its version and origin, for the summary at the end of a run
+   * @param backend a backend for a store that no other program uses during the tests
+   */
+  public DriverFixture(String store, CasBackend backend) {
+    this.store = store;
+    this.backend = backend;
+    Duration ttl = backend.traits().defaultTtl();
+    ClientSpec spec = new ClientSpec("fixture", ttl, ttl.dividedBy(4), ttl.dividedBy(10), TIMEOUT);
+    List<CasDriver.Factory> factory = new ArrayList<>();
+    this.janitor =
+        (CasConnection)
+            backend
+                .withDrivers(
+                    drivers -> {
+                      factory.add(drivers);
+                      return drivers;
+                    })
+                .open(spec);
+    this.records = new RawRecords(factory.get(0), spec);
+    reconnect();
+  }
+
+  /** Drops the fixture's own connections, and waits until the store can be used. */
+  protected final void reconnect() {
+    records.close();
+    Eventually.eventually(
+        TIMEOUT.plus(Eventually.BOUND),
+        () -> assertThat(janitor.get("fixture").toCompletableFuture()).succeedsWithin(TIMEOUT));
+  }
+
+  @Override
+  public String store() {
+    return store;
+  }
+
+  @Override
+  public Backend newBackend() {
+    return tapped(new TappedDriver.Gate());
+  }
+
+  private Backend tapped(TappedDriver.Gate gate) {
+    CasBackend tapped =
+        backend.withDrivers(
+            drivers ->
+                client ->
+                    new TappedDriver(drivers.open(client), client.requestTimeout(), counts, gate));
+    return new Backend() {
+      @Override
+      public Traits traits() {
+        return tapped.traits();
+      }
+
+      @Override
+      public StoreConnection open(ClientSpec spec) {
+        CasConnection connection = (CasConnection) tapped.open(spec);
+        connections.add(connection);
+        return connection;
+      }
+    };
+  }
+
+  /** Returns a link that holds back the driver's calls while it is cut, until they time out. */
+  @Override
+  public Link newLink() {
+    TappedDriver.Gate gate = new TappedDriver.Gate();
+    Backend gated = tapped(gate);
+    return new Link() {
+      @Override
+      public Backend backend() {
+        return gated;
+      }
+
+      @Override
+      public void cut() {
+        gate.shut();
+      }
+
+      @Override
+      public void heal() {
+        gate.open();
+      }
+
+      @Override
+      public void close() {
+        gate.open();
+      }
+    };
+  }
+
+  @Override
+  public Duration ttl() {
+    return Duration.ofSeconds(2);
+  }
+
+  @Override
+  public Duration renewEvery() {
+    return Duration.ofMillis(300);
+  }
+
+  @Override
+  public Duration safetyMargin() {
+    return Duration.ofMillis(300);
+  }
+
+  @Override
+  public long writes() {
+    return counts.buckets().get();
+  }
+
+  @Override
+  public long heartbeatWrites() {
+    return counts.sessions().get();
+  }
+
+  /** Deletes the session's record, and then its rows, as a client that ends a session does. */
+  @Override
+  public void expireSession(String sessionId) {
+    records.force(Keys.session(sessionId), null);
+    records
+        .rows()
+        .forEach(
+            (key, rows) -> {
+              if (rows.stream().anyMatch(row -> row.session().equals(sessionId))) {
+                records.edit(
+                    key,
+                    (present, number) -> present.removeIf(row -> row.session().equals(sessionId)));
+              }
+            });
+  }
+
+  /** Lets one more client look at all sessions first, because only clients end dead sessions. */
+  private List<Row> liveRows() {
+    Map<String, List<Row>> rows = records.rows();
+    List<CompletionStage<Boolean>> visits =
+        rows.keySet().stream()
+            .filter(
+                key ->
+                    requireNonNull(rows.get(key)).stream()
+                        .anyMatch(row -> !row.session().equals(Row.NONE)))
+            .map(key -> janitor.visit(key).exceptionallyCompose(lostData -> janitor.visit(key)))
+            .toList();
+    visits.forEach(Eventually::answer);
+    return (visits.isEmpty() ? rows : records.rows())
+        .values().stream().flatMap(List::stream).toList();
+  }
+
+  @Override
+  public List<String> keys(String path) {
+    List<String> keys = new ArrayList<>();
+    for (Row row : liveRows()) {
+      if (row.name().startsWith(Row.QUEUE)) {
+        keys.add(row.name().substring(Row.QUEUE.length()) + "/" + row.entry());
+      } else if (row.name().startsWith(Row.CELL)) {
+        keys.add(row.name().substring(Row.CELL.length()));
+      }
+    }
+    return keys.stream().filter(key -> key.startsWith(path + "/")).toList();
+  }
+
+  @Override
+  public int sessions() {
+    return (int) liveRows().stream().filter(row -> row.name().startsWith(Row.SESSION)).count();
+  }
+
+  @Override
+  public int watches() {
+    return List.copyOf(connections).stream().mapToInt(CasConnection::openWatches).sum();
+  }
+
+  @Override
+  public void plantForeign(QueueName queue, String name, byte[] bytes) {
+    String entry = name.replace(' ', '_');
+    edit(
+        queue,
+        (rows, number) ->
+            rows.add(new Row(Row.nameOf(queue), number, Row.NONE, entry, Row.contentOf(bytes))));
+  }
+
+  @Override
+  public void deleteEntry(QueueName queue, String entryId) {
+    edit(
+        queue,
+        (rows, number) ->
+            rows.removeIf(row -> row.name().equals(Row.nameOf(queue)) && row.hasId(entryId)));
+  }
+
+  @Override
+  public void deleteQueue(QueueName queue) {
+    edit(queue, (rows, number) -> rows.removeIf(row -> row.name().equals(Row.nameOf(queue))));
+  }
+
+  private void edit(QueueName queue, BiConsumer<List<Row>, Long> edit) {
+    records.edit(records.keys().bucketOf(Row.nameOf(queue)), edit);
+  }
+
+  /** Returns false, because the threads of the backend itself are recognized by their names. */
+  @Override
+  public boolean isClientThread(Thread thread) {
+    return false;
+  }
+
+  /** Returns false without a restart. */
+  @Override
+  public boolean restart() {
+    return false;
+  }
+
+  /**
+   * Copies the records with their tags. The restore writes the buckets first, and then the
+   * sessions.
+   */
+  @Override
+  public Runnable backUp() {
+    Map<String, Stored> backup = records.snapshot();
+    return () -> {
+      Map<String, Stored> present = records.snapshot();
+      Set<String> keys = new TreeSet<>(backup.keySet());
+      keys.addAll(present.keySet());
+      for (String key : keys) {
+        Stored saved = backup.get(key);
+        Stored now = present.get(key);
+        if (saved == null || now == null || saved.tag() != now.tag()) {
+          records.force(key, saved);
+        }
+      }
+    };
+  }
+
+  @Override
+  public void close() {
+    janitor.close();
+    records.close();
+  }
+}

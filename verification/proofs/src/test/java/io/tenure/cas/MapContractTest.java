@@ -1,0 +1,13 @@
+package io.tenure.cas;
+
+import io.tenure.testkit.BackendContract;
+import io.tenure.testkit.BackendFixture;
+import io.tenure.testkit.cas.DriverFixture;
+
+class MapContractTest extends BackendContract {
+  @Override
+  protected BackendFixture newFixture() {
+    MapDriver driver = new MapDriver();
+    return new DriverFixture("a map (in this JVM)", CasBackend.create("the map", client -> driver));
+  }
+}
