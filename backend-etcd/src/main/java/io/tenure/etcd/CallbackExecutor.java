@@ -4,14 +4,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Runs the callbacks of one call on the connection's thread, which saves a change of threads for
- * each answer. They must not block.
+ * Runs the callbacks of one gRPC call directly on the connection's thread, which saves a thread
+ * switch for each answer. The callbacks must not block.
  *
- * <p>Until the call has been started, another thread runs them: gRPC reports some failures while
- * the call is being started, and its caller may hold a lock.
+ * <p>Until the call has been started, the callbacks run on another thread, because gRPC reports
+ * some failures while the call is being started, and the caller may hold a lock at that time.
  */
 final class CallbackExecutor implements Executor {
-  /** Runs what may block. */
+  /** The executor for tasks that may block. */
   static final Executor BLOCKING = new CompletableFuture<Void>().defaultExecutor();
 
   private volatile boolean started;

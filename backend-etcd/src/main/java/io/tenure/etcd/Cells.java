@@ -18,16 +18,17 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Versioned cells: a cell is a key, and its version is the revision of its last write.
+ * Reads and writes versioned cells. Each cell is a key, and its version is the revision of its last
+ * write.
  *
- * <p>A write is one transaction that compares everything. If it is not applied, the same
+ * <p>A write is one transaction that checks all expectations. If a check fails, the same
  * transaction returns the current content.
  */
 final class Cells {
   static final int MAX_WRITES = 100;
 
-  /** No lease: the key is persistent. */
-  private static final long FOR_EVER = 0;
+  /** The lease id that means no lease, which makes a key persistent. */
+  private static final long NO_LEASE = 0;
 
   private final Requests requests;
   private final Keys keys;
@@ -38,10 +39,10 @@ final class Cells {
   }
 
   /**
-   * A condition of a write, in addition to its cells.
+   * A condition of a write, in addition to the expectations for its cells.
    *
-   * @param guard the revision at which the key was created, if it is an entry; otherwise it is the
-   *     session's key, which only has to exist
+   * @param guard the revision at which the key must have been created, if the key is an entry. It
+   *     is empty for the session's key, which only has to exist
    */
   private record Condition(ByteString key, OptionalLong guard) {
     Compare compare() {
@@ -68,13 +69,13 @@ final class Cells {
     if (writes.stream().anyMatch(Mutation::ephemeral)) {
       throw new StoreException(Outcome.REFUSED, "an ephemeral cell is written by a session only");
     }
-    return write(Optional.empty(), writes, FOR_EVER);
+    return write(Optional.empty(), writes, NO_LEASE);
   }
 
   /**
    * Writes cells in a session.
    *
-   * @param guard the entry that must exist; without one, the session must
+   * @param guard the entry that must exist. If it is empty, the session must exist instead
    */
   CompletableFuture<WriteOutcome> write(
       long leaseId, Optional<Entry> guard, List<Mutation> writes) {
@@ -130,7 +131,7 @@ final class Cells {
             .map(
                 next ->
                     creates
-                        ? Protocol.put(key, next, write.ephemeral() ? leaseId : FOR_EVER)
+                        ? Protocol.put(key, next, write.ephemeral() ? leaseId : NO_LEASE)
                         : Protocol.overwrite(key, next))
             .orElseGet(() -> Protocol.delete(key)));
     txn.addFailure(Protocol.get(key));

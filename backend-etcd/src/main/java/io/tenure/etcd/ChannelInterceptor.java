@@ -31,18 +31,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Captures the channel of a jetcd client, which jetcd does not expose.
+ * Captures the gRPC channel of a jetcd client, which jetcd does not expose.
  *
- * <p>A probe is a read through the client that the interceptor recognises by its key; it reveals
- * the channel, the credentials and the namespace. It is answered here: jetcd would repeat a failed
- * one in a thread that never ends. Other requests are not changed.
+ * <p>A <i>probe</i> is a read through the client that this interceptor recognizes by its key. It
+ * reveals the channel, the credentials and the namespace. The interceptor answers the probe itself,
+ * because jetcd would retry a failed probe in a thread that never ends. Other requests pass through
+ * unchanged.
  */
 final class ChannelInterceptor implements ClientInterceptor {
   static final ChannelInterceptor INSTANCE = new ChannelInterceptor();
 
   private static final String READ = KVGrpc.getRangeMethod().getFullMethodName();
 
-  /** Pending probes, by the end of their keys. */
+  /** The pending probes, by their key without the client's namespace. */
   private final Map<String, CompletableFuture<GrpcChannel>> probes = new ConcurrentHashMap<>();
 
   private ChannelInterceptor() {}
@@ -73,9 +74,9 @@ final class ChannelInterceptor implements ClientInterceptor {
     return root + "/.probe/" + UUID.randomUUID();
   }
 
-  /** The failure of a probe that has ended without passing this interceptor. */
+  /** Explains why a probe ended without passing through this interceptor. */
   private static StoreException unseen(@Nullable Throwable error) {
-    if (error != null && !JetcdTransport.fitsTheClassPath()) {
+    if (error != null && !JetcdTransport.hasCompatibleVertx()) {
       return new StoreException(
           Outcome.REFUSED,
           "jetcd 0.8.7 needs Vert.x 5, but the class path has an older version: pin"
@@ -115,8 +116,9 @@ final class ChannelInterceptor implements ClientInterceptor {
   }
 
   /**
-   * A read that may be a probe, which only its message shows. So the call starts with that. One
-   * thread makes these calls, as for every unary request.
+   * A read that may be a probe. Only the request message reveals that, so the real call is not
+   * started until the message is sent. As for every unary request, a single thread calls these
+   * methods.
    */
   private static final class Read<Q, A> extends SimpleForwardingClientCall<Q, A> {
     private final Predicate<ByteString> isProbe;
@@ -134,7 +136,8 @@ final class ChannelInterceptor implements ClientInterceptor {
       start = () -> super.start(listener, headers);
       answer =
           () -> {
-            @SuppressWarnings("unchecked") // The answer to a read.
+            // This class wraps only reads, whose answer is a RangeResponse.
+            @SuppressWarnings("unchecked")
             A nothing = (A) RangeResponse.getDefaultInstance();
             listener.onMessage(nothing);
             listener.onClose(Status.OK, new Metadata());
@@ -172,7 +175,7 @@ final class ChannelInterceptor implements ClientInterceptor {
 
     @Override
     public void cancel(@Nullable String message, @Nullable Throwable cause) {
-      // A probe has nothing to cancel.
+      // A probe never starts the real call, so there is nothing to cancel.
       if (start == null) {
         super.cancel(message, cause);
       }

@@ -16,13 +16,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Detects immediately that the application has closed its jetcd client.
  *
- * <p>gRPC reports the state of a channel only to its owner, but closing a channel ends its open
- * streams. So one unused stream is kept open. Thread-safe.
+ * <p>gRPC reports the state of a channel only to the channel's owner, but closing a channel ends
+ * its open streams. This class therefore keeps one unused stream open. It is thread-safe.
  */
 final class ClosureDetector {
   /**
-   * Does not use the client's own threads, since jetcd stops them when it is closed. The call waits
-   * for a connection, so that it also detects the end of a client that is still connecting.
+   * The call does not use the client's own threads, because jetcd stops them when it is closed. It
+   * waits for a connection, so that it also detects the closing of a client that is still
+   * connecting.
    */
   private static final CallOptions OPTIONS =
       CallOptions.DEFAULT.withExecutor(Runnable::run).withWaitForReady();
@@ -36,7 +37,10 @@ final class ClosureDetector {
     this.connection = connection;
   }
 
-  /** Opens the stream if it is not open, since servers and proxies may end it. */
+  /**
+   * Opens the stream unless it is open. It is called repeatedly, because servers and proxies may
+   * end the stream.
+   */
   void open() {
     connection
         .channel()

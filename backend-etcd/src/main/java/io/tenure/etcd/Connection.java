@@ -18,14 +18,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The jetcd client that sends the requests.
+ * Manages the jetcd client that sends the requests.
  *
- * <p>The backend's own client is connected to one member. When that member fails, the client is
- * replaced by one that tries the next member first. This also reads certificates again, and avoids
- * gRPC's reconnect backoff, which grows to two minutes. Thread-safe.
+ * <p>The backend's own client is connected to one etcd member. When that member fails, the client
+ * is replaced by a new client that tries the next member first. Replacing the client also reloads
+ * the certificates, and avoids gRPC's reconnect backoff, which grows to two minutes. This class is
+ * thread-safe.
  */
 final class Connection implements AutoCloseable {
-  /** The shortest time between two replacements. */
+  /** The minimum time between two replacements of the client. */
   static final Duration PAUSE = Duration.ofMillis(500);
 
   private final Optional<Source> source;
@@ -67,10 +68,12 @@ final class Connection implements AutoCloseable {
 
   /** Creates the backend's own clients. */
   interface Source {
-    /** Creates a client. Each number starts with another member. */
+    /** Creates a client. The number selects the member that the client tries first. */
     Transport client(int number);
 
-    /** Provides the tokens of requests, unless the client does that itself. */
+    /**
+     * Returns the source of authentication tokens, or empty if the client authenticates by itself.
+     */
     Optional<Tokens> tokens();
   }
 
@@ -90,7 +93,7 @@ final class Connection implements AutoCloseable {
     this.newestSinceNanos = clock.getAsLong() - PAUSE.toNanos();
   }
 
-  /** Connects with the backend's own clients, starting with this number. */
+  /** Connects with the backend's own clients. The first client gets the given number. */
   static Connection own(
       Source source, int number, String root, Duration timeout, LongSupplier clock) {
     return new Connection(source.client(number), number, Optional.of(source), root, timeout, clock);
@@ -134,7 +137,7 @@ final class Connection implements AutoCloseable {
     return channel().thenApply(now -> new Keys(now.namespace(), root));
   }
 
-  /** Gets a new token. */
+  /** Fetches a new authentication token, or makes the next request fetch it. */
   CompletableFuture<@Nullable Void> renewToken() {
     Optional<Tokens> own = source.flatMap(Source::tokens);
     if (own.isPresent()) {
@@ -156,7 +159,7 @@ final class Connection implements AutoCloseable {
     }
   }
 
-  /** Whether new requests use this channel. */
+  /** Returns whether new requests still use the given channel. */
   boolean isPresent(GrpcChannel through) {
     lock.lock();
     try {
@@ -166,7 +169,7 @@ final class Connection implements AutoCloseable {
     }
   }
 
-  /** A request was answered. */
+  /** Records that a request on the given channel was answered. */
   void reached(GrpcChannel through) {
     lock.lock();
     try {
@@ -179,7 +182,10 @@ final class Connection implements AutoCloseable {
     }
   }
 
-  /** A request or stream has failed. If the member is the cause, switches to the next one. */
+  /**
+   * Records that a request or stream has failed, and switches to the next member if the current
+   * member is the cause.
+   */
   void failed(GrpcChannel through, Throwable error) {
     if (source.isEmpty()) {
       closedByOwner |= ErrorMapper.isShutDown(error);
@@ -201,8 +207,9 @@ final class Connection implements AutoCloseable {
   }
 
   /**
-   * Replaces a client that has failed and was not reached since, as soon as the pause has passed.
-   * Waiting for another failure would cost a request and its retry when the store is back.
+   * Replaces a client that has failed and has had no answer since, as soon as the minimum pause has
+   * passed. Waiting for another failure instead would cost a request and its retry when the store
+   * is back.
    */
   void replaceIfSuspect(GrpcChannel through) {
     long waitNanos;
@@ -224,12 +231,12 @@ final class Connection implements AutoCloseable {
     if (waitNanos > 0) {
       after(waitNanos).execute(() -> replaceIfSuspect(through));
     } else {
-      // Not under the lock, since it may read files.
+      // The client is created outside the lock, because creating it may read files.
       replace(source.orElseThrow().client(next), next);
     }
   }
 
-  private void replace(Transport next, int its) {
+  private void replace(Transport next, int nextNumber) {
     Transport old = next;
     boolean idle = true;
     lock.lock();
@@ -238,7 +245,7 @@ final class Connection implements AutoCloseable {
         old = client;
         idle = !reached;
         client = next;
-        number = its;
+        number = nextNumber;
         channel = null;
         reached = false;
         suspect = false;
@@ -250,7 +257,8 @@ final class Connection implements AutoCloseable {
     if (idle) {
       close(old);
     } else {
-      // Pending requests may still be answered.
+      // The old client stays open for one request timeout, because its pending requests may still
+      // be answered.
       Transport late = old;
       after(timeout.toNanos()).execute(() -> close(late));
     }
@@ -270,7 +278,9 @@ final class Connection implements AutoCloseable {
     old.close();
   }
 
-  /** Whether requests carry a token. A user that is known by a certificate has none. */
+  /**
+   * Returns whether requests carry a token. A user who is identified by a certificate has no token.
+   */
   boolean isAuthenticated() {
     return authenticated;
   }
@@ -280,7 +290,9 @@ final class Connection implements AutoCloseable {
     return source.isPresent();
   }
 
-  /** Whether the application has closed its client, so that requests cannot be sent any more. */
+  /**
+   * Returns whether the application has closed its client, so that no more requests can be sent.
+   */
   boolean isClosedByOwner() {
     return closedByOwner;
   }

@@ -26,17 +26,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/*
- * A request that has timed out may still reach a server much later: one that was paused, or
- * partitioned with the request in its buffer. An enqueue that is applied after its entry was
- * removed would create an orphan, which blocks the queue for as long as the session lives.
- *
- * So after an unanswered enqueue the core withdraws the entry, which also marks it, and an enqueue
- * creates its entry only without that mark. Both are transactions, and no entry is left in either
- * order. The mark is deleted with the session, after which no enqueue can succeed.
- */
+/* A request that has timed out may still reach a server much later, for example a server that was paused or partitioned with the request in its buffer. If an enqueue were applied after the removal of its entry, the orphaned entry would block the queue for as long as the session lives. After an unanswered enqueue, the core therefore withdraws the entry. The withdrawal writes a marker key, and an enqueue creates its entry only if that marker does not exist. Both steps are transactions, so no entry remains, whichever is applied first. The marker is deleted with the session, after which no enqueue can succeed anyway. */
 
-/** The entries of one session. */
+/** Creates, updates and removes the queue entries of one session. */
 final class Entries {
   private static final byte[] NOTHING = {};
 
@@ -66,7 +58,7 @@ final class Entries {
         .thenApply(answer -> enqueued(queue, spec, answer, 0));
   }
 
-  /** Creates all entries with one transaction, whose revision they share. */
+  /** Creates all entries in one transaction, so that they have the same revision. */
   CompletableFuture<List<Enqueued>> enqueueAll(Map<QueueName, EntrySpec> specs) {
     String what = "enqueue " + specs;
     return enqueue(what, specs, txn -> requests.txn(what, txn))
@@ -82,7 +74,8 @@ final class Entries {
                     .thenApply(
                         removed -> {
                           throw new StoreException(
-                              Outcome.NOT_DONE, "a part of " + specs + " was deleted");
+                              Outcome.NOT_DONE,
+                              "only some of " + specs + " existed, so all were deleted");
                         });
               }
               List<Enqueued> enqueued = new ArrayList<>();
@@ -94,8 +87,8 @@ final class Entries {
   }
 
   /**
-   * Removes what is left of entries that were created together. The core then asks for all again,
-   * if it still wants them.
+   * Removes the remaining entries of a set that was created together. The core then enqueues the
+   * whole set again if it still needs it.
    */
   private CompletableFuture<?> removeAll(List<KeyValue> found) {
     return CompletableFuture.allOf(
@@ -107,7 +100,8 @@ final class Entries {
       Map<QueueName, EntrySpec> specs,
       Function<TxnRequest, CompletableFuture<TxnResponse>> send) {
     TxnRequest creation = creation(specs);
-    // Nearly every request creates the entries, so only a second one contains the reads.
+    // Nearly every request succeeds in creating the entries, so the reads for the failure case are
+    // sent only in a second request.
     return send.apply(creation)
         .thenCompose(
             answer ->
@@ -118,7 +112,10 @@ final class Entries {
         .thenCompose(answer -> withOwners(what, specs.keySet(), answer));
   }
 
-  /** Without the owners nothing is known of those ahead, but the entries exist. */
+  /**
+   * Adds the owners of the entries ahead. If that fails, the outcome is unknown, because the new
+   * entries exist but their position is not known.
+   */
   private CompletableFuture<TxnResponse> withOwners(
       String what, Set<QueueName> queues, TxnResponse answer) {
     return owners
@@ -126,7 +123,9 @@ final class Entries {
         .exceptionally(
             error -> {
               throw new StoreException(
-                  Outcome.UNKNOWN, "cannot " + what + ": who is ahead is not known", error);
+                  Outcome.UNKNOWN,
+                  "cannot " + what + ": the owners of the entries ahead are not known",
+                  error);
             });
   }
 
@@ -139,29 +138,30 @@ final class Entries {
               .addCompare(Protocol.isAbsent(key))
               .addCompare(Protocol.isAbsent(keys.withdrawn(queue, spec.id())))
               .addSuccess(Protocol.put(key, spec.payload(), leaseId))
-              .addSuccess(everyone(queue));
+              .addSuccess(readQueue(queue));
         });
     return creation.build();
   }
 
-  /** Reads what an earlier request has created. */
+  /** Builds the reads that find the entries of an earlier request, and their queues. */
   private List<RequestOp> reads(Map<QueueName, EntrySpec> specs) {
     List<RequestOp> reads = new ArrayList<>();
     specs.forEach(
         (queue, spec) -> {
           reads.add(Protocol.get(keys.entry(queue, spec.kind(), spec.id())));
-          reads.add(everyone(queue));
+          reads.add(readQueue(queue));
         });
     return reads;
   }
 
-  private RequestOp everyone(QueueName queue) {
+  private RequestOp readQueue(QueueName queue) {
     return Protocol.get(Protocol.owned(keys.queue(queue)));
   }
 
   /**
-   * Without space no entry is created, unless this one took the last of it. The request has ended,
-   * so one read shows that.
+   * Finds out whether an enqueue that failed for lack of space was applied. etcd applies the write
+   * that uses up the last space, but reports the same error for it as for later writes. The request
+   * has ended, so one read gives a definite answer.
    */
   private CompletableFuture<TxnResponse> readIfNoSpace(
       String what, TxnRequest creation, Map<QueueName, EntrySpec> specs, Throwable error) {
@@ -189,7 +189,7 @@ final class Entries {
             });
   }
 
-  /** The answer for one entry, whose responses begin at an index. */
+  /** Builds the result for one entry, whose responses begin at the given index in the answer. */
   private Enqueued enqueued(QueueName queue, EntrySpec spec, TxnResponse answer, int index) {
     long version = answer.getHeader().getRevision();
     long order = version;
@@ -269,7 +269,7 @@ final class Entries {
             answer -> remove(what, queue, entryId, answer.getResponses(1).getResponseRange()));
   }
 
-  /** Removes an entry of this session if it is among those that were found. */
+  /** Removes this session's entry with the given id, if it is among the keys that were found. */
   private CompletableFuture<Boolean> remove(
       String what, QueueName queue, String entryId, RangeResponse found) {
     return owners
@@ -284,8 +284,9 @@ final class Entries {
   }
 
   /**
-   * Without space no mark can be written, but the entry can be removed, so that the next waiter is
-   * granted. The request still fails, and is repeated until the mark exists.
+   * Handles a withdrawal that failed for lack of space. The marker cannot be written, but the entry
+   * can still be removed, which lets the next waiter proceed. The request nevertheless fails, so
+   * that the core retries it until the marker exists.
    */
   private static <A> CompletableFuture<A> removeIfNoSpace(
       String what, Throwable error, Supplier<CompletableFuture<?>> removal) {

@@ -30,30 +30,33 @@ import org.jspecify.annotations.Nullable;
 /**
  * The watches of one session on entries.
  *
- * <p>A key is watched, and then read. The read finds every earlier deletion, also after a
- * compaction. A watch from the revision of a view may not: before etcd 3.5.18 a deletion at the
- * revision of a compaction was lost.
+ * <p>A key is first watched and then read. The read finds every earlier deletion, even after a
+ * compaction. A watch that starts at the revision of a view might not: before etcd 3.5.18, a
+ * deletion at the revision of a compaction was lost.
  *
- * <p>Clients that alternate watch the same few keys repeatedly. So etcd's watch stays open for a
- * while after its last listener has left, and the next one needs no request. It ends early if it
- * reports too much that no listener needs. A disrupted watch fails its listeners, and its earlier
- * events are discarded. Thread-safe.
+ * <p>Clients that take turns with a lock watch the same few keys repeatedly. etcd's watch therefore
+ * stays open for a while after its last listener has left, so that the next listener needs no
+ * request. It ends early if it reports too many events that no listener needs. A disrupted watch
+ * fails its listeners, and its earlier events are discarded.
  *
- * <p>Only watches of the session's own entries report writes, which show revocations: the names of
- * other entries are written again and again.
+ * <p>Only the watches on the session's own entries report writes, because writes reveal
+ * revocations. The keys of other sessions' entries are rewritten too often for that to be
+ * worthwhile. This class is thread-safe.
  */
 final class EntryWatches {
   /** How long an unused watch stays open. */
-  static final Duration KEPT = Duration.ofSeconds(5);
+  static final Duration UNUSED_TIMEOUT = Duration.ofSeconds(5);
 
-  /** How many unused watches stay open. */
-  static final int MOST_UNUSED = 256;
+  /** The maximum number of unused watches that stay open. */
+  static final int MAX_UNUSED = 256;
 
-  /** How many reports an unused watch may get. A new watch costs about as many messages. */
-  static final int MOST_WASTED = 3;
+  /**
+   * An unused watch ends after this many reports, because a new watch costs about as many messages.
+   */
+  static final int MAX_WASTED = 3;
 
   /** etcd allows 128 operations in a transaction by default. */
-  private static final int MOST_READ_AT_ONCE = 100;
+  private static final int MAX_KEYS_PER_READ = 100;
 
   private final Watches watches;
   private final Keys keys;
@@ -66,27 +69,27 @@ final class EntryWatches {
   @GuardedBy("lock")
   private final Map<Name, WatchedKey> known = new HashMap<>();
 
-  /** The unused watches, starting with the one that has been unused for the longest time. */
+  /** The unused watches, in the order in which they became unused. */
   @GuardedBy("lock")
   private final Map<WatchedKey, Unused> unused = new LinkedHashMap<>();
 
   @GuardedBy("lock")
-  private boolean timing;
+  private boolean timerPending;
 
   @GuardedBy("lock")
   private @Nullable StoreException closed;
 
-  /** Since when a watch has had no listener, and how many reports it has got since. */
+  /** The time since which a watch has had no listener, and the number of reports since then. */
   private static final class Unused {
     final long sinceNanos = System.nanoTime();
     int reports;
   }
 
   /**
-   * Starts without watches.
+   * Creates an instance without watches.
    *
-   * @param own whether they are for the session's own entries
-   * @param read reads keys for the session with one request
+   * @param own whether the watches are on the session's own entries
+   * @param read reads several keys for the session with one request
    * @param explain maps a failure for the session
    */
   EntryWatches(
@@ -98,7 +101,7 @@ final class EntryWatches {
     this.watches = watches;
     this.keys = keys;
     this.own = own;
-    this.reads = new RequestGroups<>(MOST_READ_AT_ONCE, false, read);
+    this.reads = new RequestGroups<>(MAX_KEYS_PER_READ, false, read);
     this.explain = explain;
   }
 
@@ -129,14 +132,14 @@ final class EntryWatches {
   void happened(WatchedKey watched, List<Event> events) {
     ByteString key = key(watched.name());
     update(watched, () -> events.forEach(event -> watched.read(key, event)));
-    endUnused(watched.name(), (it, since) -> ++since.reports > MOST_WASTED);
+    endUnused(watched.name(), (it, since) -> ++since.reports > MAX_WASTED);
   }
 
   /** Watches an entry. */
   Subscription watch(Entry entry, EntryListener listener) {
     Name name = new Name(entry.queue(), entry.kind(), entry.id());
-    // On a connection that was replaced it may not report events any more.
-    endUnused(name, (it, since) -> watches.isLeft(it));
+    // An unused watch on a replaced connection may no longer report events, so it is not reused.
+    endUnused(name, (it, since) -> watches.isOnReplacedConnection(it));
     WatchedKey watched;
     boolean isNew;
     Subscription subscription;
@@ -161,7 +164,7 @@ final class EntryWatches {
     return subscription;
   }
 
-  /** Ends the watch of a key if it is unused, and a condition holds. */
+  /** Ends the watch on a key if the watch is unused and the condition holds. */
   private void endUnused(Name name, BiPredicate<WatchedKey, Unused> condition) {
     WatchedKey watched;
     lock.lock();
@@ -178,7 +181,10 @@ final class EntryWatches {
     watched.cancel();
   }
 
-  /** Changes what is known about a key, and reports the entries that are revoked or gone. */
+  /**
+   * Applies a change to what is known about a key, and notifies the listeners of entries that are
+   * revoked or gone.
+   */
   void update(WatchedKey watched, Runnable change) {
     List<EntryListener> gone;
     List<EntryListener> revoked;
@@ -208,8 +214,9 @@ final class EntryWatches {
     try {
       while (!unused.isEmpty()) {
         Map.Entry<WatchedKey, Unused> first = unused.entrySet().iterator().next();
-        long leftNanos = KEPT.toNanos() - (System.nanoTime() - first.getValue().sinceNanos);
-        if (leftNanos > 0 && unused.size() <= MOST_UNUSED) {
+        long leftNanos =
+            UNUSED_TIMEOUT.toNanos() - (System.nanoTime() - first.getValue().sinceNanos);
+        if (leftNanos > 0 && unused.size() <= MAX_UNUSED) {
           endOldestAfter(leftNanos);
           break;
         }
@@ -225,15 +232,15 @@ final class EntryWatches {
 
   @GuardedBy("lock")
   private void endOldestAfter(long nanos) {
-    if (!timing) {
-      timing = true;
-      // On the timer's thread, since this does not block.
+    if (!timerPending) {
+      timerPending = true;
+      // The task runs on the timer's thread, because it does not block.
       CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, Runnable::run)
           .execute(
               () -> {
                 lock.lock();
                 try {
-                  timing = false;
+                  timerPending = false;
                 } finally {
                   lock.unlock();
                 }
@@ -242,14 +249,14 @@ final class EntryWatches {
     }
   }
 
-  /** Removes a key, whose watch has to be cancelled outside the lock. */
+  /** Forgets a key. The caller must cancel its watch after releasing the lock. */
   @GuardedBy("lock")
   private void forget(WatchedKey watched) {
     known.remove(watched.name(), watched);
     unused.remove(watched);
   }
 
-  /** A watch has failed, and so do its listeners. */
+  /** Ends a watch that has failed, and fails its listeners. */
   void end(WatchedKey watched, StoreException reason) {
     List<EntryListener> listeners;
     lock.lock();
@@ -263,7 +270,7 @@ final class EntryWatches {
     listeners.forEach(listener -> listener.failed(explain.apply(reason)));
   }
 
-  /** Fails every watch, present or future. */
+  /** Fails all current and future watches. */
   void close(StoreException reason) {
     List<WatchedKey> all;
     lock.lock();

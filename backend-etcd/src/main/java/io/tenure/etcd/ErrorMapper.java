@@ -18,8 +18,9 @@ final class ErrorMapper {
   private static final String SERVER = "etcdserver:";
 
   /**
-   * A member without a leader or a vote refuses every request before it does anything. The status
-   * of a learner's refusal depends on the version.
+   * The errors with which a member that has no leader, or that is a learner, refuses every request
+   * before doing anything. They are matched by text, because the status of a learner's refusal
+   * depends on the version.
    */
   private static final Set<String> MEMBER_CANNOT_SERVE =
       Set.of("etcdserver: no leader", "etcdserver: rpc not supported for learner");
@@ -30,18 +31,18 @@ final class ErrorMapper {
   private static final String FUTURE_REVISION =
       "etcdserver: mvcc: required revision is a future revision";
 
-  /** gRPC's message if the request is too long; it is different for an answer. */
+  /** gRPC's message for a request that is too long. The message for a long answer is different. */
   private static final String REQUEST_TOO_LONG = "grpc: received message larger than max";
 
   /** Part of gRPC's message for an HTTP answer that comes from a proxy. */
-  private static final String OF_PROXY = "HTTP status code";
+  private static final String PROXY_ANSWER = "HTTP status code";
 
-  /** Longer reasons are truncated, since a proxy may answer with a page. */
-  private static final int LONGEST_REASON = 300;
+  /** Longer reasons are truncated, because a proxy may answer with a whole HTML page. */
+  private static final int MAX_REASON_LENGTH = 300;
 
   private ErrorMapper() {}
 
-  /** The kinds of request, by what is known of one whose answer was lost. */
+  /** The kinds of request, which differ in their outcome when the answer is lost. */
   enum Effect {
     READ(Outcome.NOT_DONE),
     WRITE(Outcome.UNKNOWN);
@@ -77,7 +78,7 @@ final class ErrorMapper {
 
   private static Outcome outcome(Effect effect, Status status) {
     String says = description(status);
-    if (says.startsWith(OF_PROXY)) {
+    if (says.startsWith(PROXY_ANSWER)) {
       return effect.lost;
     }
     return switch (status.getCode()) {
@@ -95,7 +96,9 @@ final class ErrorMapper {
     };
   }
 
-  /** Whether there was a connection; otherwise the request was not sent. */
+  /**
+   * Returns whether a connection existed. Without a connection, the request was certainly not sent.
+   */
   private static boolean isConnected(Status status) {
     return !(status.getCause() instanceof ConnectException
         || status.getCause() instanceof NoRouteToHostException
@@ -103,9 +106,9 @@ final class ErrorMapper {
   }
 
   /**
-   * The server refuses before it applies anything, with one exception: the write that uses up the
-   * space is applied, but fails with the same error as later ones. gRPC's own error may also mean
-   * that the answer was too long.
+   * Maps RESOURCE_EXHAUSTED. The server refuses such a request before it applies anything, with one
+   * exception: the write that uses up the last space is applied, but fails with the same error as
+   * later writes. An error from gRPC itself may also mean that the answer was too long.
    */
   private static Outcome exhausted(Effect effect, String says) {
     if (says.startsWith(REQUEST_TOO_LONG)) {
@@ -115,8 +118,8 @@ final class ErrorMapper {
   }
 
   /**
-   * Without a token nothing was sent. The failure to get the token decides whether a retry may
-   * succeed.
+   * Maps UNAUTHENTICATED. Without a token, nothing was sent. The reason why fetching the token
+   * failed decides whether a retry may succeed.
    */
   private static Outcome unauthenticated(String says, @Nullable Throwable cause) {
     if (isToken(says)) {
@@ -143,29 +146,34 @@ final class ErrorMapper {
     return status.getCode() + (says == null ? "" : ", '" + printable(says) + "'");
   }
 
-  /** Untrusted text, escaped and truncated for the log. */
+  /** Removes control characters from untrusted text, and truncates it for the log. */
   private static String printable(String text) {
     String line = text.replaceAll("\\p{Cntrl}+", " ");
-    return line.length() <= LONGEST_REASON ? line : line.substring(0, LONGEST_REASON) + "…";
+    return line.length() <= MAX_REASON_LENGTH ? line : line.substring(0, MAX_REASON_LENGTH) + "…";
   }
 
   private static String description(Status status) {
     return status.getDescription() == null ? "" : status.getDescription();
   }
 
-  /** The server has no space left, possibly after applying this request. */
+  /**
+   * Returns whether the server has no space left. It may have applied this request nevertheless.
+   */
   static boolean isNoSpace(StoreException error) {
     return error.getCause() != null
         && NO_SPACE.equals(Status.fromThrowable(error.getCause()).getDescription());
   }
 
-  /** A read has asked for a revision that the server has not reached. */
+  /** Returns whether a read asked for a revision that the server has not reached. */
   static boolean isFutureRevision(StoreException error) {
     return error.getCause() != null
         && FUTURE_REVISION.equals(Status.fromThrowable(error.getCause()).getDescription());
   }
 
-  /** The request was refused before anything else, because its token is expired or missing. */
+  /**
+   * Returns whether the request was refused without any effect, because its token is expired or
+   * missing.
+   */
   static boolean isTokenRefused(Throwable error) {
     String says = description(Status.fromThrowable(error));
     return isToken(says) || says.equals(NO_USER);
@@ -176,24 +184,27 @@ final class ErrorMapper {
     return says.contains(TOKEN_INVALID) || says.contains(TOKEN_OLD);
   }
 
-  /** The server does not authenticate anyone. */
+  /** Returns whether the error says that authentication is disabled on the server. */
   static boolean isAuthenticationOff(Throwable error) {
     return description(Status.fromThrowable(error)).equals(AUTHENTICATION_OFF);
   }
 
-  /** The request was refused before anything else, and another member may serve it. */
+  /**
+   * Returns whether the member refused the request without any effect, so that another member may
+   * serve it.
+   */
   static boolean isRefusedByMember(Throwable error) {
     return MEMBER_CANNOT_SERVE.contains(description(Status.fromThrowable(error)));
   }
 
-  /** The channel was closed on this side. */
+  /** Returns whether the channel was closed on the client's side. */
   static boolean isShutDown(Throwable error) {
     return description(Status.fromThrowable(error)).startsWith("Channel shutdown");
   }
 
   /**
-   * The member does not answer, cannot serve, or is behind a proxy that answers instead: another
-   * member may work.
+   * Returns whether another member may succeed, because this member does not answer, cannot serve
+   * requests, or is behind a proxy that answered in its place.
    */
   static boolean isMembersFault(Throwable error) {
     Status status = Status.fromThrowable(error);
@@ -205,7 +216,7 @@ final class ErrorMapper {
       case UNAVAILABLE, DEADLINE_EXCEEDED -> true;
       case INTERNAL, UNKNOWN -> !says.startsWith(SERVER);
       case UNAUTHENTICATED -> status.getCause() != null && isMembersFault(status.getCause());
-      default -> says.startsWith(OF_PROXY);
+      default -> says.startsWith(PROXY_ANSWER);
     };
   }
 

@@ -22,26 +22,37 @@ import java.util.regex.Pattern;
 /**
  * A backend that keeps everything in etcd.
  *
- * <p>Each contender has a key in the queue, bound to the lease of its client's session. The keys
- * are ordered by their create revisions, which are also the fencing tokens. The TTL is that of the
- * lease, in whole seconds: etcd grants at least 2 with its default election timeout.
+ * <pre>{@code
+ * Backend backend = EtcdBackend.connect("http://etcd-1:2379", "http://etcd-2:2379");
+ * try (CoordinationClient client = CoordinationClient.create(backend)) {
+ *   // Use the client's locks and elections here.
+ * }
+ * }</pre>
  *
- * <p>Use servers of at least 3.5.33, 3.6.14 or 3.7.1: with older ones permissions do not separate
- * tenants. When a store is restored from a snapshot, its revisions go back. Sessions then end with
- * {@code STORE_REGRESSED}, and new ones are opened on the restored store: raise the generation
- * before clients reconnect, or tokens repeat.
+ * <p>Each contender has a key in the queue, bound to the etcd lease of its client's session. The
+ * keys are ordered by their create revisions, which are also the fencing tokens. The TTL is the TTL
+ * of the etcd lease, in whole seconds. With its default election timeout, etcd grants at least 2
+ * seconds.
  *
- * <p>Each client of a backend has its own connection, or all use the application's jetcd client.
+ * <p>Use at least version 3.5.33, 3.6.14 or 3.7.1 of the server. In older versions, permissions do
+ * not separate tenants.
+ *
+ * <p>When a store is restored from a snapshot, its revisions go backwards. Sessions then end with
+ * {@code STORE_REGRESSED}, and clients open new sessions on the restored store. Raise the
+ * generation before clients reconnect, or tokens will repeat.
+ *
+ * <p>Each client of a backend has its own connection, unless the backend uses the application's
+ * jetcd client.
  */
 public final class EtcdBackend implements Backend {
-  private static final Duration SHORTEST_TTL = Duration.ofSeconds(2);
-  private static final Duration LONGEST_TTL = Duration.ofDays(1);
-  private static final int MOST_MEMBERS = 100;
+  private static final Duration MIN_TTL = Duration.ofSeconds(2);
+  private static final Duration MAX_TTL = Duration.ofDays(1);
+  private static final int MAX_MEMBERS = 100;
   private static final Traits TRAITS =
       new Traits(
           "etcd",
-          SHORTEST_TTL,
-          LONGEST_TTL,
+          MIN_TTL,
+          MAX_TTL,
           Duration.ofSeconds(15),
           1.0,
           Duration.ofSeconds(2),
@@ -61,7 +72,7 @@ public final class EtcdBackend implements Backend {
    *
    * @param endpoints the servers, all {@code http://host:port} or all {@code https://host:port}
    * @return the backend
-   * @throws IllegalArgumentException if there is none, or one is malformed
+   * @throws IllegalArgumentException if no endpoint is given, or an endpoint is malformed
    */
   public static EtcdBackend connect(String... endpoints) {
     return builder(endpoints).build();
@@ -72,7 +83,7 @@ public final class EtcdBackend implements Backend {
    *
    * @param endpoints as for {@link #connect}
    * @return the builder
-   * @throws IllegalArgumentException if there is none, or one is malformed
+   * @throws IllegalArgumentException if no endpoint is given, or an endpoint is malformed
    */
   public static Builder builder(String... endpoints) {
     return new Builder(new OwnClient(List.of(endpoints)));
@@ -90,12 +101,13 @@ public final class EtcdBackend implements Backend {
   }
 
   /**
-   * Returns a builder for a backend on the application's jetcd client. The backend uses its
-   * connections, its user and its namespace, and never closes it.
+   * Returns a builder for a backend on the application's jetcd client. The backend uses that
+   * client's connections, user and namespace, and never closes it.
    *
-   * <p>The client must have been built with {@link #interceptor()}; the first request fails if it
-   * was not. jetcd sends each keep-alive twice, waits for answers without a timeout and opens a
-   * stream for each watch. So requests bypass its API, and the interceptor finds its connections.
+   * <p>The client must have been built with {@link #interceptor()}, or the first request fails. The
+   * backend needs the interceptor to find the client's connections, because its requests bypass
+   * jetcd's API. That API sends each keep-alive twice, waits for answers without a timeout, and
+   * opens a stream for each watch.
    *
    * @param client a client that was built with {@link #interceptor()}
    * @return the builder
@@ -128,11 +140,11 @@ public final class EtcdBackend implements Backend {
 
   @Override
   public StoreConnection open(ClientSpec spec) {
-    if (spec.ttl().compareTo(SHORTEST_TTL) < 0 || spec.ttl().compareTo(LONGEST_TTL) > 0) {
+    if (spec.ttl().compareTo(MIN_TTL) < 0 || spec.ttl().compareTo(MAX_TTL) > 0) {
       throw new IllegalArgumentException(
           String.format(
               "leaseTtl must be between %s and %s with etcd, was %s",
-              SHORTEST_TTL, LONGEST_TTL, spec.ttl()));
+              MIN_TTL, MAX_TTL, spec.ttl()));
     }
     return new Store(spec, connect.apply(spec));
   }
@@ -161,16 +173,17 @@ public final class EtcdBackend implements Backend {
     }
 
     /**
-     * Sets the path of all keys, {@code tenure} by default; inside the namespace if there is one.
+     * Sets the path under which all keys are stored, {@code tenure} by default. If there is a
+     * namespace, the path is inside it.
      *
-     * @param path segments joined by slashes, without one at either end
+     * @param path segments joined by slashes, without a slash at either end
      * @return this builder
      * @throws IllegalArgumentException if the path is malformed
      */
     public Builder root(String path) {
       if (!ROOT.matcher(path).matches()) {
         throw new IllegalArgumentException(
-            "a root must be segments joined by '/', with none at either end and no blanks, but is '"
+            "a root must be segments joined by '/', with none at either end and no spaces, but is '"
                 + path
                 + "'");
       }
@@ -179,11 +192,11 @@ public final class EtcdBackend implements Backend {
     }
 
     /**
-     * Sets a prefix of every key, as in jetcd; none by default.
+     * Sets a prefix for every key, like jetcd's namespace. By default there is no prefix.
      *
-     * @param prefix the prefix, often with a slash at its end
+     * @param prefix the prefix, which often ends with a slash
      * @return this builder
-     * @throws IllegalStateException if the client is the user's
+     * @throws IllegalStateException if the backend uses the application's client
      */
     public Builder namespace(String prefix) {
       own("the namespace").namespace(requireNonNull(prefix, "prefix"));
@@ -194,10 +207,10 @@ public final class EtcdBackend implements Backend {
      * Sets the user for authentication.
      *
      * @param name the user's name
-     * @param password the password, copied
+     * @param password the password, which is copied
      * @return this builder
-     * @throws IllegalArgumentException if either is empty
-     * @throws IllegalStateException if the client is the user's
+     * @throws IllegalArgumentException if the name or the password is empty
+     * @throws IllegalStateException if the backend uses the application's client
      */
     public Builder user(String name, char[] password) {
       if (password.length == 0) {
@@ -209,15 +222,15 @@ public final class EtcdBackend implements Backend {
 
     /**
      * Sets the user for authentication, with a password that can be replaced while clients run.
-     * Sessions and leases are kept if the source has the new one within the TTL.
+     * Sessions and leases survive a change if the supplier returns the new password within the TTL.
      *
      * @param name the user's name
-     * @param password called when a client authenticates: at first, and when etcd no longer accepts
-     *     its token, as after a change of the password. On threads of the backend; must not block,
-     *     since renewals wait for it
+     * @param password called when a client first authenticates, and again whenever etcd no longer
+     *     accepts the client's token, for example after a change of the password. It is called on
+     *     threads of the backend and must not block, because renewals wait for it
      * @return this builder
      * @throws IllegalArgumentException if the name is empty
-     * @throws IllegalStateException if the client is the user's
+     * @throws IllegalStateException if the backend uses the application's client
      */
     public Builder user(String name, Supplier<char[]> password) {
       own("the user").user(name, requireNonNull(password, "password"));
@@ -225,16 +238,16 @@ public final class EtcdBackend implements Backend {
     }
 
     /**
-     * Sets the trusted authorities, instead of those of the JVM. The file is read again for each
-     * new connection.
+     * Sets the trusted CA certificates, which replace the JVM's trust store. The file is read again
+     * for each new connection.
      *
-     * @param certificates a PEM file with certificates of authorities
+     * @param certificates a PEM file with CA certificates
      * @return this builder
      * @throws IllegalArgumentException if the endpoints do not begin with {@code https}
-     * @throws IllegalStateException if the client is the user's
+     * @throws IllegalStateException if the backend uses the application's client
      */
     public Builder trust(Path certificates) {
-      own("whom to trust").trust(certificates);
+      own("the CA certificates").trust(certificates);
       return this;
     }
 
@@ -242,10 +255,10 @@ public final class EtcdBackend implements Backend {
      * Sets the client certificate. The files are read again for each new connection.
      *
      * @param certificates a PEM file with the certificate chain
-     * @param key a PEM file with the private key, not encrypted
+     * @param key a PEM file with the unencrypted private key
      * @return this builder
      * @throws IllegalArgumentException if the endpoints do not begin with {@code https}
-     * @throws IllegalStateException if the client is the user's
+     * @throws IllegalStateException if the backend uses the application's client
      */
     public Builder identity(Path certificates, Path key) {
       own("the client certificate").identity(certificates, key);
@@ -253,15 +266,15 @@ public final class EtcdBackend implements Backend {
     }
 
     /**
-     * Sets other options of jetcd: headers, an authority, a load-balancing policy, an {@code
-     * SslContext}. The other settings of this builder override them.
+     * Sets other options of jetcd, such as headers, an authority, a load-balancing policy or an
+     * {@code SslContext}. The other settings of this builder override these options.
      *
      * @param settings called once, by {@link #build}
      * @return this builder
-     * @throws IllegalStateException if the client is the user's
+     * @throws IllegalStateException if the backend uses the application's client
      */
     public Builder client(Consumer<ClientBuilder> settings) {
-      own("everything else").custom(requireNonNull(settings, "settings"));
+      own("jetcd's options").custom(requireNonNull(settings, "settings"));
       return this;
     }
 
@@ -290,8 +303,8 @@ public final class EtcdBackend implements Backend {
           spec ->
               Connection.own(
                   clients.apply(spec.requestTimeout()),
-                  // Distributes the clients over the members.
-                  ThreadLocalRandom.current().nextInt(MOST_MEMBERS),
+                  // A random start distributes the clients over the members.
+                  ThreadLocalRandom.current().nextInt(MAX_MEMBERS),
                   path,
                   spec.requestTimeout(),
                   System::nanoTime),

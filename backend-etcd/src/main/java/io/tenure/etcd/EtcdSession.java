@@ -31,7 +31,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A session on one lease. */
+/** A session, which is backed by one etcd lease. */
 final class EtcdSession implements StoreSession {
   private final Connection connection;
   private final Requests requests;
@@ -62,8 +62,8 @@ final class EtcdSession implements StoreSession {
   /**
    * Wraps a granted lease and the session's key, which is bound to it.
    *
-   * @param openedAt the known state of the store before the lease was requested
-   * @param openedInTerm the term in which the key was written
+   * @param openedAt what the client knew about the store before it requested the lease
+   * @param openedInTerm the Raft term in which the session's key was written
    */
   EtcdSession(
       Store.Parts store, Keys keys, Mark openedAt, long openedInTerm, long leaseId, Duration ttl) {
@@ -118,7 +118,8 @@ final class EtcdSession implements StoreSession {
     return request(
         () -> {
           CompletableFuture<Duration> validity = proof.heartbeat();
-          // The renewal does not wait for the check, whose failure must not cost the session.
+          // The renewal does not wait for the check, because a failed check must not end the
+          // session.
           removalCheck.run().thenRun(this::endIfRegressed);
           return validity;
         });
@@ -180,7 +181,7 @@ final class EtcdSession implements StoreSession {
     return request(() -> cells.write(leaseId, guard, copy));
   }
 
-  /** The version is not needed, since the entry is identified by its create revision. */
+  /** Ignores the version, because the entry is identified by its create revision. */
   @Override
   public Subscription watch(Entry entry, long fromVersion, EntryListener listener) {
     return entryWatches.watch(entry, listener);
@@ -191,7 +192,10 @@ final class EtcdSession implements StoreSession {
     return ownEntryWatches.watch(own, listener);
   }
 
-  /** Sends a request, and fails it if the session is known to have ended before or afterwards. */
+  /**
+   * Sends a request. The request fails if the session was closed before it, or if the store is
+   * known to have lost history before or during it.
+   */
   private <T extends @Nullable Object> CompletableFuture<T> request(
       Supplier<CompletableFuture<T>> send) {
     if (closing.get()) {
@@ -216,8 +220,8 @@ final class EtcdSession implements StoreSession {
   }
 
   /**
-   * Fails a request. A store that was replaced does not know the session either, and answers
-   * without a revision, so that is checked first.
+   * Fails a request. If the session is reported as gone, a read first checks for lost history,
+   * because a replaced store does not know the session either, and its error carries no revision.
    */
   private <T extends @Nullable Object> CompletableFuture<T> failed(StoreException failure) {
     StoreException known = explained(failure);
@@ -233,8 +237,8 @@ final class EtcdSession implements StoreSession {
   }
 
   /**
-   * If the application has closed its client, the session cannot be renewed, so it ends
-   * immediately.
+   * Reports the session as gone if the application has closed its client, because the session can
+   * then no longer be renewed.
    */
   private StoreException explained(StoreException failure) {
     return connection.isClosedByOwner() && failure.outcome() != Outcome.SESSION_GONE
@@ -257,9 +261,10 @@ final class EtcdSession implements StoreSession {
   }
 
   /**
-   * Ends the session if the store has lost history since it was opened.
+   * Ends the session if the store has lost history since the session was opened.
    *
-   * @return completes when the listeners of {@link #ended()} have been called, if so
+   * @return a future that completes when the listeners of {@link #ended()} have been called, or at
+   *     once if no history was lost
    */
   CompletableFuture<?> endIfRegressed() {
     return regressionDetector
@@ -269,7 +274,8 @@ final class EtcdSession implements StoreSession {
   }
 
   private CompletableFuture<@Nullable Void> report(StoreException regression) {
-    // One thread only: with two, either could return while the other still calls a listener.
+    // Only one thread reports. Otherwise a second thread could return while the first is still
+    // calling a listener.
     if (reporting.compareAndSet(false, true)) {
       ended.complete(regression);
       reported.complete(null);
@@ -281,7 +287,7 @@ final class EtcdSession implements StoreSession {
     return new StoreException(Outcome.SESSION_GONE, "the session " + id() + " was closed");
   }
 
-  /** Revokes the lease. After a failure the next call retries. */
+  /** Revokes the lease. If that fails, the next call tries again. */
   @Override
   public CompletionStage<@Nullable Void> close() {
     if (closing.compareAndSet(false, true)) {
@@ -307,7 +313,7 @@ final class EtcdSession implements StoreSession {
     }
   }
 
-  /** Revokes a lease, which deletes its keys; succeeds if the lease does not exist. */
+  /** Revokes a lease, which deletes its keys. It also succeeds if the lease does not exist. */
   static CompletableFuture<@Nullable Void> revoke(Requests requests, long leaseId) {
     return requests
         .revoke(

@@ -6,8 +6,9 @@ import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreProvider;
 
 /**
- * Reads {@code etcd://host:2379,host:2379}. Without a port, a server has 2379. Found by {@link
- * io.tenure.spi.StoreAddress}; programs use {@link EtcdBackend}.
+ * Creates a backend from an address of the form {@code etcd://host:2379,host:2379}. The default
+ * port is 2379. {@link io.tenure.spi.StoreAddress} finds this provider through the service loader.
+ * Applications use {@link EtcdBackend} instead.
  */
 public final class EtcdStoreProvider implements StoreProvider {
   private static final int PORT = 2379;

@@ -14,20 +14,20 @@ import java.util.Optional;
 /**
  * The gRPC channel of a jetcd client, with its settings.
  *
- * @param connections to the members
- * @param credentials adds the token, if it has one
+ * @param connections the channel to the members
+ * @param credentials adds the authentication token to requests, if the client has a user
  * @param namespace the prefix of every key
- * @param client the number of the client among those of its connection
+ * @param client the number that {@link Connection} has given to the client
  */
 record GrpcChannel(
     Channel connections, Optional<CallCredentials> credentials, ByteString namespace, int client) {
   /**
-   * A queue of thousands of entries exceeds gRPC's default of 4 MiB. But foreign keys can make it
-   * larger, and an answer has to fit into memory.
+   * A queue with thousands of entries exceeds gRPC's default limit of 4 MiB. There still has to be
+   * a limit, because other applications' keys can make an answer too large for memory.
    */
-  private static final int LONGEST_ANSWER_BYTES = 32 * 1024 * 1024;
+  private static final int MAX_ANSWER_BYTES = 32 * 1024 * 1024;
 
-  /** A member without a leader refuses a request at once, and ends a stream. */
+  /** This header makes a member without a leader refuse requests at once, and end its streams. */
   private static final Metadata REQUIRE_LEADER = new Metadata();
 
   static {
@@ -52,6 +52,6 @@ record GrpcChannel(
         .orElse(stub)
         .withExecutor(callbacks)
         .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(REQUIRE_LEADER))
-        .withMaxInboundMessageSize(LONGEST_ANSWER_BYTES);
+        .withMaxInboundMessageSize(MAX_ANSWER_BYTES);
   }
 }

@@ -9,8 +9,11 @@ import java.util.concurrent.CompletableFuture;
 
 /** Uses the channel of a jetcd client. */
 record JetcdTransport(Client client) implements Transport {
-  /** jetcd's stubs need Vert.x 5, but some frameworks, such as Quarkus 3, impose Vert.x 4. */
-  static boolean fitsTheClassPath() {
+  /**
+   * Returns whether Vert.x 5 is on the class path. jetcd's stubs need it, but some frameworks, such
+   * as Quarkus 3, impose Vert.x 4.
+   */
+  static boolean hasCompatibleVertx() {
     try {
       Class.forName("io.vertx.core.internal.ContextInternal", false, Client.class.getClassLoader());
       return true;
@@ -24,7 +27,10 @@ record JetcdTransport(Client client) implements Transport {
     return ChannelInterceptor.INSTANCE.probe(client, root, timeout);
   }
 
-  /** jetcd fetches a new token when one of its own requests is refused because of the old token. */
+  /**
+   * Sends a read through jetcd, which fetches a new token when one of its own requests is refused
+   * because of the old token.
+   */
   @Override
   public CompletableFuture<?> renewToken(String root) {
     return client.getKVClient().get(ByteSequence.from(ChannelInterceptor.key(root), UTF_8));

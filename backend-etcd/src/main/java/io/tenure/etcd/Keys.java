@@ -9,7 +9,8 @@ import java.util.Optional;
 /**
  * The layout of the keys: {@code root/queue/kind.id} and {@code root/cell}.
  *
- * <p>Other keys begin with a dot, which the core escapes in users' names, so they cannot collide.
+ * <p>Internal keys begin with a dot. The core escapes dots in users' names, so the two cannot
+ * collide.
  */
 final class Keys {
   private final ByteString prefix;
@@ -17,14 +18,14 @@ final class Keys {
   /**
    * Creates the layout below a root.
    *
-   * @param namespace the prefix that the user's client adds to all its keys; may be empty
-   * @param root the path after it
+   * @param namespace the prefix that the user's client adds to all its keys, which may be empty
+   * @param root the path that follows the namespace
    */
   Keys(ByteString namespace, String root) {
     this.prefix = namespace.concat(ByteString.copyFromUtf8(root + "/"));
   }
 
-  /** The key of a cell, or the start of other keys. */
+  /** Returns the full key for a path below the root, such as the key of a cell. */
   ByteString at(String path) {
     return prefix.concat(ByteString.copyFromUtf8(path));
   }
@@ -34,7 +35,6 @@ final class Keys {
     return at(queue.path() + "/");
   }
 
-  /** The key of an entry. */
   ByteString entry(QueueName queue, String kind, String id) {
     return at(queue.path() + "/" + new EntryName(kind, id));
   }
@@ -43,7 +43,7 @@ final class Keys {
     return entry(entry.queue(), entry.kind(), entry.id());
   }
 
-  /** Parses the name of an entry from its key; empty if it is not one. */
+  /** Parses the name of an entry from its key, or returns empty if the key is not an entry. */
   Optional<EntryName> entryName(QueueName queue, ByteString key) {
     return EntryName.parse(key.substring(queue(queue).size()).toStringUtf8());
   }
@@ -66,6 +66,7 @@ final class Keys {
   /** The end of the range of all keys with a prefix that ends with a slash. */
   static ByteString end(ByteString prefixWithSlash) {
     ByteString head = prefixWithSlash.substring(0, prefixWithSlash.size() - 1);
-    return head.concat(ByteString.copyFromUtf8("0")); // The character after the slash.
+    // '0' is the character that follows '/'.
+    return head.concat(ByteString.copyFromUtf8("0"));
   }
 }

@@ -32,20 +32,23 @@ import org.jspecify.annotations.Nullable;
  * Resolves the members' addresses.
  *
  * <p>jetcd's own resolver blocks the I/O thread, and closes existing connections if a name cannot
- * be resolved. This one uses another thread, and keeps the known addresses of such a name.
+ * be resolved. This resolver uses another thread, and keeps the known addresses of such a name.
  *
- * <p>Its methods are called in the channel's synchronization context, which owns the fields.
+ * <p>gRPC calls its methods in the channel's synchronization context, which guards the fields.
  */
 final class MemberResolver extends NameResolver {
   private static final ClientLog log = ClientLog.of(MemberResolver.class);
   private static final String SCHEME = "tenure-etcd";
 
-  /** The beginning of the message while no name can be resolved, so that nothing can be sent. */
+  /**
+   * The start of the error message that is used while no name can be resolved. It tells {@link
+   * ErrorMapper} that nothing was sent.
+   */
   static final String NO_ADDRESS = "no address is known for ";
 
   /**
-   * The newest addresses of each host. A client that replaces another starts with them, since a
-   * failing look-up may take longer than the timeout of a client.
+   * The latest addresses of each host. A client that replaces another client starts with these
+   * addresses, because a failing DNS lookup may take longer than the client's timeout.
    */
   private static final Map<String, List<InetAddress>> KNOWN = new ConcurrentHashMap<>();
 
@@ -56,8 +59,8 @@ final class MemberResolver extends NameResolver {
   private final int first;
   private final List<Member> members;
   private final Args args;
-  private final Executor elsewhere;
-  private final Set<Member> asking = new HashSet<>();
+  private final Executor lookupExecutor;
+  private final Set<Member> pendingLookups = new HashSet<>();
   private @Nullable Listener2 listener;
 
   private record Member(String host, int port) {
@@ -77,13 +80,14 @@ final class MemberResolver extends NameResolver {
     this.first = Integer.parseInt(requireNonNull(target.getQuery(), "query"));
     this.members = Stream.of(target.getPath().substring(1).split(",", -1)).map(Member::of).toList();
     this.args = args;
-    this.elsewhere = requireNonNull(args.getOffloadExecutor(), "the channel's offload executor");
+    this.lookupExecutor =
+        requireNonNull(args.getOffloadExecutor(), "the channel's offload executor");
   }
 
   /**
-   * Returns the target for a client's builder.
+   * Returns the gRPC target for a client's builder.
    *
-   * @param first the number of the address that comes first; it may exceed their count
+   * @param first the index of the address to try first, which wraps around if it is too large
    */
   static String target(List<URI> endpoints, int first) {
     String path =
@@ -98,7 +102,7 @@ final class MemberResolver extends NameResolver {
     }
   }
 
-  /** There is no common authority, since each member has its own. */
+  /** Returns an empty string, because each member has its own authority. */
   @Override
   public String getServiceAuthority() {
     return "";
@@ -108,7 +112,7 @@ final class MemberResolver extends NameResolver {
   public void start(Listener2 newListener) {
     listener = newListener;
     if (members.stream().anyMatch(member -> KNOWN.containsKey(member.host()))) {
-      tell();
+      publish();
     }
     refresh();
   }
@@ -116,8 +120,8 @@ final class MemberResolver extends NameResolver {
   @Override
   public void refresh() {
     for (Member member : members) {
-      if (asking.add(member)) {
-        elsewhere.execute(
+      if (pendingLookups.add(member)) {
+        lookupExecutor.execute(
             () -> {
               lookUp(member.host());
               args.getSynchronizationContext().execute(() -> answered(member));
@@ -135,16 +139,16 @@ final class MemberResolver extends NameResolver {
   }
 
   private void answered(Member member) {
-    asking.remove(member);
-    tell();
+    pendingLookups.remove(member);
+    publish();
   }
 
-  /** Reports the known addresses, or an error if there are none and all look-ups have ended. */
-  private void tell() {
+  /** Reports the known addresses, or an error if there are none and all lookups have ended. */
+  private void publish() {
     List<EquivalentAddressGroup> found =
         members.stream().flatMap(this::addresses).collect(Collectors.toCollection(ArrayList::new));
     Collections.rotate(found, found.isEmpty() ? 0 : -(first % found.size()));
-    if (found.isEmpty() && !asking.isEmpty()) {
+    if (found.isEmpty() && !pendingLookups.isEmpty()) {
       return;
     }
     // After a failure the channel retries with backoff.
@@ -156,7 +160,10 @@ final class MemberResolver extends NameResolver {
         .onResult2(ResolutionResult.newBuilder().setAddressesOrError(result).build());
   }
 
-  /** Each address separately, in a stable order, since a name may resolve to all members. */
+  /**
+   * Returns a separate group for each address, in a stable order, because one name may resolve to
+   * all members.
+   */
   private Stream<EquivalentAddressGroup> addresses(Member member) {
     return KNOWN.getOrDefault(member.host(), List.of()).stream()
         .sorted(Comparator.comparing(InetAddress::getHostAddress))
@@ -164,7 +171,10 @@ final class MemberResolver extends NameResolver {
         .map(address -> new EquivalentAddressGroup(address, authority(member)));
   }
 
-  /** The expected name in a member's certificate: its own, unless the user has set one for all. */
+  /**
+   * Returns the name that the member's certificate must have. That is the member's own name, unless
+   * the user has set one authority for all members.
+   */
   private Attributes authority(Member member) {
     return args.getOverrideAuthority() != null
         ? Attributes.EMPTY
@@ -173,12 +183,12 @@ final class MemberResolver extends NameResolver {
             .build();
   }
 
-  /** At most a look-up is running, and its result is ignored. */
+  /** Does nothing. A lookup may still be running, but its result is ignored. */
   @Override
   public void shutdown() {}
 
   private static final class Provider extends NameResolverProvider {
-    private static final int USUAL = 5;
+    private static final int DEFAULT_PRIORITY = 5;
 
     @Override
     protected boolean isAvailable() {
@@ -187,7 +197,7 @@ final class MemberResolver extends NameResolver {
 
     @Override
     protected int priority() {
-      return USUAL;
+      return DEFAULT_PRIORITY;
     }
 
     @Override

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The settings of the backend's own jetcd clients, and their creation. */
+/** Holds the settings of the backend's own jetcd clients, and creates those clients. */
 final class OwnClient {
   private static final int MAX_PORT = 65_535;
 
@@ -113,11 +113,12 @@ final class OwnClient {
   /**
    * Copies the settings and reads the files.
    *
-   * @return creates clients for a request timeout; does not connect, and never throws
+   * @return a function that creates a source of clients for a given request timeout. It does not
+   *     connect, and never throws
    * @throws IllegalArgumentException if a file cannot be read or has invalid content
    */
   Function<Duration, Connection.Source> source() {
-    return source(JetcdTransport.fitsTheClassPath());
+    return source(JetcdTransport.hasCompatibleVertx());
   }
 
   Function<Duration, Connection.Source> source(boolean throughJetcd) {
@@ -164,12 +165,13 @@ final class OwnClient {
         () -> new Tokens(name, () -> settings.password().toString(UTF_8).toCharArray()));
   }
 
-  /** Sets everything but certificates and time limits. */
+  /** Returns a jetcd builder with all settings except certificates and timeouts. */
   ClientBuilder settings() {
     ClientBuilder builder = Client.builder();
     custom.accept(builder);
     if (builder.loadBalancerPolicy() == null) {
-      // One member at a time. Connection replaces the client when it fails.
+      // The client uses one member at a time. Connection replaces the client when that member
+      // fails.
       builder.loadBalancerPolicy("pick_first");
     }
     builder
@@ -177,7 +179,7 @@ final class OwnClient {
         .waitForReady(false)
         .keepaliveTime(PING_EVERY)
         .keepaliveTimeout(PING_TIMEOUT)
-        // etcd also closes connections that ping between requests.
+        // etcd also closes connections that ping while no request is active.
         .keepaliveWithoutCalls(false)
         .interceptor(ChannelInterceptor.INSTANCE);
     if (!namespace.isEmpty()) {

@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds out whom entries belong to if an answer does not tell.
+ * Finds the owners of entries when an answer does not include them.
  *
- * <p>A key without a lease has no owner and blocks nobody. An answer without values may leave the
- * leases out, as those of etcd 3.7 do to a request that is not {@link Protocol#owned}. Taken
- * literally, it would let every contender hold. So each such key is read again with its value, and
- * that answer decides.
+ * <p>A key without a lease has no owner and blocks nobody. But an answer without values may omit
+ * the leases, as etcd 3.7 does unless the request is built by {@link Protocol#owned}. If such an
+ * answer were taken literally, every contender would get the lock. Each key that appears to have no
+ * lease is therefore read again with its value, and that second answer decides.
  */
 final class Owners {
   /** etcd allows 128 operations in a transaction by default ({@code --max-txn-ops}). */
@@ -31,7 +31,10 @@ final class Owners {
     this.keys = keys;
   }
 
-  /** Completes the answer to a transaction whose every second response is a queue's keys. */
+  /**
+   * Fills in the owners in the answer to a transaction, in which every second response lists the
+   * keys of a queue.
+   */
   CompletableFuture<TxnResponse> of(Collection<QueueName> queues, TxnResponse answer) {
     CompletableFuture<TxnResponse> completed = CompletableFuture.completedFuture(answer);
     int index = 1;
@@ -52,7 +55,7 @@ final class Owners {
     return completed;
   }
 
-  /** Completes an answer with a queue's keys. */
+  /** Fills in the owners in an answer that lists the keys of a queue. */
   CompletableFuture<RangeResponse> of(QueueName queue, RangeResponse names) {
     List<KeyValue> known = new ArrayList<>();
     List<KeyValue> ownerless = new ArrayList<>();
@@ -75,7 +78,10 @@ final class Owners {
     return kv.getLease() == 0 && keys.entryName(queue, kv.getKey()).isPresent();
   }
 
-  /** Reads keys again. One that was deleted since, or created anew, is not what was answered. */
+  /**
+   * Reads keys again. A key that has since been deleted or recreated is dropped, because it is no
+   * longer the entry from the first answer.
+   */
   private CompletableFuture<List<KeyValue>> read(QueueName queue, List<KeyValue> names) {
     List<ByteString> wanted = names.stream().map(KeyValue::getKey).toList();
     return requests

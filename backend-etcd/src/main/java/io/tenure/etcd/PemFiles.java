@@ -12,10 +12,10 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
 /**
- * The PEM files of trusted authorities and of the client certificate.
+ * The PEM files of the trusted CA certificates and of the client certificate.
  *
- * <p>They are read again for each new connection, since certificates expire and are replaced.
- * Thread-safe.
+ * <p>They are read again for each new connection, because certificates expire and are replaced.
+ * This class is thread-safe.
  */
 final class PemFiles {
   private static final ClientLog log = ClientLog.of(PemFiles.class);
@@ -36,7 +36,7 @@ final class PemFiles {
   /**
    * Reads the files.
    *
-   * @throws IllegalArgumentException if one cannot be read or has invalid content
+   * @throws IllegalArgumentException if a file cannot be read or has invalid content
    */
   PemFiles(Optional<Path> trusted, Optional<Identity> identity) {
     this.trusted = trusted;
@@ -44,7 +44,10 @@ final class PemFiles {
     this.newest = read();
   }
 
-  /** Sets the current content of the files, or the last valid one while they are being replaced. */
+  /**
+   * Configures a client with the current content of the files. If the files are invalid, for
+   * example while they are being replaced, it uses their last valid content.
+   */
   void secure(ClientBuilder client) {
     try {
       newest = read();

@@ -16,38 +16,41 @@ import java.util.Optional;
 
 /** Builds the parts of etcd's requests. */
 final class Protocol {
-  /** The value that etcd compares with if the key does not exist. */
+  /** The revision that etcd uses in comparisons if the key does not exist. */
   private static final long MISSING = 0;
 
   private Protocol() {}
 
-  /** The key does not exist. */
+  /** Requires that the key does not exist. */
   static Compare isAbsent(ByteString key) {
     return isCreatedAt(key, MISSING);
   }
 
-  /** The key exists. */
+  /** Requires that the key exists. */
   static Compare isPresent(ByteString key) {
     return compare(key, CompareTarget.CREATE, CompareResult.GREATER)
         .setCreateRevision(MISSING)
         .build();
   }
 
-  /** The key exists since this revision. */
+  /** Requires that the key exists and was created at this revision. */
   static Compare isCreatedAt(ByteString key, long revision) {
     return compare(key, CompareTarget.CREATE, CompareResult.EQUAL)
         .setCreateRevision(revision)
         .build();
   }
 
-  /** The key was last written at this revision; never true for one that is not positive. */
+  /**
+   * Requires that the key was last written at this revision. A revision that is not positive never
+   * matches.
+   */
   static Compare isModifiedAt(ByteString key, long revision) {
     return compare(key, CompareTarget.MOD, CompareResult.EQUAL)
         .setModRevision(revision > MISSING ? revision : -1)
         .build();
   }
 
-  /** The key exists with this value. */
+  /** Requires that the key exists and has this value. */
   static Compare isValue(ByteString key, byte[] value) {
     return compare(key, CompareTarget.VALUE, CompareResult.EQUAL)
         .setValue(ByteString.copyFrom(value))
@@ -86,7 +89,7 @@ final class Protocol {
         .build();
   }
 
-  /** Deletes a key if it still is the one that was created at a revision. */
+  /** Deletes a key, unless it has been recreated since the given create revision. */
   static TxnRequest removal(ByteString key, long createRevision) {
     return TxnRequest.newBuilder()
         .addCompare(isCreatedAt(key, createRevision))
@@ -94,7 +97,9 @@ final class Protocol {
         .build();
   }
 
-  /** Whether a transaction cannot write anything; a nested one counts as a write. */
+  /**
+   * Returns whether a transaction cannot write anything. A nested transaction counts as a write.
+   */
   static boolean isReadOnly(TxnRequest txn) {
     return txn.getSuccessList().stream().allMatch(RequestOp::hasRequestRange)
         && txn.getFailureList().stream().allMatch(RequestOp::hasRequestRange);
@@ -112,7 +117,7 @@ final class Protocol {
     return RangeRequest.newBuilder().setKey(key).build();
   }
 
-  /** All keys with a prefix that ends with a slash, in no particular order. */
+  /** Reads all keys with a prefix, in no particular order. The prefix must end with a slash. */
   static RangeRequest all(ByteString prefixWithSlash, boolean keysOnly) {
     return RangeRequest.newBuilder()
         .setKey(prefixWithSlash)
@@ -122,11 +127,12 @@ final class Protocol {
   }
 
   /**
-   * The keys with a prefix that ends with a slash, without their values but with their leases.
+   * Reads the keys with a prefix, without their values but with their leases. The prefix must end
+   * with a slash.
    *
-   * <p>etcd 3.7 answers reads without values from its index, which has no leases, unless it has to
-   * sort by value. The values are not sent either way. With a limit, the answer would not be the
-   * first keys.
+   * <p>etcd 3.7 answers a read without values from its index, which has no leases, unless it has to
+   * sort by value. This request therefore sorts by value, although the values are still not sent.
+   * Do not add a limit to it, because the answer would not contain the first keys.
    */
   static RangeRequest owned(ByteString prefixWithSlash) {
     return all(prefixWithSlash, true).toBuilder().setSortTarget(SortTarget.VALUE).build();

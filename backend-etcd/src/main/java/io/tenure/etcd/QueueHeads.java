@@ -15,12 +15,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Keeps a release cheap while very many wait for it: etcd reads a whole queue to find out who is
- * ahead. In a long queue a session records the heads that it removes, and the next waiter reads
- * that.
+ * Keeps a release cheap in a queue with many waiters. Normally etcd has to scan the whole queue to
+ * find out who is ahead of a waiter. In a long queue, a session records each entry that it removes
+ * from the head, and the next waiter reads that record instead.
  */
 final class QueueHeads {
-  /** Reading shorter queues costs less than the record. */
+  /**
+   * A queue counts as long from this length on. Reading a shorter queue costs less than the record.
+   */
   static final int LONG = 32;
 
   private static final String IN_LONG_QUEUE = "long";
@@ -36,7 +38,7 @@ final class QueueHeads {
     this.leaseId = leaseId;
   }
 
-  /** The locator of an own entry, which tells whether its queue was long. */
+  /** Returns the locator for this session's own entry, which records whether its queue was long. */
   static String locator(int ahead) {
     return ahead < LONG ? "" : IN_LONG_QUEUE;
   }
@@ -48,8 +50,9 @@ final class QueueHeads {
   /**
    * Removes the head of a queue.
    *
-   * @param removal the transaction that does it
-   * @param plain removes it without a record, for which etcd may have no space
+   * @param removal the transaction that removes the entry
+   * @param plain removes the entry without a record. It is used for short queues, and when etcd has
+   *     no space for the record
    */
   CompletableFuture<TxnResponse> remove(
       Entry own, TxnRequest removal, Supplier<CompletableFuture<TxnResponse>> plain) {
@@ -59,7 +62,8 @@ final class QueueHeads {
     String text = removed.with(List.of(own));
     byte[] record = text.getBytes(StandardCharsets.US_ASCII);
     String what = "remove " + own;
-    // Alone, since a transaction can write a key only once.
+    // This removal is not grouped with others, because a transaction can write the record's key
+    // only once.
     return requests
         .txn(
             what,
@@ -81,7 +85,9 @@ final class QueueHeads {
   }
 
   /**
-   * Reads whether an own entry is at the head of its queue, because its predecessor was.
+   * Checks whether this session's entry is now at the head of its queue, without reading the queue.
+   * That is the case if the predecessor's session has recorded that it removed the predecessor from
+   * the head.
    *
    * @return empty if the queue has to be read to find out
    */
@@ -110,7 +116,7 @@ final class QueueHeads {
     return value.toString(StandardCharsets.US_ASCII);
   }
 
-  /** The locator of other entries is their lease. */
+  /** Returns the lease id of another session's entry, which is stored in its locator. */
   private static long owner(Entry entry) {
     return Long.parseUnsignedLong(entry.locator(), 16);
   }

@@ -16,10 +16,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows one queue: watches it, and reads it when the watch has begun and after each event.
+ * Follows one queue. It watches the queue, and reads it when the watch has begun and after each
+ * event.
  *
- * <p>All events during a read cause one more read. A failed read ends the watch, and the core
- * starts another one.
+ * <p>Any number of events during a read cause one more read. A failed read ends the watch, and the
+ * core then starts a new watch.
  */
 final class QueueWatch extends Watch implements Subscription {
   private final QueueName queue;
@@ -76,7 +77,7 @@ final class QueueWatch extends Watch implements Subscription {
     int answered = changes.get();
     requireNonNull(queues, "the watch has not begun")
         .read(queue, detail)
-        .thenAccept(this::show)
+        .thenAccept(this::deliver)
         .whenComplete(
             (shown, error) -> {
               if (error != null) {
@@ -87,7 +88,7 @@ final class QueueWatch extends Watch implements Subscription {
             });
   }
 
-  private void show(QueueView view) {
+  private void deliver(QueueView view) {
     if (!isEnded()) {
       onView.accept(view);
     }

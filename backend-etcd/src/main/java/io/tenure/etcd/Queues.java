@@ -41,7 +41,10 @@ final class Queues {
         detail == Detail.NAMES ? Protocol.owned(prefix) : Protocol.all(prefix, false));
   }
 
-  /** Reads an entry and those ahead of it, so that the answer is short however many wait. */
+  /**
+   * Reads an entry and the entries ahead of it. The answer stays short however many entries wait
+   * behind it.
+   */
   CompletableFuture<QueueView> readUpTo(Entry entry) {
     RangeRequest all = Protocol.owned(keys.queue(entry.queue()));
     return read(
@@ -63,7 +66,9 @@ final class Queues {
                     answer.getHeader().getRevision()));
   }
 
-  /** Lists the queues that have entries, page by page. Pages have to be sorted by key. */
+  /**
+   * Lists the queues that have entries, page by page. Paging requires the keys to be sorted by key.
+   */
   CompletableFuture<List<String>> list(String directory) {
     ByteString prefix = keys.at(directory + "/");
     return list(prefix, prefix, new TreeSet<>());
@@ -91,7 +96,7 @@ final class Queues {
             });
   }
 
-  /** Overwrites or deletes an entry of any session, which keeps its lease. */
+  /** Overwrites or deletes an entry of any session. An overwritten entry keeps its lease. */
   CompletableFuture<Boolean> change(Entry entry, Optional<byte[]> payload) {
     ByteString key = keys.entry(entry);
     TxnRequest txn =

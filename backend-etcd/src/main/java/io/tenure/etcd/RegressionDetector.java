@@ -9,16 +9,17 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Detects that the store lost history: it was restored from a snapshot, or replaced by another
- * cluster.
+ * Detects that the store lost history, because it was restored from a snapshot or replaced by
+ * another cluster.
  *
- * <p>The store's revisions are the fencing tokens, so all older sessions have to end. The revision
- * of a linearizable answer is at least that of every answer that had arrived when its request was
- * sent. Other answers are ignored.
+ * <p>The store's revisions are the fencing tokens, so all older sessions have to end. Normally, the
+ * revision of a linearizable answer is at least as high as the revision of every answer that had
+ * arrived before its request was sent. A lower revision reveals the loss. Answers that are not
+ * linearizable are ignored.
  *
  * <p>Before 3.4.42, 3.5.28 and 3.6.9, a member that was paused can answer a linearizable read from
- * an earlier state (etcd issue 20418). So a single read proves nothing: it fails, and the next one
- * decides. Thread-safe.
+ * an earlier state (etcd issue 20418). A single outdated read therefore proves nothing. That read
+ * fails, and the next read decides. This class is thread-safe.
  */
 final class RegressionDetector {
   private static final ClientLog log = ClientLog.of(RegressionDetector.class);
@@ -37,7 +38,7 @@ final class RegressionDetector {
   private long revision;
 
   @GuardedBy("lock")
-  private int life;
+  private int epoch;
 
   @GuardedBy("lock")
   private String change = "";
@@ -45,14 +46,17 @@ final class RegressionDetector {
   @GuardedBy("lock")
   private boolean reported = true;
 
-  /** Whether the latest answer was older than an earlier one. */
+  /** Whether the latest answer had a lower revision than an earlier answer. */
   @GuardedBy("lock")
   private boolean doubtful;
 
-  /** The known state when a request was sent: the store's epoch and its revision. */
-  record Mark(int life, long revision, boolean doubtful) {}
+  /**
+   * What the client knew about the store when it sent a request. The epoch increases with each loss
+   * of history.
+   */
+  record Mark(int epoch, long revision, boolean doubtful) {}
 
-  /** A read was answered from an earlier state than one that was already known. */
+  /** Signals that a read was answered from an earlier state than the client had already seen. */
   private static final class OutdatedException extends StoreException {
     private static final long serialVersionUID = 1L;
 
@@ -70,22 +74,22 @@ final class RegressionDetector {
   Mark mark() {
     lock.lock();
     try {
-      return new Mark(life, revision, doubtful);
+      return new Mark(epoch, revision, doubtful);
     } finally {
       lock.unlock();
     }
   }
 
   /**
-   * Processes the header of the answer to a linearizable read that was sent at the mark.
+   * Checks the header of the answer to a linearizable read that was sent at the mark.
    *
-   * @throws StoreException if the answer is older than an earlier one, and the next read has to
-   *     tell why
+   * @throws StoreException if the answer is older than an earlier answer. The next read then
+   *     decides whether history was lost
    */
   void read(Mark sentAt, ResponseHeader header) {
     lock.lock();
     try {
-      if (sentAt.life == life
+      if (sentAt.epoch == epoch
           && !sentAt.doubtful
           && clusterId == header.getClusterId()
           && header.getRevision() < sentAt.revision) {
@@ -102,7 +106,7 @@ final class RegressionDetector {
   void wrote(Mark sentAt, ResponseHeader header) {
     lock.lock();
     try {
-      if (sentAt.life != life) {
+      if (sentAt.epoch != epoch) {
         return;
       }
       doubtful = false;
@@ -121,7 +125,7 @@ final class RegressionDetector {
                         + " restored from a snapshot, or replaced",
                     header.getClusterId(), header.getRevision(), clusterId, sentAt.revision);
         reported = false;
-        life++;
+        epoch++;
         revision = header.getRevision();
       }
       clusterId = header.getClusterId();
@@ -130,16 +134,18 @@ final class RegressionDetector {
     }
   }
 
-  /** Processes the loss of a write at a revision, as found by a read that was sent at the mark. */
+  /**
+   * Ends the epoch because a read, sent at the mark, found that an acknowledged write is missing.
+   */
   void lostWrite(Mark sentAt, long written, ResponseHeader header) {
     lock.lock();
     try {
-      if (sentAt.life == life) {
+      if (sentAt.epoch == epoch) {
         change =
             "etcd went back in time, to before revision %d: it was restored from an older state"
                 .formatted(written);
         reported = false;
-        life++;
+        epoch++;
         revision = header.getRevision();
       }
     } finally {
@@ -147,11 +153,14 @@ final class RegressionDetector {
     }
   }
 
-  /** Returns the failure to report if the store has lost history since an earlier state. */
+  /**
+   * Returns the failure to report if the store has lost history since the mark, and otherwise
+   * empty.
+   */
   Optional<StoreException> regressionSince(Mark since) {
     lock.lock();
     try {
-      if (life == since.life) {
+      if (epoch == since.epoch) {
         return Optional.empty();
       }
       reported = true;

@@ -19,13 +19,14 @@ import org.jspecify.annotations.Nullable;
  * Checks that etcd's history still contains the removals of a session's entries.
  *
  * <p>A restore can bring back a released entry, which would block its name for as long as the
- * session lives. A smaller revision reveals the restore only until other clients have written
- * enough. But etcd can read a key at an earlier revision, and only this session removes its
- * entries, so no later write can make a lost removal appear again. The check writes nothing.
+ * session lives. A lower revision reveals the restore only until other clients' writes have raised
+ * the revision again. This check instead reads the key at the revision of its removal. Only this
+ * session removes its entries, so no later write can make a lost removal look intact. The check
+ * writes nothing.
  *
- * <p>A restore loses everything after one point, so two removals stand for all others: the last
- * removal before the previous check, and the first removal after it. The check cannot see a removal
- * whose revision has been compacted. Thread-safe.
+ * <p>A restore loses everything after one point in time, so it is enough to check two removals: the
+ * last removal before the previous check, and the first removal after it. The check cannot see a
+ * removal whose revision has been compacted. This class is thread-safe.
  */
 final class RemovalCheck {
   private static final ClientLog log = ClientLog.of(RemovalCheck.class);
@@ -75,7 +76,7 @@ final class RemovalCheck {
    * @return completes normally when the check has ended, even if the request has failed
    */
   CompletableFuture<?> run() {
-    List<Removal> removals = due();
+    List<Removal> removals = takeRemovalsToCheck();
     if (removals.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
@@ -95,7 +96,7 @@ final class RemovalCheck {
             });
   }
 
-  private synchronized List<Removal> due() {
+  private synchronized List<Removal> takeRemovalsToCheck() {
     if (unanswered.isEmpty()) {
       unanswered =
           Stream.concat(Stream.ofNullable(lastBeforeCheck), Stream.ofNullable(firstAfterCheck))
@@ -122,9 +123,12 @@ final class RemovalCheck {
     finish(removals);
   }
 
-  /** A removal that etcd refuses to show, usually after a compaction, is not checked again. */
+  /**
+   * Handles a failed check. If etcd refuses to read a removal's revision, usually because it was
+   * compacted, that removal is not checked again.
+   */
   private void failed(List<Removal> removals, StoreException failure) {
-    log.debug("it is unknown whether etcd has lost history", failure);
+    log.debug("cannot check whether etcd has lost history", failure);
     if (failure.outcome() == Outcome.REFUSED && !ErrorMapper.isFutureRevision(failure)) {
       finish(removals);
       // With two removals, the refusal may concern only the older removal.

@@ -8,9 +8,10 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to a unary call. A timeout cancels the call.
+ * The answer to a unary call. A timeout of this future cancels the call.
  *
- * <p>It replaces gRPC's deadline, which wakes the thread of the connection twice more per call.
+ * <p>This replaces gRPC's own deadline, which would wake the connection's thread two more times for
+ * each call.
  */
 final class Reply<T> extends CompletableFuture<T> implements ClientResponseObserver<Object, T> {
   private final CallbackExecutor callbacks = new CallbackExecutor();

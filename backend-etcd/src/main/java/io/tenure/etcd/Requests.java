@@ -24,14 +24,14 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * etcd's unary calls as futures with a deadline, which fail with a {@link StoreException}.
+ * Wraps etcd's unary calls as futures with a deadline, which fail with a {@link StoreException}.
  *
- * <p>A request is retried only if etcd refused it before processing, because its token has expired
- * or the member cannot serve, and a read also if its answer is older than an earlier one.
- * Linearizable answers are checked for lost history of the store.
+ * <p>A request is retried only if etcd refused it without processing it, because its token has
+ * expired or the member cannot serve requests. A read is also retried if its answer is older than
+ * an earlier answer. Linearizable answers are checked for lost history.
  */
 final class Requests {
-  /** As many as a cluster usually has members. */
+  /** This allows one attempt for each member of a typical cluster. */
   private static final int ATTEMPTS = 3;
 
   private final Connection connection;
@@ -68,7 +68,8 @@ final class Requests {
             answer ->
                 answer.getResponsesList().stream()
                     .map(each -> each.getResponseRange().toBuilder())
-                    // The documentation does not promise that they have headers of their own.
+                    // etcd's documentation does not promise that nested responses have their own
+                    // headers.
                     .map(range -> range.setHeader(answer.getHeader()).build())
                     .toList());
   }
@@ -105,8 +106,9 @@ final class Requests {
   }
 
   /**
-   * Renews a lease. Each request has its own stream: on a shared one answers could only be matched
-   * by their order, and etcd's grpc-proxy keeps renewing as long as a stream is open.
+   * Renews a lease. Each renewal has its own stream, for two reasons. On a shared stream, answers
+   * could be matched to requests only by their order. Also, etcd's grpc-proxy keeps renewing a
+   * lease for as long as a stream is open.
    */
   CompletableFuture<LeaseKeepAliveResponse> keepAlive(String what, long leaseId) {
     return ask(
@@ -118,7 +120,8 @@ final class Requests {
           reply.thenRun(stream::onCompleted);
           stream.onNext(LeaseKeepAliveRequest.newBuilder().setID(leaseId).build());
         },
-        (sentAt, answer) -> {}); // Not linearizable.
+        // The answer is not checked for lost history, because a keep-alive is not linearizable.
+        (sentAt, answer) -> {});
   }
 
   private <A> CompletableFuture<A> ask(
@@ -151,7 +154,8 @@ final class Requests {
                 send(channel, send, check)
                     .exceptionallyComposeAsync(
                         error -> {
-                          // May read files, to connect to another member.
+                          // This runs on the blocking executor, because switching to another member
+                          // may read files.
                           connection.failed(channel, error);
                           return attempts == 1
                               ? CompletableFuture.failedFuture(error)
@@ -161,7 +165,10 @@ final class Requests {
                         CallbackExecutor.BLOCKING));
   }
 
-  /** Completes if the request had no effect, and a retry may succeed now. */
+  /**
+   * Returns a future that completes if the request had no effect and a retry may succeed now, and
+   * that fails otherwise.
+   */
   private CompletableFuture<@Nullable Void> prepareRetry(GrpcChannel channel, Throwable error) {
     if (ErrorMapper.isTokenRefused(error) && channel.credentials().isPresent()) {
       return connection.renewToken();

@@ -42,7 +42,7 @@ final class Store implements StoreConnection {
   /**
    * The objects that sessions share.
    *
-   * @param sessions those that may still be open
+   * @param sessions the sessions that may still be open
    */
   record Parts(
       Connection connection,
@@ -79,7 +79,7 @@ final class Store implements StoreConnection {
           return parts
               .requests()
               .grant("open a session", grant)
-              .thenCompose(granted -> settle(keys, openedAt, granted))
+              .thenCompose(granted -> writeSessionKey(keys, openedAt, granted))
               .whenComplete(
                   (session, error) -> {
                     if (error != null) {
@@ -89,12 +89,15 @@ final class Store implements StoreConnection {
         });
   }
 
-  /** etcd's TTLs are in seconds; rounding up is safe, since the granted one is used. */
+  /**
+   * Rounds the TTL up to whole seconds, as etcd requires. That is safe, because the session uses
+   * the TTL that etcd grants.
+   */
   private long ttlSeconds() {
     return client.ttl().plusNanos(999_999_999).toSeconds();
   }
 
-  private CompletableFuture<StoreSession> settle(
+  private CompletableFuture<StoreSession> writeSessionKey(
       Keys keys, Mark openedAt, LeaseGrantResponse granted) {
     byte[] owner = client.candidate().getBytes(StandardCharsets.UTF_8);
     long leaseId = granted.getID();
@@ -126,7 +129,7 @@ final class Store implements StoreConnection {
         .whenComplete(
             (done, error) -> {
               if (error != null) {
-                log.debug("an unused lease was not revoked and ends with its TTL", error);
+                log.debug("an unused lease was not revoked and will expire after its TTL", error);
               }
             });
   }
@@ -141,7 +144,10 @@ final class Store implements StoreConnection {
                 .thenCompose(view -> endRegressedSessions().thenApply(ended -> view)));
   }
 
-  /** Before a view is shown, or the entries that a restore has lost would count as revoked. */
+  /**
+   * Ends the sessions from before a loss of history. This must happen before a view is delivered,
+   * or entries that a restore has lost would look revoked.
+   */
   private CompletableFuture<Void> endRegressedSessions() {
     return CompletableFuture.allOf(
         parts.sessions().stream()
@@ -198,7 +204,8 @@ final class Store implements StoreConnection {
         .thenCompose(request)
         .exceptionally(
             error -> {
-              // Sent requests have failed with a StoreException already.
+              // A request that was sent has already failed with a StoreException, so any other
+              // error means that nothing was written.
               throw ErrorMapper.explain(Effect.READ, what, error);
             });
   }
@@ -219,7 +226,7 @@ final class Store implements StoreConnection {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
-      log.debug("a session could not be closed and ends with its TTL", e);
+      log.debug("a session could not be closed and will expire after its TTL", e);
     }
     parts.connection().close();
   }

@@ -21,10 +21,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates one user.
+ * Fetches and caches the authentication token of one user.
  *
- * <p>While authentication is disabled, requests are sent without a token. So operators can first
- * give all clients a user and then enable authentication. Thread-safe.
+ * <p>While authentication is disabled on the server, requests are sent without a token. Operators
+ * can therefore first give all clients a user, and then enable authentication. This class is
+ * thread-safe.
  */
 final class Tokens {
   private static final Metadata.Key<String> TOKEN =
@@ -47,7 +48,7 @@ final class Tokens {
     this.password = password;
   }
 
-  /** Discards the token, so that the next request fetches a new one. */
+  /** Discards the token, so that the next request fetches a new token. */
   void forget() {
     lock.lock();
     try {
@@ -57,7 +58,10 @@ final class Tokens {
     }
   }
 
-  /** Adds the token to requests, and fetches it through the same channel. */
+  /**
+   * Returns credentials that add the token to requests, and that fetch it through the given
+   * channel.
+   */
   CallCredentials through(Channel channel, Duration timeout) {
     return new CallCredentials() {
       @Override
@@ -87,7 +91,7 @@ final class Tokens {
     } finally {
       lock.unlock();
     }
-    // Outside the lock, since the password comes from the user's code.
+    // This runs outside the lock, because the password comes from the user's code.
     CompletableFuture.supplyAsync(this::request, CallbackExecutor.BLOCKING)
         .thenCompose(request -> fetch(request, channel, timeout))
         .whenComplete(

@@ -10,23 +10,23 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Combines concurrent transactions into one that contains them. Each keeps its own conditions. etcd
- * checks all conditions before it applies anything, so the transactions must not depend on each
- * other.
+ * Combines concurrent transactions by nesting them in one outer transaction. Each nested
+ * transaction keeps its own conditions. etcd checks all conditions before it applies anything, so
+ * the transactions must not depend on each other.
  *
  * <p>etcd does not count the space that nested transactions need, and before 3.4.42, 3.5.28 and
- * 3.6.9 it does not check their permissions (CVE-2026-33343). It checks both for the failure branch
- * of the outer transaction. That branch never runs, because the outer transaction has no
- * conditions, so it repeats all operations for these checks.
+ * 3.6.9 it does not check their permissions (CVE-2026-33343). It does check both for the failure
+ * branch of the outer transaction. This class therefore repeats all operations in that branch,
+ * which never runs because the outer transaction has no conditions.
  *
- * <p>With authentication, newer servers check for each put the permissions for every key of its
- * lease, also in the branch that never runs, while all other requests wait. So transactions with a
- * token are sent alone, which takes half of the time.
+ * <p>With authentication, newer servers check each put against the permissions for every key of its
+ * lease, even in the branch that never runs, and all other requests wait meanwhile. Transactions
+ * with a token are therefore sent on their own, which takes half the time.
  */
 final class TransactionGroups {
   /**
-   * etcd allows 128 operations by default ({@code --max-txn-ops}): two for each transaction in the
-   * failure branch, and two in a nested one.
+   * etcd allows 128 operations by default ({@code --max-txn-ops}). A group needs two for each
+   * transaction in the failure branch, plus two for the largest nested transaction.
    */
   private static final int MAX_SIZE = 60;
 
@@ -70,7 +70,9 @@ final class TransactionGroups {
             answer -> answer.getResponsesList().stream().map(it -> nested(answer, it)).toList());
   }
 
-  /** Returns a nested answer with the header of the outer one, since its own is empty. */
+  /**
+   * Returns a nested answer with the header of the outer answer, because its own header is empty.
+   */
   private static TxnResponse nested(TxnResponse outer, ResponseOp response) {
     return response.getResponseTxn().toBuilder().setHeader(outer.getHeader()).build();
   }

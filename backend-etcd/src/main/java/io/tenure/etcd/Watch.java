@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch, until it is cancelled or disrupted; it reports nothing afterwards. Its events are
+ * One etcd watch. It reports nothing after it has been cancelled or disrupted. Its events are
  * reported on the connection's threads, one at a time.
  */
 abstract class Watch {
@@ -17,24 +17,27 @@ abstract class Watch {
   private volatile boolean ended;
   private volatile boolean triedAgain;
 
-  /** What is watched. Built for each request, since a watch may last for days. */
+  /**
+   * Builds the request that creates the watch. The request is not stored, to save memory, because a
+   * watch may last for days.
+   */
   abstract WatchCreateRequest request();
 
-  /** The watch has started: no later event is missed. */
+  /** Called when the watch has started. No later event will be missed. */
   abstract void begun();
 
   abstract void happened(List<Event> events);
 
-  /** The watch has failed: later events may be missed and are not reported. */
+  /** Called when the watch has failed. No later events are reported. */
   abstract void broken(StoreException reason);
 
-  /** The watch in words, for messages. */
+  /** Describes the watch, for messages. */
   final String what() {
     return "watch " + request().getKey().toStringUtf8();
   }
 
-  /** Returns true for the first refusal, which allows one retry. */
-  final boolean triesAgain() {
+  /** Uses up the watch's single retry, and returns whether the retry was still available. */
+  final boolean tryUseRetry() {
     boolean first = !triedAgain;
     triedAgain = true;
     return first;
@@ -49,7 +52,7 @@ abstract class Watch {
     stream = its;
   }
 
-  /** Empty until there is a connection. */
+  /** Returns the watch's stream, or empty until there is a connection. */
   final Optional<WatchStream> stream() {
     return Optional.ofNullable(stream);
   }
@@ -70,7 +73,10 @@ abstract class Watch {
     }
   }
 
-  /** Ends the watch without a report. Before it has begun, the stream cancels it later. */
+  /**
+   * Ends the watch without a report. If the server has not confirmed the watch yet, the stream
+   * cancels it after the confirmation.
+   */
   final void cancel() {
     end();
   }

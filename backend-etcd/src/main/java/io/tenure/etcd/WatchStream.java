@@ -26,25 +26,26 @@ import java.util.Queue;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/*
- * Which watch a response belongs to
- *
- * Responses to create requests may come in any order. Every request has the id of its watch, and
- * etcd answers with that id. Two answers do not have it: a refusal, and all answers of etcd's
- * grpc-proxy, which chooses ids itself. While several requests are pending, such an answer cannot
- * be assigned to one of them. Then all of them are requested again on a stream that sends one
- * request at a time.
- */
+/* How a response is matched to its watch: responses to create requests may arrive in any order. Every request carries the id of its watch, and etcd answers with that id. Two kinds of answer lack the id: a refusal, and any answer from etcd's grpc-proxy, which chooses its own ids. While several requests are pending, such an answer cannot be matched to a request. In that case, all pending watches are requested again on a stream that sends one request at a time. */
 
-/** One stream with many watches, which all fail when it ends. Thread-safe. */
+/**
+ * One gRPC stream that carries many watches, all of which fail when the stream ends. This class is
+ * thread-safe.
+ */
 final class WatchStream implements ClientResponseObserver<WatchRequest, WatchResponse> {
   /** {@code watch_id} of etcd's WatchCreateRequest (3.4 and newer), which jetcd does not have. */
   private static final int WATCH_ID_FIELD = 7;
 
-  /** Does not collide with the ids that a server or proxy chooses, which count from 0. */
+  /**
+   * This id is high enough not to collide with the ids that a server or proxy chooses, which count
+   * from 0.
+   */
   private static final long FIRST_ID = 1L << 32;
 
-  /** A client may hold many locks, and Netty's default leaves more than half of the map unused. */
+  /**
+   * A higher load factor saves memory for a client that holds many locks. Netty's default leaves
+   * more than half of the map unused.
+   */
   private static final float LOAD_FACTOR = 0.75f;
 
   private final GrpcChannel channel;
@@ -74,29 +75,33 @@ final class WatchStream implements ClientResponseObserver<WatchRequest, WatchRes
   @GuardedBy("lock")
   private boolean ended;
 
-  /** Opens streams. Called on the connection's threads, or on the one that ends the stream. */
+  /**
+   * Receives the events of a stream. It is called on the connection's threads, or on the thread
+   * that ends the stream.
+   */
   interface Owner {
-    /** The server has refused a watch. */
+    /** Called when the server has refused a watch. */
     void refused(Watch watch, String reason);
 
     /**
-     * These watches need another stream.
+     * Called with watches that have to be requested again on another stream.
      *
-     * @param ambiguous an answer could not be assigned to one of them
+     * @param ambiguous whether the cause is an answer that could not be matched to one of these
+     *     watches
      */
     void moved(List<Watch> watches, boolean ambiguous);
 
-    /** The stream has failed. Called before its watches fail. */
+    /** Called when the stream has failed, before its watches fail. */
     void failed(GrpcChannel channel, Throwable error);
 
-    /** The stream has ended. */
+    /** Called when the stream has ended. */
     void ended(WatchStream stream);
   }
 
   /**
    * Opens a stream.
    *
-   * @param oneByOne whether a request waits for the answer to the previous one
+   * @param oneByOne whether each request waits for the answer to the previous request
    */
   WatchStream(GrpcChannel channel, boolean oneByOne, Owner owner) {
     this.channel = channel;
@@ -116,8 +121,8 @@ final class WatchStream implements ClientResponseObserver<WatchRequest, WatchRes
     return channel;
   }
 
-  /** False if new watches need another stream. */
-  boolean takesMore(GrpcChannel present) {
+  /** Returns whether this stream accepts new watches, given the client's current channel. */
+  boolean acceptsWatches(GrpcChannel present) {
     lock.lock();
     try {
       return !ended && !retired && channel.equals(present);
@@ -129,7 +134,7 @@ final class WatchStream implements ClientResponseObserver<WatchRequest, WatchRes
   /**
    * Requests a watch.
    *
-   * @return false if the stream accepts no more
+   * @return false if the stream accepts no more watches
    */
   boolean begin(Watch watch) {
     lock.lock();
@@ -169,7 +174,7 @@ final class WatchStream implements ClientResponseObserver<WatchRequest, WatchRes
         .build();
   }
 
-  /** Cancels a watch. If it is not confirmed yet, it is cancelled after that. */
+  /** Cancels a watch. An unconfirmed watch is cancelled later, when its confirmation arrives. */
   void cancel(Watch watch) {
     if (running(watch.id()) == watch) {
       sending(() -> cancel(watch.id()));
@@ -186,7 +191,8 @@ final class WatchStream implements ClientResponseObserver<WatchRequest, WatchRes
   }
 
   /**
-   * Runs an action that sends. If it fails, the state of the server is unknown, so the stream ends.
+   * Runs an action that sends requests. If the action fails, the stream ends, because the server's
+   * state is then unknown.
    */
   private void sending(Runnable action) {
     StoreException failure;
@@ -238,7 +244,8 @@ final class WatchStream implements ClientResponseObserver<WatchRequest, WatchRes
         requested.clear();
         retired = true;
       } else if (response.getCanceled()) {
-        // The reason may be the token, which cannot be changed on an open stream.
+        // The reason may be an expired token, which cannot be replaced on an open stream, so this
+        // stream takes no more watches.
         retired = channel.credentials().isPresent();
       } else {
         watch.get().id(response.getWatchId());
@@ -267,7 +274,10 @@ final class WatchStream implements ClientResponseObserver<WatchRequest, WatchRes
     endIfDone();
   }
 
-  /** The watch with this id, or the only one with a pending request. */
+  /**
+   * Removes and returns the pending watch with this id. If only one request is pending, it returns
+   * that watch whatever the id.
+   */
   @GuardedBy("lock")
   private Optional<Watch> answered(long id) {
     Long key = requested.size() == 1 ? requested.keySet().iterator().next() : Long.valueOf(id);
@@ -291,7 +301,7 @@ final class WatchStream implements ClientResponseObserver<WatchRequest, WatchRes
     }
   }
 
-  /** A stream that takes no more watches ends with its last one. */
+  /** Ends a retired stream once its last watch has ended. */
   private void endIfDone() {
     boolean done;
     lock.lock();
@@ -319,7 +329,7 @@ final class WatchStream implements ClientResponseObserver<WatchRequest, WatchRes
     onError(Status.UNAVAILABLE.withDescription("the server ended the stream").asException());
   }
 
-  /** Ends the stream and fails all its watches. Idempotent. */
+  /** Ends the stream and fails all its watches. A second call has no effect. */
   void end(StoreException reason) {
     List<Watch> all;
     lock.lock();

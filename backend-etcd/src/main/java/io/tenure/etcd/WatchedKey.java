@@ -16,14 +16,17 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A key that is watched, with its listeners and its known deletions. Ids are reused, so several
- * entries may follow each other under one key; each has its own create revision.
+ * A watched key, with its listeners and its known deletions. Entry ids are reused, so several
+ * entries may follow each other under one key, each with its own create revision.
  *
- * <p>Starts with a watch and a later read, so that events before the watch are covered by the read.
- * What it knows is guarded by the lock of {@link EntryWatches}.
+ * <p>The key is read after the watch has begun, so that the read covers all events from before the
+ * watch. The lock of {@link EntryWatches} guards the state of this class.
  */
 final class WatchedKey extends Watch {
-  /** What a key is made from, which the entry keeps in memory anyway. */
+  /**
+   * The parts of a key. They are stored instead of the key itself, because the entry keeps them in
+   * memory anyway.
+   */
   record Name(QueueName queue, String kind, String id) {}
 
   private final EntryWatches entryWatches;
@@ -35,7 +38,7 @@ final class WatchedKey extends Watch {
 
   private long revoked;
 
-  /** The mark of the newest write that had one, and the create revision of its entry. */
+  /** The latest wake-up mark. The next field holds the create revision of the marked entry. */
   private long wakeMark;
 
   private long woken;
@@ -73,7 +76,7 @@ final class WatchedKey extends Watch {
     if (found.getKvsCount() == 0) {
       goneBefore(found.getHeader().getRevision() + 1);
     } else {
-      // It has replaced all earlier ones.
+      // The current entry has replaced all earlier entries under this key.
       goneBefore(found.getKvs(0).getCreateRevision());
       written(found.getKvs(0));
     }
@@ -123,8 +126,8 @@ final class WatchedKey extends Watch {
   }
 
   /**
-   * Removes and returns the listeners whose entries are known to be gone. If the key was read, the
-   * watch will report the deletion of the others.
+   * Removes and returns the listeners whose entries are known to be gone. Once the key has been
+   * read, the watch reports the deletion of the remaining entries.
    */
   List<EntryListener> removeGone() {
     return remove(it -> it.created < oldest);
@@ -143,7 +146,7 @@ final class WatchedKey extends Watch {
     return List.copyOf(listeners.stream().filter(it -> it.created == revoked).toList());
   }
 
-  /** Returns the report of the newest wake-up, which the caller runs without the lock. */
+  /** Returns a task that reports the latest wake-up. The caller runs it without the lock. */
   Runnable wakeUp() {
     long mark = wakeMark;
     List<Member> marked = listeners.stream().filter(it -> it.created == woken).toList();

@@ -15,10 +15,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watches of one backend, all on one stream.
+ * The watches of one client, which normally share one stream.
  *
- * <p>A watch reports only events after its start; the caller then reads the earlier state. So no
- * watch starts at an old revision, which may be compacted. A disrupted watch ends. Thread-safe.
+ * <p>A watch reports only the events after its start, and the caller then reads the earlier state.
+ * No watch therefore starts at an old revision, which may have been compacted. A disrupted watch
+ * ends. This class is thread-safe.
  */
 final class Watches implements WatchStream.Owner, AutoCloseable {
   private final Connection connection;
@@ -40,7 +41,7 @@ final class Watches implements WatchStream.Owner, AutoCloseable {
     this.connection = connection;
   }
 
-  /** Asks for the deletion of one key and, if wanted, its writes. */
+  /** Builds a request that watches the deletion of one key and, optionally, its writes. */
   static WatchCreateRequest changesOf(ByteString key, boolean writes) {
     WatchCreateRequest.Builder request = WatchCreateRequest.newBuilder().setKey(key);
     if (!writes) {
@@ -49,13 +50,15 @@ final class Watches implements WatchStream.Owner, AutoCloseable {
     return request.build();
   }
 
-  /** Asks for everything under a prefix that ends with a slash. */
+  /** Builds a request that watches all keys under a prefix. The prefix must end with a slash. */
   static WatchCreateRequest allUnder(ByteString prefix) {
     return WatchCreateRequest.newBuilder().setKey(prefix).setRangeEnd(Keys.end(prefix)).build();
   }
 
-  /** Whether a watch is on a connection that was replaced, and will fail with it. */
-  boolean isLeft(Watch watch) {
+  /**
+   * Returns whether a watch is on a connection that has been replaced, and so will fail with it.
+   */
+  boolean isOnReplacedConnection(Watch watch) {
     return watch.stream().filter(its -> !connection.isPresent(its.channel())).isPresent();
   }
 
@@ -74,7 +77,7 @@ final class Watches implements WatchStream.Owner, AutoCloseable {
 
   private void stream(GrpcChannel channel, Watch watch) {
     Optional<WatchStream> stream = open(channel);
-    // The open one may just have ended.
+    // The current stream may have ended just now, in which case a new stream is opened.
     while (stream.isPresent() && !watch.isEnded() && !stream.get().begin(watch)) {
       stream = open(channel);
     }
@@ -83,11 +86,14 @@ final class Watches implements WatchStream.Owner, AutoCloseable {
     }
   }
 
-  /** The current stream, or a new one; none after {@link #close()}. */
+  /**
+   * Returns the current stream, opening a new stream if necessary. It is empty after {@link
+   * #close()}.
+   */
   private Optional<WatchStream> open(GrpcChannel channel) {
     lock.lock();
     try {
-      if (!closed && (current == null || !current.takesMore(channel))) {
+      if (!closed && (current == null || !current.acceptsWatches(channel))) {
         current = new WatchStream(channel, oneByOne, this);
         streams.add(current);
       }
@@ -98,14 +104,15 @@ final class Watches implements WatchStream.Owner, AutoCloseable {
   }
 
   /**
-   * The server has refused a watch. Some versions report an expired token, which a stream keeps,
-   * like a missing permission. So it is retried once, on a new stream with a new token.
+   * Handles a refused watch. A stream keeps its token, and some etcd versions report an expired
+   * token as a missing permission. The watch is therefore retried once, on a new stream with a new
+   * token.
    */
   @Override
   public void refused(Watch watch, String reason) {
     StoreException refusal = ErrorMapper.watchEnded(watch.what(), reason);
     boolean token = ErrorMapper.isToken(reason) || refusal.outcome() == Outcome.REFUSED;
-    if (!token || !watch.triesAgain()) {
+    if (!token || !watch.tryUseRetry()) {
       watch.fail(refusal);
       return;
     }

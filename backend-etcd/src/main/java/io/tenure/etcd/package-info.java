@@ -15,13 +15,13 @@
  * </pre>
  *
  * <ul>
- *   <li>A session is a lease, and an entry is a key with that lease ({@code Keys}). Its create
- *       revision is its place in the queue, and its token.
- *   <li>One transaction creates an entry and reads its queue. A key without a lease is no entry,
- *       but not every answer shows leases ({@code Owners}).
- *   <li>A request that has timed out may be applied after later ones, so a withdrawal leaves a
- *       mark.
- *   <li>An answered renewal does not prove that the lease lives on ({@code Proof}).
+ *   <li>A session is a lease, and an entry is a key with that lease ({@code Keys}). The key's
+ *       create revision is both the entry's position in the queue and its fencing token.
+ *   <li>One transaction creates an entry and reads its queue. A key without a lease is not an
+ *       entry, but not every answer includes the leases ({@code Owners}).
+ *   <li>A request that has timed out may be applied after later requests, so a withdrawal leaves a
+ *       marker key that blocks a late enqueue.
+ *   <li>An answered renewal does not prove that the lease still exists ({@code Proof}).
  * </ul>
  */
 @NullMarked

@@ -117,7 +117,7 @@ class WatchesTest extends StoreTest {
     assertThat(streams() - streamsBefore).isLessThanOrEqualTo(1);
     enqueued.forEach(each -> session.remove(each.join().self()));
     Eventually.answer(CompletableFuture.allOf(waits.toArray(CompletableFuture[]::new)));
-    Eventually.until("most watches are gone", () -> watchers() <= EntryWatches.MOST_UNUSED);
+    Eventually.until("most watches are gone", () -> watchers() <= EntryWatches.MAX_UNUSED);
     Eventually.until("the watches are gone", () -> watchers() == 0);
   }
 
