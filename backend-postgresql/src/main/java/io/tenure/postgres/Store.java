@@ -190,10 +190,32 @@ final class Store implements StoreConnection {
   /** The keeper opens the session, so every session has a connection for its renewals. */
   @Override
   public CompletionStage<StoreSession> openSession() {
-    return NoConnectionException.endingAcquire(askKeeper(this::open));
+    CompletableFuture<PostgresSession> opened = new CompletableFuture<>();
+    CompletableFuture<StoreSession> answer =
+        askKeeper(
+            db -> {
+              PostgresSession session = open(db);
+              opened.complete(session);
+              return session;
+            });
+    answer.whenComplete(
+        (session, error) -> {
+          if (error != null) {
+            opened.thenAccept(this::abandon);
+          }
+        });
+    return NoConnectionException.endingAcquire(answer);
   }
 
-  private StoreSession open(Db db) throws SQLException {
+  /**
+   * Ends a session that was opened after its request had timed out. Nobody else knows the session,
+   * and it would keep the keeper's connection from the application's pool.
+   */
+  private void abandon(PostgresSession session) {
+    askKeeper(db -> close(db, session)).whenComplete((done, error) -> sessions.remove(session));
+  }
+
+  private PostgresSession open(Db db) throws SQLException {
     Requests.Work<Optional<Sessions.Key>> insert = it -> Sessions.open(it, spec, regressed);
     Optional<Sessions.Key> key = tables.prepared(db, insert);
     if (key.isEmpty()) {
@@ -244,13 +266,15 @@ final class Store implements StoreConnection {
     if (!sessions.contains(session)) {
       return completedFuture(true);
     }
-    Requests.Work<Boolean> close =
-        db -> {
-          tables.ifPresent(db, true, inSchema -> ExpiryQueries.close(inSchema, session.key().id()));
-          sessions.remove(session);
-          return true;
-        };
-    return session.isGivenUp() ? askKeeper(close::run) : requests.ask(close);
+    return session.isGivenUp()
+        ? askKeeper(db -> close(db, session))
+        : requests.ask(db -> close(db, session));
+  }
+
+  private boolean close(Db db, PostgresSession session) throws SQLException {
+    tables.ifPresent(db, true, inSchema -> ExpiryQueries.close(inSchema, session.key().id()));
+    sessions.remove(session);
+    return true;
   }
 
   @Override

@@ -250,6 +250,7 @@ class LentConnectionsTest extends WithDatabase {
   @Test
   @Tag("full")
   void aPoolOfOneIsRefusedAndTheApplicationGetsItsConnectionBack() throws Exception {
+    database.execute(Tables.sql());
     try (HikariDataSource pool = pool(1);
         CoordinationClient client = hastyClient(pool)) {
       assertThat(failure(client.lock("x").acquireAsync()))
@@ -257,6 +258,36 @@ class LentConnectionsTest extends WithDatabase {
           .hasMessageContaining("no second connection");
       pool.getConnection().close();
       assertThat(database.number("SELECT count(*) FROM tenure_session")).isZero();
+    }
+  }
+
+  /** The first session takes longest, because it creates the tables. */
+  @Test
+  @Tag("full")
+  void aSessionThatOpensAfterItsRequestHasTimedOutKeepsNoConnection() throws Exception {
+    database.execute(Tables.sql());
+    CountDownLatch timedOut = new CountDownLatch(1);
+    CountDownLatch returned = new CountDownLatch(1);
+    Connection real = Database.connect(url);
+    Connection slow =
+        proxy(
+            Connection.class,
+            (lent, call, values) -> {
+              if (call.getName().equals("prepareStatement")) {
+                timedOut.await();
+              } else if (call.getName().equals("close")) {
+                returned.countDown();
+              }
+              return DataSources.forward(real, call, values);
+            });
+    Duration second = Duration.ofSeconds(1);
+    ClientSpec spec =
+        new ClientSpec("a", Duration.ofMinutes(10), second, second, Duration.ofSeconds(2));
+    try (StoreConnection store = PostgresBackend.using(DataSources.of(() -> slow)).open(spec)) {
+      assertThat(failure(store.openSession())).isInstanceOf(StoreException.class);
+      timedOut.countDown();
+
+      until("the connection is returned", () -> returned.getCount() == 0);
     }
   }
 
@@ -278,6 +309,10 @@ class LentConnectionsTest extends WithDatabase {
   @ValueSource(booleans = {false, true})
   @Tag("full")
   void anOutageOfThePoolIsNoRefusal(boolean hasSession) throws Exception {
+    database.execute(Tables.sql());
+    // The connections are open already, because slow logins would look like a pool that is too
+    // small.
+    DataSource pool = plainPool(connections(url));
     AtomicReference<CountDownLatch> outage = new AtomicReference<>(new CountDownLatch(0));
     DataSource source =
         DataSources.of(
@@ -286,7 +321,7 @@ class LentConnectionsTest extends WithDatabase {
                 throw new SQLTransientConnectionException(
                     "request timed out", "08001", new SQLException("Connection refused"));
               }
-              return Database.connect(url);
+              return pool.getConnection();
             });
     CoordinationClient client = hastyClient(source);
     if (hasSession) {
