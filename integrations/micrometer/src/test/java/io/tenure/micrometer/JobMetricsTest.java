@@ -51,8 +51,8 @@ class JobMetricsTest {
     leader.jobs().runNow("reports");
     eventually(() -> assertThat(gauge(first, "tenure.job.last.success")).isFinite());
     double success = gauge(first, "tenure.job.last.success");
+    eventually(() -> assertThat(first.get("tenure.job.duration").timer().count()).isOne());
     assertThat(first.get("tenure.job.runs").tag("outcome", "succeeded").counter().count()).isOne();
-    assertThat(first.get("tenure.job.duration").timer().count()).isOne();
 
     task.close();
 

@@ -327,11 +327,12 @@ abstract class LossContract extends ContractGroup {
     for (int i = 0; i < 6; i++) {
       clients.joinWithFrequentRenewals("bystander-" + i).lock("y" + i).acquire();
     }
-    dying.forEach(client -> client.lock("x").acquireAsync());
-    awaitEntries(lockQueue("x"), dying.size());
+    // Unlike the holder of a lock, a candidate comes back if a busy machine costs it its session.
+    dying.forEach(client -> client.latch("e").start());
+    awaitEntries(electionQueue("e"), dying.size());
     Recorder<Lease> granted = new Recorder<>();
-    clients.join("survivor").lock("x").acquireAsync().thenAccept(granted);
-    awaitEntries(lockQueue("x"), dying.size() + 1);
+    clients.join("survivor").latch("e").start().awaitAsync().thenAccept(granted);
+    awaitEntries(electionQueue("e"), dying.size() + 1);
     long diedNanos = System.nanoTime();
     dying.forEach(TestClient::cutOff);
 

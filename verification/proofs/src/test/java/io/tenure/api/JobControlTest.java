@@ -195,12 +195,15 @@ final class JobControlTest {
     eventually(() -> assertThat(cell("tenure:jobs")).contains(JOB));
     List<StoreCall> calls =
         List.of(StoreCall.GET, StoreCall.READ, StoreCall.WRITE, StoreCall.LIST, StoreCall.WATCH);
-    List<Long> before = calls.stream().map(backend::calls).toList();
-    long heartbeats = backend.calls(StoreCall.HEARTBEAT);
 
-    until("ten renewals", () -> backend.calls(StoreCall.HEARTBEAT) > heartbeats + 10);
-
-    assertThat(calls.stream().map(backend::calls)).isEqualTo(before);
+    // The requests with which the job starts may still fall into the first periods.
+    eventually(
+        () -> {
+          List<Long> before = calls.stream().map(backend::calls).toList();
+          long heartbeats = backend.calls(StoreCall.HEARTBEAT);
+          until("ten renewals", () -> backend.calls(StoreCall.HEARTBEAT) > heartbeats + 10);
+          assertThat(calls.stream().map(backend::calls)).isEqualTo(before);
+        });
   }
 
   /** A plain latch has the same entry as the job of an earlier version. */
