@@ -22,7 +22,16 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/* A request that timed out may still reach the leader much later: an agent holds requests while there is no leader, and a paused agent keeps them in its buffer. If an enqueue were applied after the removal of its entry, the orphaned entry would block the queue until the session ends. After an unanswered enqueue, the core therefore withdraws the entry. The withdrawal writes a marker key, and an enqueue creates its entry only if that marker does not exist. Both steps are transactions, so no entry remains, whichever is applied first. The session holds the marker, so Consul deletes it when the session ends. */
+/*
+ * A request that timed out may still reach the leader much later: an agent holds requests while
+ * there is no leader, and a paused agent keeps them in its buffer. If an enqueue were applied after
+ * the removal of its entry, the orphaned entry would block the queue until the session ends.
+ *
+ * After an unanswered enqueue, the core therefore withdraws the entry. The withdrawal writes a
+ * marker key, and an enqueue creates its entry only if that marker does not exist. Both steps are
+ * transactions, so no entry remains, whichever is applied first. The session holds the marker, so
+ * Consul deletes it when the session ends.
+ */
 
 /** Creates, updates and removes the queue entries of one session. */
 final class Entries {

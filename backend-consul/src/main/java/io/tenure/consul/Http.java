@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.net.URI;
 import org.apache.http.client.methods.HttpRequestBase;
 
-/** The connections of a {@link Pool}. Thread-safe. */
+/** Sends the HTTP requests of a {@link Pool}. Implementations are thread-safe. */
 interface Http extends Closeable {
   /** Limits the size of untrusted answers. The limit is enough for the names of 80,000 entries. */
   int MAX_BYTES = 8 * 1024 * 1024;

@@ -117,7 +117,7 @@ final class Pool implements AutoCloseable {
     threads.setCorePoolSize(on ? threads.getMaximumPoolSize() : 0);
   }
 
-  /** Refuses new tasks, and waits briefly for the running ones. */
+  /** Refuses new tasks, and waits briefly for the running tasks. */
   void finish() {
     threads.shutdown();
     try {

@@ -71,7 +71,7 @@ final class Transaction {
     }
   }
 
-  /** The result: a pair for each operation that returns one, or a failure. */
+  /** The key-value pairs that the operations returned, or the failure. */
   record Result(List<Pair> pairs, @Nullable Failure failure) {
     /** Returns true, or throws if the transaction was not applied. */
     boolean requireApplied(String what) {

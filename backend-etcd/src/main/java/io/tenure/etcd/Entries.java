@@ -26,7 +26,16 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/* A request that has timed out may still reach a server much later, for example a server that was paused or partitioned with the request in its buffer. If an enqueue were applied after the removal of its entry, the orphaned entry would block the queue for as long as the session lives. After an unanswered enqueue, the core therefore withdraws the entry. The withdrawal writes a marker key, and an enqueue creates its entry only if that marker does not exist. Both steps are transactions, so no entry remains, whichever is applied first. The marker is deleted with the session, after which no enqueue can succeed anyway. */
+/*
+ * A request that has timed out may still reach a server much later, for example a server that was
+ * paused or partitioned with the request in its buffer. If an enqueue were applied after the
+ * removal of its entry, the orphaned entry would block the queue for as long as the session lives.
+ *
+ * After an unanswered enqueue, the core therefore withdraws the entry. The withdrawal writes a
+ * marker key, and an enqueue creates its entry only if that marker does not exist. Both steps are
+ * transactions, so no entry remains, whichever is applied first. The marker is deleted with the
+ * session, after which no enqueue can succeed anyway.
+ */
 
 /** Creates, updates and removes the queue entries of one session. */
 final class Entries {

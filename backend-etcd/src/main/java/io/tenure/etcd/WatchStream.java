@@ -26,7 +26,13 @@ import java.util.Queue;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/* How a response is matched to its watch: responses to create requests may arrive in any order. Every request carries the id of its watch, and etcd answers with that id. Two kinds of answer lack the id: a refusal, and any answer from etcd's grpc-proxy, which chooses its own ids. While several requests are pending, such an answer cannot be matched to a request. In that case, all pending watches are requested again on a stream that sends one request at a time. */
+/*
+ * How a response is matched to its watch: responses to create requests may arrive in any order.
+ * Every request carries the id of its watch, and etcd answers with that id. Two kinds of answer
+ * lack the id: a refusal, and any answer from etcd's grpc-proxy, which chooses its own ids. While
+ * several requests are pending, such an answer cannot be matched to a request. In that case, all
+ * pending watches are requested again on a stream that sends one request at a time.
+ */
 
 /**
  * One gRPC stream that carries many watches, all of which fail when the stream ends. This class is

@@ -38,14 +38,19 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The database, as one client sees it. */
+/**
+ * The connection of one client to PostgreSQL.
+ *
+ * <p>Ordinary requests share a few threads. A separate thread with its own connection, called the
+ * <i>keeper</i>, opens and renews sessions and runs the watches.
+ */
 final class Store implements StoreConnection {
   private static final ClientLog log = ClientLog.of(Store.class);
 
   /** The keeper has a fourth connection, and {@link AbandonedBackends} needs the fifth. */
   private static final int MAX_CONCURRENT_REQUESTS = 3;
 
-  private static final Executor SOON =
+  private static final Executor RETRY_DELAY =
       CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS, Runnable::run);
 
   private static final Executor NEXT_SWEEP =
@@ -57,7 +62,10 @@ final class Store implements StoreConnection {
   private final Warnings warnings = new Warnings(PostgresBackend.class);
   private final Requests requests;
 
-  /** Has a connection of its own, so that no request and no exhausted pool delays a renewal. */
+  /**
+   * The keeper has its own connection, so that neither requests nor an exhausted pool can delay a
+   * renewal.
+   */
   private final Requests keeper;
 
   private final Watches watches;
@@ -68,10 +76,13 @@ final class Store implements StoreConnection {
   /** Whether the server has lost writes since this client last opened a session. */
   private volatile boolean regressed;
 
-  /** Whether the pool's latest failure came while the keeper protected nothing. */
+  /**
+   * Whether the pool last failed to provide a second connection while the keeper held a connection
+   * that protected no lease.
+   */
   private final AtomicBoolean poolSeemsTooSmall = new AtomicBoolean();
 
-  /** The history for which this client has advanced the sequence without a session. */
+  /** The history in which this client last advanced the sequence for a write without a session. */
   private volatile String history = "";
 
   Store(Settings settings, ClientSpec spec) {
@@ -112,13 +123,16 @@ final class Store implements StoreConnection {
               if (error == null && !sessions.isEmpty()) {
                 poolSeemsTooSmall.set(false);
               } else if (error != null && Failures.unwrap(error) instanceof StoreException.InUse) {
-                // The lock may be that of a dead client which nobody observes yet.
+                // The lock may belong to a dead client that nobody observes yet.
                 sweep();
               }
             });
   }
 
-  /** The keeper's connection is never checked first, because it would lose its notifications. */
+  /**
+   * Sends a request on the keeper's connection. The work must be idempotent, because the liveness
+   * check before other work would discard the keeper's notifications.
+   */
   <T> CompletableFuture<T> askKeeper(Requests.IdempotentWork<T> work) {
     return keeper.ask(work);
   }
@@ -128,7 +142,9 @@ final class Store implements StoreConnection {
     watches.start();
   }
 
-  /** Removes dead sessions that block nobody, as long as this client has a session itself. */
+  /**
+   * Periodically removes dead sessions that block nobody, for as long as this client has a session.
+   */
   private void sweepRegularly() {
     if (!sessions.isEmpty() && !keeper.isClosed() && sweeping.compareAndSet(false, true)) {
       sweep();
@@ -149,7 +165,7 @@ final class Store implements StoreConnection {
 
   /** See {@link Expiry#awaitEnd}. */
   CompletableFuture<Boolean> awaitEnd(Set<QueueName> queues, Set<Long> late) {
-    CompletableFuture<Boolean> settled = expiry.awaitEnd(late, queues, patience());
+    CompletableFuture<Boolean> settled = expiry.awaitEnd(late, queues, maxWait());
     watches.start();
     return settled;
   }
@@ -159,15 +175,15 @@ final class Store implements StoreConnection {
     return expiry.pending(queue, spec.requestTimeout().plusSeconds(2));
   }
 
-  /** How long a request waits for other clients, so that it is still answered in time. */
-  private Duration patience() {
+  /** Returns how long a request may wait for other clients and still be answered in time. */
+  private Duration maxWait() {
     return spec.requestTimeout().dividedBy(2);
   }
 
   /**
-   * Repeats a removal while a transaction keeps the row.
+   * Retries a removal while a user's transaction has the row locked.
    *
-   * @return whether the entry was there
+   * @return whether the entry existed
    */
   CompletableFuture<Boolean> removeWhenFree(
       Supplier<CompletableFuture<Entries.Removal>> attempt, long sinceNanos) {
@@ -178,11 +194,11 @@ final class Store implements StoreConnection {
               if (result != Entries.Removal.KEPT) {
                 return completedFuture(result == Entries.Removal.REMOVED);
               }
-              if (System.nanoTime() - sinceNanos > patience().toNanos()) {
+              if (System.nanoTime() - sinceNanos > maxWait().toNanos()) {
                 throw new StoreException.InUse(
                     "a transaction still requires the lease: release it after the commit");
               }
-              return CompletableFuture.runAsync(() -> {}, SOON)
+              return CompletableFuture.runAsync(() -> {}, RETRY_DELAY)
                   .thenCompose(none -> removeWhenFree(attempt, sinceNanos));
             });
   }
@@ -243,8 +259,8 @@ final class Store implements StoreConnection {
 
   /**
    * Ends a session for which the pool had no second connection, and returns the keeper's connection
-   * to the pool. An outage can cause this once, but only a pool that is too small causes it twice
-   * in a row, because the pool has given a connection for each session.
+   * to the pool. An outage can cause this once. If it happens twice in a row, the pool must be too
+   * small, because the pool did provide the connection that opened each session.
    *
    * @return the failure to report
    */
@@ -281,7 +297,8 @@ final class Store implements StoreConnection {
   public CompletionStage<QueueView> read(QueueName queue, Detail detail) {
     return ask(
         db -> {
-          // The core may grant a waiting entry on the basis of this view.
+          // Each session records this view, because the core may grant a waiting entry on the basis
+          // of it.
           Map<Long, RecentWrites.Answer> answers = new HashMap<>();
           sessions.forEach(own -> answers.put(own.key().id(), own.recent().expectAnswer()));
           QueueView view =
@@ -307,7 +324,10 @@ final class Store implements StoreConnection {
         });
   }
 
-  /** A client that only observes must not keep the application's only connection. */
+  /**
+   * Checks whether the pool has a second connection, and stops listening if it has none. A client
+   * that only observes must not occupy the application's only connection.
+   */
   private void stopListeningIfPoolIsEmpty() {
     boolean listening = watches.isListening();
     requests

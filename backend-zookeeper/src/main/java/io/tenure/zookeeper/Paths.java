@@ -26,7 +26,13 @@ final class Paths {
 
   /** The name of an entry's node. */
   record EntryName(String node, String kind, String id, int sequence) {
-    /* The sequence is a signed 32-bit count of the nodes created in the parent. It reaches its maximum after 25 days at a thousand entries per second, in a queue that is never empty for long. It then does not wrap around but gets stuck, because DataTree.createNode keeps the larger of two counts. From then on the same number repeats, mixed with negative numbers, so two entries could both appear to be first and both be granted. */
+    /*
+     * The sequence is a signed 32-bit count of the nodes created in the parent. It reaches its
+     * maximum after 25 days at a thousand entries per second, in a queue that is never empty for
+     * long. It then does not wrap around but gets stuck, because DataTree.createNode keeps the
+     * larger of two counts. From then on the same number repeats, mixed with negative numbers, so
+     * two entries could both appear to be first and both be granted.
+     */
 
     /** Returns whether the sequence has not overflowed, so that it can be used to order entries. */
     boolean isInOrder() {

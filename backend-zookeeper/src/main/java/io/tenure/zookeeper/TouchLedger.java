@@ -32,8 +32,8 @@ final class TouchLedger {
    *
    * So k proves that the leader keeps the session until t(j) + timeout. This assumes only that the
    * connection between two servers preserves order, and that the leader pings in time. It does not
-   * depend on the latency of messages: a pause of the client makes k late and the proved validity shorter. A
-   * reconnect is confirmed by the leader itself, which proves a later touch.
+   * depend on the latency of messages: a pause of the client makes k late and the proved validity
+   * shorter. A reconnect is confirmed by the leader itself, which proves a later touch.
    *
    * Not covered: a leader that was replaced without knowing it, or one that is reached through an
    * observer of an observer master, may confirm a session for a few moments too long. Fencing
