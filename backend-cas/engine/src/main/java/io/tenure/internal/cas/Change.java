@@ -21,7 +21,7 @@ final class Change {
   private final Context context;
   private final BucketCache cache;
   private final Peers peers;
-  private final long storeMicros;
+  private long storeMicros;
   private final SortedMap<String, Bucket> changed = new TreeMap<>();
 
   /** The sessions on whose rows the answers depend. */
@@ -98,7 +98,8 @@ final class Change {
 
   /** The store's clock matters only after a loss of data, when it keeps the tokens growing. */
   private long nextNumber(List<String> keys) {
-    long number = storeMicros;
+    // The increment gives unrelated locks of one batch different tokens, which helps to read logs.
+    long number = storeMicros++;
     for (String key : keys) {
       number = Math.max(number, peek(key).number() + 1);
     }

@@ -62,9 +62,10 @@ final class ReportChecks {
    * Finds the queues of an event, which has the names but does not say whether they are locks or an
    * election.
    */
-  private List<EntryKey> keys(String name, FencingToken token) {
+  private List<EntryKey> keys(Replica owner, String name, FencingToken token) {
     List<EntryKey> keys =
         world.store().createdAt(token.revision()).stream()
+            .filter(entry -> entry.session().owner() == owner)
             .map(entry -> new EntryKey(entry.queue(), token.revision()))
             .toList();
     return keys.isEmpty() ? List.of(new EntryKey(QueueNames.lock(name), token.revision())) : keys;
@@ -73,11 +74,11 @@ final class ReportChecks {
   /** A client has reported an event. */
   void event(Replica owner, CoordinationEvent event) {
     if (event instanceof CoordinationEvent.Acquired acquired) {
-      keys(acquired.name(), acquired.token()).forEach(key -> acquired(owner, key, acquired));
+      keys(owner, acquired.name(), acquired.token()).forEach(key -> acquired(owner, key, acquired));
     } else if (event instanceof CoordinationEvent.Released released) {
-      keys(released.name(), released.token()).forEach(key -> released(owner, key));
+      keys(owner, released.name(), released.token()).forEach(key -> released(owner, key));
     } else if (event instanceof CoordinationEvent.Lost lost) {
-      for (EntryKey key : keys(lost.name(), lost.token())) {
+      for (EntryKey key : keys(owner, lost.name(), lost.token())) {
         Report report = ended(owner, key);
         report.lost++;
         requireOneEnd(report, key);
@@ -85,7 +86,8 @@ final class ReportChecks {
       world.count("lost: " + lost.reason());
     } else {
       if (event instanceof CoordinationEvent.DrainTimedOut drain) {
-        keys(drain.name(), drain.token()).forEach(key -> of(key, owner).drainTimedOut = true);
+        keys(owner, drain.name(), drain.token())
+            .forEach(key -> of(key, owner).drainTimedOut = true);
       }
       world.count(event.getClass().getSimpleName());
     }

@@ -56,6 +56,7 @@ final class SimulatedStore extends StoreModel {
 
   private final Set<SimulatedWatch> watches = new LinkedHashSet<>();
   private long epoch;
+  private long mirroredRevision;
   private boolean up = true;
   private boolean expiring;
 
@@ -90,8 +91,18 @@ final class SimulatedStore extends StoreModel {
     return created.getOrDefault(entryRevision, List.of());
   }
 
+  /** Creates entries with a revision that a real backend has chosen, if this store mirrors one. */
+  void mirror(StoredSession session, Map<QueueName, EntrySpec> specs, long revision) {
+    mirroredRevision = revision;
+    enqueueAll(session, specs);
+    mirroredRevision = 0;
+  }
+
   @Override
   protected long nextRevision() {
+    if (mirroredRevision != 0) {
+      return mirroredRevision;
+    }
     long next = raise(random.nextInt(8) == 0 ? 1 + random.nextInt(1_000) : 1);
     eventLoop.mix(next);
     return next;
@@ -154,7 +165,7 @@ final class SimulatedStore extends StoreModel {
         });
   }
 
-  private void expire(StoredSession session) {
+  void expire(StoredSession session) {
     expiring = true;
     end(session);
     expiring = false;

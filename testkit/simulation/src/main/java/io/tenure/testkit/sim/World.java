@@ -295,7 +295,8 @@ final class World {
           && eventLoop.nowNanos() > sinceNanos + CLOSING_FORMER_NANOS) {
         require(
             "a session that expired is closed",
-            owner.session().filter(session.id()::equals).isPresent(),
+            // The id of a mirrored session is the backend's id, followed by a number.
+            owner.session().filter(id -> (session.id() + "#").startsWith(id + "#")).isPresent(),
             () -> session.id() + " has entries, but its client relies on " + owner.session());
       }
     }

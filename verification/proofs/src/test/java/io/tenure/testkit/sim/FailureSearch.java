@@ -52,7 +52,7 @@ public final class FailureSearch {
    */
   public static Map<Long, String> search(String program, String profile, Set<String> faults) {
     Map<Long, String> checks = new LinkedHashMap<>();
-    search(setup(profile, faults), Program.valueOf(program)::begin)
+    search(setup(profile, faults), program(program))
         .forEach((seed, violation) -> checks.put(seed, violation.check()));
     return checks;
   }
@@ -62,16 +62,26 @@ public final class FailureSearch {
       String program, String profile, Set<String> faults, Collection<Long> seeds) {
     Setup setup = setup(profile, faults);
     return seeds.stream()
-        .flatMap(seed -> run(setup, seed, Program.valueOf(program).begin()).stream())
+        .flatMap(seed -> run(setup, seed, program(program).get()).stream())
         .map(World.Violation::toString)
         .toList();
   }
 
+  private static Supplier<Consumer<Simulation>> program(String name) {
+    return name.equals(GuardedWritesProgram.NAME)
+        ? GuardedWritesProgram::new
+        : Program.valueOf(name)::begin;
+  }
+
   private static Setup setup(String profile, Set<String> faults) {
-    return Simulation.on(StoreProfile.valueOf(profile))
-        .allowing(
-            faults.isEmpty()
-                ? FaultKind.withinAssumptions()
-                : faults.stream().map(FaultKind::valueOf).collect(Collectors.toSet()));
+    Set<FaultKind> allowed =
+        faults.isEmpty()
+            ? FaultKind.withinAssumptions()
+            : faults.stream().map(FaultKind::valueOf).collect(Collectors.toSet());
+    return switch (profile) {
+      case CasSchedules.STABLE -> CasSchedules.setup(allowed, false);
+      case CasSchedules.FAILING_OVER -> CasSchedules.setup(allowed, true);
+      default -> Simulation.on(StoreProfile.valueOf(profile)).allowing(allowed);
+    };
   }
 }

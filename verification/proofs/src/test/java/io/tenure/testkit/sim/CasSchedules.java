@@ -1,0 +1,177 @@
+package io.tenure.testkit.sim;
+
+import io.tenure.cas.CasDriver;
+import io.tenure.internal.cas.AsyncDriver;
+import io.tenure.internal.cas.CasConnection;
+import io.tenure.internal.cas.Settings;
+import io.tenure.spi.Backend;
+import io.tenure.spi.ClientSpec;
+import io.tenure.spi.Scheduler;
+import io.tenure.spi.Scheduler.Cancellable;
+import io.tenure.spi.StoreConnection;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.Ticker;
+import io.tenure.spi.Traits;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import org.postgresql.Driver;
+
+/**
+ * Runs the real compare-and-swap engine in the simulation. Only the driver's threads are replaced:
+ * each call is a request on the simulated network, which may be lost, late or left unanswered.
+ */
+final class CasSchedules {
+  /** The name under which a planted defect asks for these schedules. */
+  static final String STABLE = "CAS";
+
+  /** The name of the schedules in which the store also fails over and loses writes. */
+  static final String FAILING_OVER = "CAS_FAILOVER";
+
+  /** These faults change the model of the store directly, which only mirrors the records here. */
+  static final Set<FaultKind> UNSUPPORTED =
+      Set.of(FaultKind.SESSION_KILLED, FaultKind.EXTERNAL_DELETION);
+
+  private static final Duration FAULTY_TIME = Duration.ofSeconds(40);
+
+  private CasSchedules() {}
+
+  static Setup setup(Set<FaultKind> faults, boolean failsOver) {
+    Set<FaultKind> allowed = EnumSet.copyOf(faults);
+    allowed.removeAll(UNSUPPORTED);
+    return Simulation.on(StoreProfile.POSTGRESQL)
+        .allowing(allowed)
+        .lasting(FAULTY_TIME)
+        .hooks(new Hooks(failsOver));
+  }
+
+  /** Keeps one store for the schedule that is running, so it serves one thread at a time. */
+  private static final class Hooks implements DefectHooks {
+    private final boolean failsOver;
+    private World world;
+    private SimulatedRecords records;
+    private Settings settings;
+
+    Hooks(boolean failsOver) {
+      this.failsOver = failsOver;
+    }
+
+    @Override
+    public Backend backend(Backend real, Replica replica) {
+      if (world != replica.simulation().world()) {
+        world = replica.simulation().world();
+        begin(replica.random().split());
+      }
+      return new Backend() {
+        @Override
+        public Traits traits() {
+          return settings.traits();
+        }
+
+        @Override
+        public StoreConnection open(ClientSpec spec) {
+          // This sets the timeout of the replica's network link.
+          real.open(spec);
+          Ticker ticker = new InterruptedTicker(world, replica, replica.link().activeFaults());
+          return new CasConnection(
+              settings, spec, new Network(replica, records), ticker, new Timers(replica, world));
+        }
+      };
+    }
+
+    private void begin(SplittableRandom random) {
+      SimulatedRecords store = new SimulatedRecords(world, random.nextBoolean());
+      records = store;
+      Duration ttl = world.clientSettings().ttl();
+      boolean singleRecord = random.nextInt(4) == 0;
+      settings =
+          failsOver
+              ? new Settings("the store", singleRecord, 1 << 20, ttl, ttl, true)
+              : new Settings(
+                  "the store", singleRecord, 1 << 20, Settings.MAX_TTL, Duration.ZERO, false);
+      for (int i = failsOver ? random.nextInt(2) : -1; i >= 0; i--) {
+        int lostWrites = random.nextInt(4) == 0 ? Integer.MAX_VALUE : random.nextInt(30);
+        world
+            .eventLoop()
+            .after(
+                ttl.toNanos() + random.nextLong(FAULTY_TIME.toNanos() / 2),
+                () -> store.failOver(lostWrites));
+      }
+    }
+  }
+
+  private static final class Network implements AsyncDriver {
+    private final Replica replica;
+    private final SimulatedRecords records;
+    private CasDriver driver;
+
+    Network(Replica replica, SimulatedRecords records) {
+      this.replica = replica;
+      this.records = records;
+      reopen();
+    }
+
+    @Override
+    public <T> CompletableFuture<T> call(boolean urgent, Call<T> call) {
+      CasDriver present = driver;
+      return replica
+          .link()
+          .request(
+              () -> {
+                try {
+                  return call.on(present);
+                } catch (StoreException e) {
+                  throw e;
+                } catch (Exception e) {
+                  throw new AssertionError(e);
+                }
+              });
+    }
+
+    @Override
+    public void reopen() {
+      driver = records.new Driver(replica);
+    }
+
+    @Override
+    public List<String> problems() {
+      return List.of();
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  /** Leaves the check for remaining timers to the client's scheduler, which is closed last. */
+  private record Timers(Scheduler real) implements Scheduler {
+    Timers(Replica replica, World world) {
+      this(new ProcessScheduler(replica, world.eventLoop(), replica.random().split()));
+    }
+
+    @Override
+    public Cancellable schedule(Runnable task, long delayNanos) {
+      return real.schedule(task, delayNanos);
+    }
+
+    @Override
+    public boolean await(CompletableFuture<?> future, long boundNanos) throws InterruptedException {
+      return real.await(future, boundNanos);
+    }
+
+    @Override
+    public double random() {
+      return real.random();
+    }
+
+    @Override
+    public String uniqueId() {
+      return real.uniqueId();
+    }
+
+    @Override
+    public void close() {}
+  }
+}

@@ -1,0 +1,82 @@
+package io.tenure.testkit.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Every program of the simulation, on the real compare-and-swap engine. */
+@Tag("simulation")
+class CasSimulationTest {
+  /** These schedules take longer than those on a model of a store, because the engine polls. */
+  private static final long SCHEDULES =
+      Math.max(20, Long.getLong("tenure.sim.total", 250_000) / 500);
+
+  private static final long FIRST = Long.getLong("tenure.sim.first", 1);
+  private static final Set<FaultKind> ALL_FAULTS = EnumSet.allOf(FaultKind.class);
+
+  private static CoreLog log;
+
+  @BeforeAll
+  static void listen() {
+    log = CoreLog.begin();
+  }
+
+  @AfterAll
+  static void noInternalTaskHasFailed() {
+    assertThat(log.end()).doesNotContain(CoreLog.DEFECT);
+  }
+
+  private static Map<String, Long> run(Setup setup, Supplier<Consumer<Simulation>> program) {
+    Map<String, Long> counts = new TreeMap<>();
+    for (long seed = FIRST; seed < FIRST + SCHEDULES; seed++) {
+      setup
+          .run(seed, program.get())
+          .counts()
+          .forEach((what, times) -> counts.merge(what, times, Long::sum));
+    }
+    return counts;
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void everyPromiseHoldsInEverySchedule(Program program) {
+    assertThat(run(CasSchedules.setup(ALL_FAULTS, false), program::begin))
+        .containsKeys("grants", "conflicts", "sessions ended by clients");
+  }
+
+  @Test
+  void noGuardedWriteIsAppliedUnderTheNextHolder() {
+    assertThat(
+            run(
+                CasSchedules.setup(FaultKind.withinAssumptions(), false),
+                GuardedWritesProgram::new))
+        .containsKeys("guarded cells", "expiries while held");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LOCK", "LATCH", "SHARED"})
+  void theQuarantineKeepsLocksExclusiveWhenAFailoverLosesWrites(Program program) {
+    assertThat(run(CasSchedules.setup(FaultKind.withinAssumptions(), true), program::begin))
+        .containsKeys("grants", "failovers", "lost: STORE_REGRESSED");
+  }
+
+  @Test
+  void theSameSeedGivesTheSameSchedule() {
+    Setup setup = CasSchedules.setup(ALL_FAULTS, false);
+    for (long seed = FIRST; seed < FIRST + 5; seed++) {
+      assertThat(setup.run(seed, Program.LOCK.begin()))
+          .isEqualTo(setup.run(seed, Program.LOCK.begin()));
+    }
+  }
+}
