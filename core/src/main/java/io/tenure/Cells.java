@@ -141,6 +141,10 @@ public interface Cells {
    * cell whose creation ended with an {@link OutcomeUnknownException} may exist until the session
    * ends.
    *
+   * <p>If the client has a {@linkplain ClientBuilder#crashDirectory crash directory}, the first
+   * call deletes the client's socket and logs a warning. From then on, failover after a crash of
+   * this process takes the TTL, because a bound cell must not outlive its lease.
+   *
    * @param lease a lease of this client
    * @return the view
    * @throws IllegalArgumentException if the lease is another client's

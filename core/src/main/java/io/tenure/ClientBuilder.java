@@ -9,6 +9,7 @@ import io.tenure.internal.execution.JdkTimer;
 import io.tenure.internal.execution.Names;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.StandardClient;
+import io.tenure.internal.session.CrashWatcher;
 import io.tenure.internal.session.Timing;
 import io.tenure.internal.support.SettingText;
 import io.tenure.spi.Backend;
@@ -19,6 +20,7 @@ import io.tenure.spi.Ticker;
 import io.tenure.spi.Traits;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -52,6 +54,8 @@ public final class ClientBuilder {
   private @Nullable ThreadFactory threadFactory;
   private LossPolicy lossPolicy = LossPolicy.report();
   private final List<Consumer<CoordinationEvent>> eventListeners = new ArrayList<>();
+  private Optional<Path> crashDirectory = Optional.empty();
+  private final List<Consumer<CrashEvent>> crashListeners = new ArrayList<>();
   private Ticker ticker = Ticker.system();
   private InstantSource clock = InstantSource.system();
   private @Nullable Scheduler scheduler;
@@ -202,6 +206,59 @@ public final class ClientBuilder {
   }
 
   /**
+   * Enables fast failover after a crash of this process. Without this setting, the locks and
+   * leaderships of a crashed process stay taken until the TTL has passed.
+   *
+   * <pre>{@code
+   * CoordinationClient client =
+   *     CoordinationClient.builder(backend).crashDirectory(Path.of("/run/app")).build();
+   * }</pre>
+   *
+   * <p>The client creates a Unix socket in the directory, and checks the sockets of the other
+   * clients there ten times a second on its own thread. When the kernel confirms that the process
+   * behind a socket is gone, the client removes the entries of that process from the store. So the
+   * directory needs a second client with the same user id, store and namespace. That client can be
+   * another replica, {@code tenure sidecar}, or the restarted process. A frozen process is never
+   * taken for dead, and failover after the loss of a whole machine still takes the TTL.
+   *
+   * <p><b>Use this setting only if the leader's writes are guarded by fencing tokens, or if a late
+   * write does no harm.</b> The TTL gives the last requests of a dead leader time to finish. With
+   * this setting they can take effect during the next leader's term. Child processes that outlive
+   * the JVM can overlap with the next leader in the same way.
+   *
+   * <p>If the directory cannot be used, the client logs a warning, lists the reason in its {@link
+   * Health}, and works as it does without the setting. A client that calls {@link Cells#boundTo}
+   * also falls back to the TTL.
+   *
+   * @param directory a directory that outlives the process, on tmpfs, ext4, XFS, Btrfs or ZFS under
+   *     Linux. Its absolute path may have up to 72 bytes, and no other user should be able to write
+   *     to it. It is created if it is missing. By default there is no crash directory
+   * @return this builder
+   * @throws IllegalArgumentException if the path is empty
+   */
+  public ClientBuilder crashDirectory(Path directory) {
+    if (requireNonNull(directory, "directory").toString().isEmpty()) {
+      throw new IllegalArgumentException(
+          "the crash directory must be a path such as /run/app, but it is empty");
+    }
+    crashDirectory = Optional.of(directory);
+    return this;
+  }
+
+  /**
+   * Adds a listener that is called after this client has removed the entries of a crashed process.
+   * That happens only with a {@linkplain #crashDirectory crash directory}. The listener is called
+   * on the executor with one event at a time.
+   *
+   * @param listener called in addition to earlier listeners; an exception it throws is logged
+   * @return this builder
+   */
+  public ClientBuilder onCrashEvent(Consumer<CrashEvent> listener) {
+    crashListeners.add(requireNonNull(listener, "listener"));
+    return this;
+  }
+
+  /**
    * Sets the clock, for tests.
    *
    * @param ticker the system's by default
@@ -236,8 +293,10 @@ public final class ClientBuilder {
   }
 
   /**
-   * Creates the client. Does no I/O. The client's own threads for tasks and callbacks get the
-   * calling thread's context class loader.
+   * Creates the client. This method does no I/O, unless a {@linkplain #crashDirectory crash
+   * directory} is set: it then creates the client's socket, and the client connects to the store in
+   * the background. The client's own threads for tasks and callbacks get the calling thread's
+   * context class loader.
    *
    * @return the client
    * @throws IllegalArgumentException if settings are out of the store's range or contradict each
@@ -270,8 +329,11 @@ public final class ClientBuilder {
             ticker,
             clock,
             scheduler == null ? Scheduler.create("tenure-" + id + "-timer") : scheduler);
-    StandardClient client = new StandardClient(new QueueContext(config, traits, store));
+    QueueContext context = new QueueContext(config, traits, store, crashDirectory);
+    StandardClient client = new StandardClient(context);
     namespaceWarning.ifPresent(client::warnAboutSetup);
+    crashListeners.forEach(client::onCrashEvent);
+    context.crashWatcher.ifPresent(CrashWatcher::start);
     return client;
   }
 

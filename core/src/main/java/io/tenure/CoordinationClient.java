@@ -149,6 +149,19 @@ public interface CoordinationClient extends AutoCloseable {
   }
 
   /**
+   * Adds a listener for the crashes that this client handles from now on. A restarted process may
+   * handle the crash of its predecessor before this method is called; use {@link
+   * ClientBuilder#onCrashEvent} to receive that event too.
+   *
+   * @param listener called on the client's executor with one event at a time
+   * @return removes the listener. Without a {@linkplain ClientBuilder#crashDirectory crash
+   *     directory}, the listener is never called
+   */
+  default Subscription onCrashEvent(Consumer<CrashEvent> listener) {
+    return () -> {};
+  }
+
+  /**
    * Returns this client's id, as others see it.
    *
    * @return the candidate id

@@ -1,6 +1,7 @@
 package io.tenure.internal.execution;
 
 import io.tenure.CoordinationEvent;
+import io.tenure.CrashEvent;
 import io.tenure.JobEvent;
 import io.tenure.Subscription;
 import java.time.Duration;
@@ -21,6 +22,7 @@ public final class Events {
   private final Dispatcher dispatcher;
   private final List<Listener<CoordinationEvent>> listeners = new CopyOnWriteArrayList<>();
   private final List<Listener<JobEvent>> jobListeners = new CopyOnWriteArrayList<>();
+  private final List<Listener<CrashEvent>> crashListeners = new CopyOnWriteArrayList<>();
   private final EventLog eventLog;
 
   /**
@@ -57,6 +59,17 @@ public final class Events {
     Listener<JobEvent> listener = new Listener<>(user, jobListeners, (slow, dropped) -> {});
     jobListeners.add(listener);
     return listener;
+  }
+
+  /** Adds a listener for crashes of other clients. If it misses events, only the log says so. */
+  public Subscription addForCrashes(Consumer<CrashEvent> user) {
+    Listener<CrashEvent> listener = new Listener<>(user, crashListeners, (slow, dropped) -> {});
+    crashListeners.add(listener);
+    return listener;
+  }
+
+  public void emit(CrashEvent event) {
+    crashListeners.forEach(listener -> listener.tell(event));
   }
 
   public void emit(JobEvent event) {

@@ -2,9 +2,12 @@ package io.tenure.internal.queue;
 
 import io.tenure.internal.execution.ClientConfig;
 import io.tenure.internal.queue.QueueObserver.QueueReader;
+import io.tenure.internal.session.CrashWatcher;
 import io.tenure.internal.session.SessionContext;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.Traits;
+import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,10 +31,24 @@ public final class QueueContext extends SessionContext {
   /** The number of entries that are being removed, which the entries keep up to date. */
   public final AtomicInteger removals = new AtomicInteger();
 
+  /** Empty unless the client has a crash directory that can be used. */
+  public final Optional<CrashWatcher> crashWatcher;
+
   public QueueContext(ClientConfig config, Traits traits, StoreConnection store) {
+    this(config, traits, store, Optional.empty());
+  }
+
+  public QueueContext(
+      ClientConfig config, Traits traits, StoreConnection store, Optional<Path> crashDirectory) {
     super(config, traits, store);
     queueReader = new QueueReader(this);
     resources.add(localQueues);
+    crashWatcher = crashDirectory.flatMap(directory -> CrashWatcher.open(this, directory));
+  }
+
+  @Override
+  public String newSessionId() {
+    return crashWatcher.map(CrashWatcher::newSessionId).orElseGet(super::newSessionId);
   }
 
   @Override

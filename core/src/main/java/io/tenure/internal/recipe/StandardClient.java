@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.tenure.Cells;
 import io.tenure.CoordinationClient;
 import io.tenure.CoordinationEvent;
+import io.tenure.CrashEvent;
 import io.tenure.DistributedLock;
 import io.tenure.Health;
 import io.tenure.JobEvent;
@@ -15,6 +16,7 @@ import io.tenure.Lease;
 import io.tenure.Subscription;
 import io.tenure.internal.execution.ClientResource;
 import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.session.CrashWatcher;
 import io.tenure.internal.session.Failures;
 import io.tenure.internal.session.LeaseDeadline;
 import io.tenure.internal.session.LiveSession;
@@ -114,6 +116,11 @@ public final class StandardClient implements CoordinationClient, SetupWarnings {
   @Override
   public Subscription onJobEvent(Consumer<JobEvent> listener) {
     return context.events.addForJobs(requireNonNull(listener, "listener"));
+  }
+
+  @Override
+  public Subscription onCrashEvent(Consumer<CrashEvent> listener) {
+    return context.events.addForCrashes(requireNonNull(listener, "listener"));
   }
 
   @Override
@@ -238,6 +245,7 @@ public final class StandardClient implements CoordinationClient, SetupWarnings {
       return;
     }
     try {
+      context.crashWatcher.ifPresent(CrashWatcher::close);
       context.store.close();
     } finally {
       context.lane.execute(context::endRequests);

@@ -15,6 +15,7 @@ import io.tenure.WriteResult;
 import io.tenure.internal.queue.HeldLease;
 import io.tenure.internal.queue.LeakDetector.LeaseHandle;
 import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.session.CrashWatcher;
 import io.tenure.internal.session.Failures;
 import io.tenure.spi.Mutation;
 import io.tenure.spi.StoreException;
@@ -168,7 +169,9 @@ public final class StoreCells implements Cells {
 
   @Override
   public Cells boundTo(Lease lease) {
-    return new StoreCells(context, own(lease), true);
+    HeldLease held = own(lease);
+    context.crashWatcher.ifPresent(CrashWatcher::fallBackToTtl);
+    return new StoreCells(context, held, true);
   }
 
   private HeldLease own(Lease lease) {

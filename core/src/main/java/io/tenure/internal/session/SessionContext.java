@@ -24,6 +24,11 @@ public abstract class SessionContext extends Context {
     sessions = new SessionKeeper(this);
   }
 
+  /** Returns 32 hexadecimal digits from which a new session derives the ids of its entries. */
+  public String newSessionId() {
+    return scheduler.uniqueId();
+  }
+
   /** A heartbeat is due: the time for periodic checks, which need no timer then. In the lane. */
   public abstract void heartbeatDue();
 

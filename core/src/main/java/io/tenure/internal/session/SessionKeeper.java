@@ -212,7 +212,7 @@ public final class SessionKeeper {
     newestFailure = null;
     context.gate.answered();
     LiveSession session =
-        new LiveSession(store, deadline, generation, sentAtNanos, context.scheduler.uniqueId());
+        new LiveSession(store, deadline, generation, sentAtNanos, context.newSessionId());
     context.calls.timeOutAfter(granted.requestTimeout().toNanos());
     current = session;
     context.events.emit(new CoordinationEvent.SessionOpened(store.id(), store.ttl()));

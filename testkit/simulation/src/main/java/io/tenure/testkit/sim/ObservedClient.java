@@ -3,6 +3,7 @@ package io.tenure.testkit.sim;
 import io.tenure.Cells;
 import io.tenure.CoordinationClient;
 import io.tenure.CoordinationEvent;
+import io.tenure.CrashEvent;
 import io.tenure.DistributedLock;
 import io.tenure.Health;
 import io.tenure.JobEvent;
@@ -80,6 +81,11 @@ final class ObservedClient implements CoordinationClient {
   @Override
   public Subscription onJobEvent(Consumer<JobEvent> listener) {
     return real.onJobEvent(listener);
+  }
+
+  @Override
+  public Subscription onCrashEvent(Consumer<CrashEvent> listener) {
+    return real.onCrashEvent(listener);
   }
 
   @Override
