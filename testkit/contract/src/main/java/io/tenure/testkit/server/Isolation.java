@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Runs a program of this JVM's class path in its own network, mount and process namespaces. It
@@ -18,6 +19,7 @@ public final class Isolation {
           + " lets every user create user namespaces";
 
   private static final String INSIDE = "tenure.isolated";
+  private static final String SERVER_VERSION = "tenure.servers.version";
 
   private Isolation() {}
 
@@ -49,6 +51,9 @@ public final class Isolation {
     command.add("-Duser.home=" + System.getProperty("user.home"));
     // The JVM's files are named after process ids, which are unique only in the namespace.
     command.add("-XX:-UsePerfData");
+    // The program has no network, so it must choose the server version that this JVM has fetched.
+    Optional.ofNullable(System.getProperty(SERVER_VERSION))
+        .ifPresent(version -> command.add("-D" + SERVER_VERSION + "=" + version));
     command.addAll(List.of("-XX:+UseSerialGC", "-Xmx512m"));
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
     command.addAll(List.of(arguments));
