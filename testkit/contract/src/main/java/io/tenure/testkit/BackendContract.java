@@ -287,6 +287,14 @@ public abstract class BackendContract {
   }
 
   @Nested
+  @Tag("full") // A crash directory needs Linux.
+  class Crashes extends CrashContract {
+    Crashes() {
+      super(BackendContract.this);
+    }
+  }
+
+  @Nested
   @Tag("core")
   class Costs extends CostContract {
     Costs() {
