@@ -5,6 +5,7 @@ import static java.util.function.Predicate.not;
 import io.tenure.ClientBuilder;
 import io.tenure.internal.support.SettingText;
 import io.tenure.spi.Backend;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +33,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param safetyMargin how much earlier this client ends a lease
  * @param renewEvery the pause between two renewals
  * @param requestTimeout after which an unanswered request has an unknown outcome
+ * @param crashDirectory the directory through which other clients on this machine notice a crash
  * @param endpoint the properties of the actuator endpoint
  */
 @ConfigurationProperties("tenure")
@@ -48,6 +50,7 @@ record TenureProperties(
     @Nullable String safetyMargin,
     @Nullable String renewEvery,
     @Nullable String requestTimeout,
+    @Nullable String crashDirectory,
     @DefaultValue Endpoint endpoint) {
   /**
    * The properties of the actuator endpoint.
@@ -69,6 +72,11 @@ record TenureProperties(
     duration("safety-margin", safetyMargin, warnings).ifPresent(builder::safetyMargin);
     duration("renew-every", renewEvery, warnings).ifPresent(builder::renewEvery);
     duration("request-timeout", requestTimeout, warnings).ifPresent(builder::requestTimeout);
+    Optional.ofNullable(crashDirectory)
+        .map(SettingText::strip)
+        .filter(not(String::isEmpty))
+        .map(Path::of)
+        .ifPresent(builder::crashDirectory);
   }
 
   private static Optional<Duration> duration(

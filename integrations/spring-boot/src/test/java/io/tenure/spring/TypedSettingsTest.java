@@ -69,6 +69,22 @@ class TypedSettingsTest {
   }
 
   @Test
+  void aCrashDirectoryReachesTheClientAndAnEmptyValueMeansNone() {
+    String tooLong = "/run/" + "x".repeat(100);
+    application
+        .withPropertyValues("tenure.crash-directory=" + tooLong)
+        .run(
+            context ->
+                assertThat(problems(context))
+                    .singleElement()
+                    .asString()
+                    .contains("the crash directory", "x".repeat(100), "cannot be used"));
+    application
+        .withPropertyValues("tenure.crash-directory=")
+        .run(context -> assertThat(problems(context)).isEmpty());
+  }
+
+  @Test
   void aZoneThatIsLeftOutDiffersFromAWrittenUtc() throws NoSuchMethodException {
     assertThat(WrittenZone.isMissingOn(Job.class.getDeclaredMethod("withoutZone"))).isTrue();
     assertThat(WrittenZone.isMissingOn(Job.class.getDeclaredMethod("withZone"))).isFalse();
