@@ -18,7 +18,8 @@ enum Action {
   JOB_RESUME("job resume", true, "--json"),
   JOB_RESET("job reset", true, "--json"),
   JOB_REMOVE("job remove", true, "--json"),
-  EXEC("exec", true, "--wait", "--ttl", "--kill-after");
+  EXEC("exec", true, "--wait", "--ttl", "--kill-after"),
+  SIDECAR("sidecar", false);
 
   private final String words;
   private final boolean named;

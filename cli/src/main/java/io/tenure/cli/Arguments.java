@@ -2,6 +2,7 @@ package io.tenure.cli;
 
 import io.tenure.FencingToken;
 import io.tenure.spi.Backend;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param ttl the time to live of the lock's session, or empty for the store's default
  * @param grace how long a program has that was asked to end, or empty while the lock is safe
  * @param program the program to run, and its arguments
+ * @param directory the crash directory that the sidecar watches; empty for other actions
  * @param backend the store
  * @param namespace the clients' namespace
  */
@@ -35,6 +37,7 @@ record Arguments(
     Optional<Duration> ttl,
     Optional<Duration> grace,
     List<String> program,
+    Optional<Path> directory,
     Backend backend,
     String namespace) {
   private static final String LOCK = "lock/";
@@ -66,6 +69,7 @@ record Arguments(
     private Optional<Duration> ttl = Optional.empty();
     private Optional<Duration> grace = Optional.empty();
     private List<String> program = List.of();
+    private Optional<Path> directory = Optional.empty();
 
     Reading(Action action, StoreOptions store) {
       this.action = action;
@@ -80,6 +84,8 @@ record Arguments(
             action.isForJob() || word.startsWith(LOCK) || word.startsWith("election/")
                 ? word
                 : LOCK + word;
+      } else if (!word.startsWith("-") && action == Action.SIDECAR && directory.isEmpty()) {
+        directory = Optional.of(Path.of(word));
       } else if (!store.take(word, line)) {
         takeOwn(word, line);
       }
@@ -132,6 +138,10 @@ record Arguments(
       if (action == Action.EXEC && !name.startsWith(LOCK)) {
         throw new IllegalArgumentException("exec holds a lock, not an election");
       }
+      if (action == Action.SIDECAR && directory.isEmpty()) {
+        throw new IllegalArgumentException(
+            "give the application's crash directory: tenure sidecar DIR");
+      }
       if (action == Action.GENERATION_RAISE && !store.hasNamespace()) {
         // In a wrong namespace it would succeed, and the clients' tokens would still repeat.
         throw new IllegalArgumentException(
@@ -150,6 +160,7 @@ record Arguments(
           ttl,
           grace,
           program,
+          directory,
           backend,
           store.namespace());
     }

@@ -67,7 +67,7 @@ final class Operations {
       case REVOKE -> revoke(arguments.token().orElseThrow());
       case GENERATION_SHOW -> generation();
       case GENERATION_RAISE -> raiseGeneration();
-      case STATUS, EXEC ->
+      case STATUS, EXEC, SIDECAR ->
           throw new IllegalArgumentException(arguments.action() + " prints its own output");
     };
   }

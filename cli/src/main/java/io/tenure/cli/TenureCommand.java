@@ -82,7 +82,11 @@ public final class TenureCommand {
           .ifPresent(warning -> err.println(NAME + ": " + warning));
       return Execution.run(arguments, invocation.last(arguments.program().size()), err);
     }
-    // For exec, the client logs this warning.
+    if (arguments.action() == Action.SIDECAR) {
+      Sidecar.run(arguments);
+      return DONE;
+    }
+    // For exec and sidecar, the client logs this warning.
     SettingText.suspiciousName("the namespace", arguments.namespace())
         .ifPresent(warning -> err.println(NAME + ": " + warning));
     if (arguments.action() == Action.STATUS) {

@@ -17,6 +17,7 @@ final class Usage {
         tenure generation show            the upper part of every fencing token
         tenure generation raise [--to N]  raise it, after the store has lost data
         tenure exec NAME -- PROGRAM ...   run a program while holding a lock
+        tenure sidecar DIR                release the locks of local processes when they crash
         tenure completion                 for Bash and Zsh: source <(tenure completion)
         tenure help                       show this; tenure --version shows the version
 
@@ -62,6 +63,12 @@ final class Usage {
         --wait TIME         give up if the lock is not free in time: 500ms, 10s, 1h30m
         --kill-after TIME   kill them if they have not ended in this time after SIGTERM
         --ttl TIME          how long the lock blocks others after a crash of this machine
+
+      sidecar: watches DIR, the crash directory of an application on this machine, until it gets
+      SIGTERM. When the application's process dies, the sidecar removes its entries from the
+      store, so that failover does not wait for the TTL. The sidecar must have the same user id,
+      store and namespace as the application. It does not release the locks of exec, because the
+      program of exec can outlive the command.
 
       What a store asks for:
         --user NAME             the user of etcd or PostgreSQL, or ZooKeeper's with the digest
