@@ -3,6 +3,7 @@ package io.tenure.drills;
 import io.tenure.spi.Traits;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,9 +17,11 @@ import java.util.concurrent.Future;
 /**
  * Measures how long there is no leader after a leader was stopped, killed or paused, and after the
  * leader of the store itself was killed: on clusters that it starts, with replicas in separate
- * processes. Prints a table.
+ * processes. It prints a table and draws a chart.
  */
 public final class Availability {
+  private static final Path CHART = Path.of("target", "availability.svg");
+
   private final AvailabilityArguments arguments;
   private final PrintStream out;
   private final Cleanup cleanup;
@@ -49,9 +52,11 @@ public final class Availability {
     List<MeasuredStore> stores = start();
     String before = load();
     // Steps that take milliseconds run alone; steps that wait for a TTL run concurrently.
-    oneByOne(stores, MeasuredStore::measureCleanStops);
-    sideBySide(stores, MeasuredStore::measureCrashes);
-    oneByOne(stores, MeasuredStore::measureStoreLeaderKills);
+    oneByOne(stores, Series.STOP);
+    oneByOne(stores, Series.CRASH_DIRECTORY);
+    sideBySide(stores, Series.KILL);
+    sideBySide(stores, Series.FREEZE);
+    oneByOne(stores, Series.STORE_LEADER);
     out.println();
     out.printf(
         Locale.ROOT,
@@ -60,7 +65,9 @@ public final class Availability {
         Runtime.getRuntime().availableProcessors(),
         before,
         load());
-    out.print(OutageTable.of(stores.stream().flatMap(s -> s.outages().stream()).toList()));
+    List<Outages> outages = stores.stream().flatMap(store -> store.outages().stream()).toList();
+    out.print(OutageTable.of(outages));
+    out.printf("%nChart of this run: %s%n", FailoverChart.write(outages, CHART));
     List<String> failures = stores.stream().flatMap(store -> store.failure().stream()).toList();
     failures.forEach(failure -> out.println("FAIL  " + failure));
     return failures.isEmpty();
@@ -89,26 +96,25 @@ public final class Availability {
         : List.copyOf(arguments.ttls);
   }
 
-  /** One step of the measurement of one store. */
-  @FunctionalInterface
-  private interface Step {
-    void measure(MeasuredStore store) throws Exception;
-  }
-
-  private static void oneByOne(List<MeasuredStore> stores, Step step) throws Exception {
-    for (MeasuredStore store : stores) {
-      step.measure(store);
+  private void oneByOne(List<MeasuredStore> stores, Series series) throws InterruptedException {
+    if (arguments.series.contains(series)) {
+      for (MeasuredStore store : stores) {
+        store.measure(series);
+      }
     }
   }
 
-  private static void sideBySide(List<MeasuredStore> stores, Step step) throws Exception {
+  private void sideBySide(List<MeasuredStore> stores, Series series) throws Exception {
+    if (!arguments.series.contains(series)) {
+      return;
+    }
     ExecutorService threads = Executors.newFixedThreadPool(stores.size());
     try {
       List<Callable<Void>> tasks = new ArrayList<>();
       for (MeasuredStore store : stores) {
         tasks.add(
             () -> {
-              step.measure(store);
+              store.measure(series);
               return null;
             });
       }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
           + " kills and freezes the leader, and measures the time until the other replica leads."
           + " Then it kills the leader of the store itself, and measures how long the replicas"
           + " have no leader, how long no free name is granted, and how long a pending acquire"
-          + " waits. It prints the results as a table.",
+          + " waits. It prints the results as a table, and draws a chart.",
       "%nWith the defaults, a run takes about half an hour.%n"
     },
     footer = "%nExit code: 0 if everything was measured, 1 if not, 2 if the options are invalid.")
@@ -48,6 +48,16 @@ final class AvailabilityArguments extends Arguments {
       description =
           "The TTLs to measure, such as 8s. The default is each store's minimum and default TTL.")
   Set<Duration> ttls = new LinkedHashSet<>();
+
+  @Option(
+      names = "--series",
+      paramLabel = "NAME",
+      split = ",",
+      description =
+          "The faults to measure: ${COMPLETION-CANDIDATES}. The default is all of them. The series"
+              + " crash-directory kills a leader that shares a crash directory with its standby,"
+              + " and needs Linux.")
+  Set<Series> series = new LinkedHashSet<>(List.of(Series.values()));
 
   @Override
   Stores store(String name) {

@@ -1,5 +1,6 @@
 package io.tenure.drills;
 
+import io.tenure.internal.testkit.CrashDirectory;
 import io.tenure.spi.Traits;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -62,16 +63,25 @@ public final class Drill {
     Ledger ledger = new Ledger(server.url(), server.password(), !arguments.unguarded);
     ledger.create();
     String namespace = "tenure-drill-" + Long.toHexString(ThreadLocalRandom.current().nextLong());
+    Optional<Path> crashDirectory =
+        arguments.crashDirectory
+            ? Optional.of(cleanup.add(CrashDirectory.create()).path())
+            : Optional.empty();
     ReplicaSettings settings =
-        new ReplicaSettings("", store, namespace, ttl, server.url(), !arguments.unguarded);
+        new ReplicaSettings(
+            "", store, namespace, ttl, server.url(), !arguments.unguarded, crashDirectory);
     Timeline timeline = new Timeline(out);
     History history = new History(timeline::print);
     cleanup.add(QueueObserver.start(settings, history));
     Replicas replicas = new Replicas(settings, server.password(), history, cleanup);
     Expectations expect = new Expectations(history, traits.worstExpiry(ttl).plus(MACHINE));
-    new Scenario(replicas, expect, timeline, ttl).play();
+    new Scenario(replicas, expect, timeline, settings).play();
     out.printf("%nDiagram of this run: %s%n", Diagram.write(history.moments(), DIAGRAM));
-    List<Check> checks = new ArrayList<>(new TermChecks(history.moments(), ttl).all());
+    TermChecks terms = new TermChecks(history.moments(), ttl);
+    List<Check> checks = new ArrayList<>(terms.all());
+    if (arguments.crashDirectory) {
+      checks.add(terms.onlyTheKilledReplicaWasRemoved());
+    }
     checks.addAll(new LedgerChecks(history.moments(), ledger.rows()).all());
     return judge(checks);
   }
@@ -98,9 +108,10 @@ public final class Drill {
   private void introduce(String store, Duration ttl, Duration crash) {
     out.println("Three replicas, one singleton task, one guarded ledger.");
     out.printf(
-        "Store: %s. TTL: %d ms, so a crash costs up to %d ms. Ledger: H2, %s.%n",
+        "Store: %s. TTL: %d ms, so %s costs up to %d ms. Ledger: H2, %s.%n",
         store,
         ttl.toMillis(),
+        arguments.crashDirectory ? "a frozen leader" : "a crash",
         crash.toMillis(),
         arguments.unguarded ? "WITHOUT A GUARD" : "behind a JdbcFencingGuard");
   }

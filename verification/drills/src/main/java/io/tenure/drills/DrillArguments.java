@@ -60,6 +60,13 @@ final class DrillArguments extends Arguments {
       description = "Omit the guard. The ledger accepts the late write, and the checks fail.")
   boolean unguarded;
 
+  @Option(
+      names = "--crash-directory",
+      description =
+          "Give the replicas a temporary crash directory. The killed leader is then replaced at"
+              + " once, while the frozen leader keeps its lease for the TTL. This needs Linux.")
+  boolean crashDirectory;
+
   /**
    * Reads the arguments.
    *

@@ -2,9 +2,11 @@ package io.tenure.drills;
 
 import io.tenure.CoordinationClient;
 import io.tenure.CoordinationException;
+import io.tenure.internal.testkit.CrashDirectory;
 import io.tenure.spi.Traits;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +30,6 @@ final class MeasuredStore {
   private final Cleanup cleanup;
   private final PrintStream out;
   private final List<Outages> outages = new ArrayList<>();
-  private Optional<ReplicaPair> pair = Optional.empty();
   private Optional<String> failure = Optional.empty();
 
   MeasuredStore(
@@ -68,47 +69,53 @@ final class MeasuredStore {
     return store.description();
   }
 
-  void measureCleanStops() throws InterruptedException {
+  /** Measures one series, unless an earlier series of this store has failed. */
+  void measure(Series series) throws InterruptedException {
     attempt(
         () -> {
-          ReplicaPair replicas = startPair(store.uri());
-          pair = Optional.of(replicas);
-          repeat("clean stop", runs, replicas::stop);
+          switch (series) {
+            case STOP -> disturb(series, runs, ReplicaPair::stop, Optional.empty());
+            case KILL -> disturb(series, runs, ReplicaPair::kill, Optional.empty());
+            case FREEZE -> disturb(series, longRuns(), ReplicaPair::freeze, Optional.empty());
+            case CRASH_DIRECTORY -> {
+              Path directory = cleanup.add(CrashDirectory.create()).path();
+              disturb(series, runs, ReplicaPair::kill, Optional.of(directory));
+            }
+            case STORE_LEADER -> killStoreLeaders(series.title());
+          }
         });
   }
 
-  void measureCrashes() throws InterruptedException {
-    attempt(
-        () -> {
-          ReplicaPair replicas = pair.orElseThrow();
-          repeat("SIGKILL", runs, replicas::kill);
-          repeat("SIGSTOP", longRuns(), replicas::freeze);
-          replicas.close();
-        });
+  /** Ends the term of a pair's leader, and returns the failover time. */
+  @FunctionalInterface
+  private interface Fault {
+    Duration inject(ReplicaPair replicas) throws IOException, InterruptedException;
+  }
+
+  private void disturb(Series series, int times, Fault fault, Optional<Path> crashDirectory)
+      throws IOException, InterruptedException {
+    try (ReplicaPair replicas = startPair(store.uri(), crashDirectory)) {
+      repeat(series.title(), times, () -> fault.inject(replicas));
+    }
   }
 
   /**
-   * Each time on new servers: Consul would remove a killed one for good, and one that returns has
-   * no vote at first, so there would be no majority when the next one is killed.
+   * Each run gets new servers. Consul would remove a killed server for good, and a server that
+   * returns has no vote at first, so the next kill would leave no majority.
    */
-  void measureStoreLeaderKills() throws InterruptedException {
-    attempt(
-        () -> {
-          List<AcquireProbe.Answer> answers = new ArrayList<>();
-          repeat("store's leader killed: no leader", longRuns(), () -> killLeader(answers));
-          add(
-              "store's leader killed: nothing is acquired",
-              answers.stream().map(AcquireProbe.Answer::toAny).toList());
-          add(
-              "store's leader killed: a pending acquire waits",
-              answers.stream().map(AcquireProbe.Answer::toFirst).toList());
-        });
+  private void killStoreLeaders(String title) throws IOException, InterruptedException {
+    List<AcquireProbe.Answer> answers = new ArrayList<>();
+    repeat(title + ": no leader", longRuns(), () -> killLeader(answers));
+    add(title + ": nothing is acquired", answers.stream().map(AcquireProbe.Answer::toAny).toList());
+    add(
+        title + ": a pending acquire waits",
+        answers.stream().map(AcquireProbe.Answer::toFirst).toList());
   }
 
   private Duration killLeader(List<AcquireProbe.Answer> answers)
       throws IOException, InterruptedException {
     try (ReplicatedStore own = cleanup.add(store.another());
-        ReplicaPair replicas = startPair(own.uri());
+        ReplicaPair replicas = startPair(own.uri(), Optional.empty());
         CoordinationClient another = client(own.uri())) {
       another.lock("before").acquire().close();
       Runnable killer = own.leaderKiller();
@@ -126,9 +133,11 @@ final class MeasuredStore {
         .build();
   }
 
-  private ReplicaPair startPair(String uri) throws IOException, InterruptedException {
+  private ReplicaPair startPair(String uri, Optional<Path> crashDirectory)
+      throws IOException, InterruptedException {
     String namespace = "tenure-availability-" + random();
-    ReplicaSettings settings = new ReplicaSettings("", uri, namespace, ttl, ledger.url(), false);
+    ReplicaSettings settings =
+        new ReplicaSettings("", uri, namespace, ttl, ledger.url(), false, crashDirectory);
     ReplicaPair started = cleanup.add(new ReplicaPair(settings, ledger.password(), patience));
     started.start();
     return started;

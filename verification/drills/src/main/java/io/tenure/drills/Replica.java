@@ -1,5 +1,6 @@
 package io.tenure.drills;
 
+import io.tenure.ClientBuilder;
 import io.tenure.CoordinationClient;
 import io.tenure.CoordinationEvent;
 import io.tenure.LeaderLatch;
@@ -32,13 +33,15 @@ public final class Replica {
     String password = System.getenv().getOrDefault(ReplicaSettings.PASSWORD_VARIABLE, "");
     Ledger ledger = new Ledger(settings.ledger(), password, settings.guarded());
     LedgerWriter writer = new LedgerWriter(settings.name(), ledger, Replica::say);
-    try (CoordinationClient client =
-            CoordinationClient.builder(Stores.connect(settings.store()))
-                .candidate(settings.name())
-                .namespace(settings.namespace())
-                .leaseTtl(settings.ttl())
-                .onEvent(Replica::say)
-                .build();
+    ClientBuilder builder =
+        CoordinationClient.builder(Stores.connect(settings.store()))
+            .candidate(settings.name())
+            .namespace(settings.namespace())
+            .leaseTtl(settings.ttl())
+            .onEvent(Replica::say)
+            .onCrashEvent(crash -> say(Report.of(What.CRASH_HANDLED, crash.candidate())));
+    settings.crashDirectory().ifPresent(builder::crashDirectory);
+    try (CoordinationClient client = builder.build();
         LeaderLatch latch = client.leaderLatch(ReplicaSettings.ELECTION).drainWithin(DRAIN);
         SingletonTask task = SingletonTask.start(latch, writer::writeWhileHeld)) {
       handle(latch, writer);

@@ -33,6 +33,8 @@ record Report(What what, long token, String detail) {
     LOST,
     /** It released its lease. */
     RELEASED,
+    /** It removed the entries of a crashed replica; the detail is the name of that replica. */
+    CRASH_HANDLED,
     /** An unexpected failure; the detail is the message. */
     FAILED,
 

@@ -2,7 +2,6 @@ package io.tenure.drills;
 
 import io.tenure.drills.Report.What;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -14,18 +13,18 @@ final class Scenario {
   private final Replicas replicas;
   private final Expectations expect;
   private final Timeline timeline;
-  private final Duration ttl;
+  private final ReplicaSettings settings;
 
   /**
    * Prepares the steps.
    *
-   * @param ttl the TTL of the replicas' sessions
+   * @param settings the settings that all replicas share
    */
-  Scenario(Replicas replicas, Expectations expect, Timeline timeline, Duration ttl) {
+  Scenario(Replicas replicas, Expectations expect, Timeline timeline, ReplicaSettings settings) {
     this.replicas = replicas;
     this.expect = expect;
     this.timeline = timeline;
-    this.ttl = ttl;
+    this.settings = settings;
   }
 
   /**
@@ -60,7 +59,10 @@ final class Scenario {
 
   private TimedReport kill(TimedReport leader) throws IOException, InterruptedException {
     timeline.act(
-        "The leader's process is killed. The others detect this when its TTL has expired.");
+        "The leader's process is killed. The others detect this "
+            + (settings.crashDirectory().isPresent()
+                ? "at once, through the crash directory."
+                : "when its TTL has expired."));
     TimedReport killed = replicas.get(leader.replica()).kill();
     TimedReport next = expect.awaitOtherLeader(killed);
     letWrite(next);
@@ -84,7 +86,7 @@ final class Scenario {
     TimedReport frozen = replica.freeze();
     TimedReport next = expect.awaitOtherLeader(frozen);
     expect.awaitReplica(next.replica(), What.APPENDED, next);
-    sleepUntil(frozen.atNanos() + ttl.toNanos());
+    sleepUntil(frozen.atNanos() + settings.ttl().toNanos());
     replica.send("send");
     TimedReport thawed = replica.thaw();
     expect.await(

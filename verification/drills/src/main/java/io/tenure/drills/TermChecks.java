@@ -24,6 +24,21 @@ final class TermChecks {
         kill(), freeze(), noticedLoss(), noFailBack(), cleanStop(), greaterTokens(), goodEnd());
   }
 
+  /** Checks a run with a crash directory: it must affect the killed replica and no other. */
+  Check onlyTheKilledReplicaWasRemoved() {
+    List<String> killed =
+        moments.stream().filter(m -> m.is(What.KILLED)).map(TimedReport::replica).toList();
+    List<String> removed =
+        moments.stream()
+            .filter(m -> m.is(What.CRASH_HANDLED))
+            .map(m -> m.report().detail())
+            .distinct()
+            .toList();
+    return new Check(
+        removed.equals(killed),
+        "the crash directory released the killed leader's lease, but not the frozen leader's");
+  }
+
   private Check kill() {
     return takeover(
         What.KILLED, "killed", kill -> exitCode(kill).equals(Optional.of(KILLED_BY_SIGKILL)));

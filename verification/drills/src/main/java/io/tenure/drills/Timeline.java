@@ -68,6 +68,7 @@ final class Timeline {
           "sent token " + token + ", and the guard, which knows " + detail + ", REFUSED it";
       case LOST -> "found that its lease with token " + token + " is LOST: " + detail;
       case RELEASED -> "released its lease with token " + token;
+      case CRASH_HANDLED -> "removed the entry of " + detail + ", whose process has died";
       case FAILED -> "reports a failure: " + detail;
       case LOGGED -> "logs: " + detail;
       case KILLED -> "is KILLED (SIGKILL)";

@@ -47,4 +47,11 @@ final class AvailabilityArgumentsTest {
         .isThrownBy(() -> AvailabilityArguments.parse(line.split(" ")))
         .withMessageContaining(sentence);
   }
+
+  @Test
+  void allSeriesAreMeasuredUnlessSomeAreNamed() {
+    assertThat(AvailabilityArguments.parse().series).containsExactly(Series.values());
+    assertThat(AvailabilityArguments.parse("--series", "kill,crash-directory").series)
+        .containsExactly(Series.KILL, Series.CRASH_DIRECTORY);
+  }
 }
