@@ -33,6 +33,7 @@
     <module>backend-etcd</module>
     <module>backend-consul</module>
     <module>backend-postgresql</module>
+    <module>backend-cas/redis</module>
     <module>integrations/micrometer</module>
     <module>verification/proofs</module>
     <module>integrations/servlet</module>
@@ -59,9 +60,10 @@
     <curator.version>5.9.0</curator.version>
     <error-prone-annotations.version>2.48.0</error-prone-annotations.version>
     <grpc.version>1.82.0</grpc.version>
-    <gson.version>2.11.0</gson.version>
+    <gson.version>2.14.0</gson.version>
     <httpclient.version>4.5.14</httpclient.version>
     <httpcore.version>4.4.16</httpcore.version>
+    <jedis.version>8.0.2</jedis.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jakarta-servlet.version>6.0.0</jakarta-servlet.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -312,6 +314,13 @@
         <groupId>org.postgresql</groupId>
         <artifactId>postgresql</artifactId>
         <version>${postgres-client.version}</version>
+      </dependency>
+
+      <!-- The client for Redis and Valkey. -->
+      <dependency>
+        <groupId>redis.clients</groupId>
+        <artifactId>jedis</artifactId>
+        <version>${jedis.version}</version>
       </dependency>
 
       <!-- What the adapters for receivers stand on, and servers for their tests. -->

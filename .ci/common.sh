@@ -4,6 +4,7 @@
 readonly test_command=(mvn -B -ntp -T 2C verify)
 readonly newer_jdk=25
 readonly packaged_kubernetes=1.34.3
+readonly packaged_valkey=9.1.0
 readonly versions=testkit/contract/src/main/resources/io/tenure/testkit/server/versions.properties
 readonly cache=$HOME/.cache/tenure
 
@@ -34,6 +35,24 @@ provide_kube_apiserver() {
     micromamba create -q -y -p "$home" -c conda-forge "kubernetes-server=$packaged_kubernetes" ||
     die "kubernetes-server $packaged_kubernetes could not be installed; put kube-apiserver on the PATH."
   PATH=$PATH:$home/bin
+}
+
+# Runs a command with conda-forge's Valkey on the PATH, where the test kit finds it under the name redis-server.
+with_valkey() {
+  local home=$cache/tools/valkey-$packaged_valkey
+  [[ -x $home/bin/redis-server ]] ||
+    micromamba create -q -y -p "$home" -c conda-forge "valkey-server=$packaged_valkey" ||
+    die "valkey-server $packaged_valkey could not be installed; put micromamba on the PATH."
+  PATH=$home/bin:$PATH "$@"
+}
+
+# Injects faults into a store for ten minutes. The program's exit code is the result.
+run_chaos() {
+  local start=$SECONDS title="ten minutes of chaos on $1"
+  echo "== $title"
+  mvn -B -ntp -q -Pchaos -pl verification/drills -am package -Dchaos.args="--stores $1 --duration 600s" ||
+    die "the chaos test failed on $1."
+  step_times+=("$(minutes $((SECONDS - start)))  $title")
 }
 
 # Without promtool on the PATH, this unpacks Debian's package, and installs no service.
@@ -112,9 +131,17 @@ minutes() {
   printf '%2d:%02d' $(($1 / 60)) $(($1 % 60))
 }
 
+# Prints the directory of the module that tests a store.
+module_of() {
+  case $1 in
+    redis) echo backend-cas/redis ;;
+    *) echo "backend-$1" ;;
+  esac
+}
+
 # Fails unless the module of a store has tested the given version.
 require_tested() {
-  grep -qiF "$1 $2 (" "backend-$1/target/stores-tested.txt" ||
+  grep -qiF "$1 $2 (" "$(module_of "$1")/target/stores-tested.txt" ||
     die "$1 $2 was not tested, although $versions lists it."
 }
 

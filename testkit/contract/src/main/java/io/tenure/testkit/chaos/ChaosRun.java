@@ -68,13 +68,16 @@ public final class ChaosRun {
               .apart();
       case ZOOKEEPER -> Servers.zookeeper().apart();
       case POSTGRESQL -> Servers.postgresql().processes();
+      case REDIS -> Servers.redis().apart();
     };
   }
 
   private Testbed startServers(NodeNetwork network) throws IOException {
-    return store == Store.POSTGRESQL
-        ? PostgresTestbed.start()
-        : new QuorumTestbed(store, servers(store).startCluster(NODES), network);
+    return switch (store) {
+      case POSTGRESQL -> PostgresTestbed.start();
+      case REDIS -> new RedisTestbed(network);
+      default -> new QuorumTestbed(store, servers(store).startCluster(NODES), network);
+    };
   }
 
   /**
@@ -105,6 +108,7 @@ public final class ChaosRun {
       awaitHolders(resource);
       Duration worstExpiry = traits.worstExpiry(ttl);
       FaultInjector injector = new FaultInjector(testbed, clients, resource, ttl, worstExpiry);
+      Duration bound = worstExpiry.plus(testbed.quarantine());
       FaultPlan plan = new FaultPlan(seed, testbed.faults());
       List<InjectedFault> faults = new ArrayList<>();
       long start = System.nanoTime();
@@ -113,7 +117,7 @@ public final class ChaosRun {
         faults.add(fault);
         print(fault, start);
         testbed.cluster().awaitReady();
-        TimeUnit.NANOSECONDS.sleep(worstExpiry.plus(REACTION).toNanos());
+        TimeUnit.NANOSECONDS.sleep(bound.plus(REACTION).toNanos());
       }
       long end = System.nanoTime();
       clients.finish();
@@ -124,7 +128,7 @@ public final class ChaosRun {
       return new ChaosReport(
           testbed.cluster().nodes().get(0).description(),
           ttl,
-          worstExpiry,
+          bound,
           seed,
           pauses.longestNanos(),
           new History(

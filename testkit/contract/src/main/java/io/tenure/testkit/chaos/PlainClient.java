@@ -2,6 +2,7 @@ package io.tenure.testkit.chaos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tenure.internal.testkit.RedisCommands;
 import io.tenure.testkit.server.Store;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -10,6 +11,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.CreateMode;
@@ -45,6 +47,8 @@ interface PlainClient extends AutoCloseable {
       case CONSUL -> () -> send("PUT", "http://" + address + "/v1/kv/probe", "x");
       case ZOOKEEPER -> new OverZooKeeper(address);
       case POSTGRESQL -> () -> commit(address);
+      case REDIS ->
+          () -> RedisCommands.send(address, Duration.ofMillis(TIMEOUT_MILLIS), "SET", "probe", "x");
     };
   }
 

@@ -2,6 +2,7 @@ package io.tenure.testkit.chaos;
 
 import io.tenure.testkit.server.StoreCluster;
 import io.tenure.testkit.server.StoreServer;
+import java.time.Duration;
 import java.util.List;
 
 /** The servers of a chaos run, and the faults that they can have. One thread uses it. */
@@ -24,6 +25,11 @@ interface Testbed extends AutoCloseable {
 
   /** Ends the fault, and starts the nodes that do not run. */
   void repair();
+
+  /** Returns for how long clients grant nothing after the store may have lost writes. */
+  default Duration quarantine() {
+    return Duration.ZERO;
+  }
 
   @Override
   void close();

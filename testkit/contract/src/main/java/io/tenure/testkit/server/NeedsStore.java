@@ -23,7 +23,7 @@ public @interface NeedsStore {
    * Names the stores.
    *
    * @return each {@code memory}, {@code etcd}, {@code consul}, {@code zookeeper}, {@code
-   *     postgresql} or {@code kubernetes}
+   *     postgresql}, {@code redis} or {@code kubernetes}
    */
   String[] value();
 }

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /** Finds the program that runs a store's server, once per JVM. */
 final class Programs {
   private static final Pattern VERSION =
-      Pattern.compile("(?:etcd Version: |Consul v|\\(PostgreSQL\\) )(\\d+(?:\\.\\d+)+)");
+      Pattern.compile("(?:etcd Version: |Consul v|\\(PostgreSQL\\) | server v=)(\\d+(?:\\.\\d+)+)");
   private static final ReentrantLock lock = new ReentrantLock();
 
   /** By store and version; guarded by the lock. */
@@ -80,7 +80,7 @@ final class Programs {
               .formatted(
                   (store.title() + " " + version).strip(),
                   store.variable(),
-                  store.id(),
+                  programName(store),
                   e.getMessage(),
                   version.equals(Versions.ANY) ? "" : ", or its image is of another version"),
           e);
@@ -94,11 +94,23 @@ final class Programs {
     }
     return store == Store.POSTGRESQL
         ? exactly(store, Versions.resolve(store, "newest"))
-        : DebianPackage.program(store);
+        : debian(store);
+  }
+
+  private static Program debian(Store store) throws IOException {
+    return store == Store.REDIS ? RedisType.debian() : DebianPackage.program(store);
+  }
+
+  private static String programName(Store store) {
+    return switch (store) {
+      case POSTGRESQL -> PostgresType.PROGRAM;
+      case REDIS -> RedisType.PROGRAM;
+      default -> store.id();
+    };
   }
 
   private static Optional<Program> installedOnPath(Store store) throws IOException {
-    Optional<Path> path = onPath(store == Store.POSTGRESQL ? PostgresType.PROGRAM : store.id());
+    Optional<Path> path = onPath(programName(store));
     return path.isEmpty()
         ? Optional.empty()
         : Optional.of(program(store, path.get(), version(store, path.get()), "on the PATH"));
@@ -106,9 +118,11 @@ final class Programs {
 
   private static Program program(Store store, Path path, String version, String origin)
       throws IOException {
-    return store == Store.POSTGRESQL
-        ? PostgresType.program(path.toRealPath(), version, origin)
-        : new Program(path, List.of(), version, origin);
+    return switch (store) {
+      case POSTGRESQL -> PostgresType.program(path.toRealPath(), version, origin);
+      case REDIS -> RedisType.program(path, version, origin);
+      default -> new Program(path, List.of(), version, origin);
+    };
   }
 
   private static Program exactly(Store store, String version) throws IOException {
@@ -127,7 +141,7 @@ final class Programs {
       String origin = store == Store.POSTGRESQL ? "from Maven's repository" : "built with Go";
       return program(store, program, version, origin);
     }
-    Program debian = DebianPackage.program(store);
+    Program debian = debian(store);
     if (!debian.version().equals(version)) {
       throw new IOException(
           "Tenure has no Go module of that version, and Debian's is " + debian.version());

@@ -64,4 +64,14 @@ public final class Servers {
   public static ServerSetup postgresql() {
     return new ServerSetup(new PostgresType());
   }
+
+  /**
+   * Begins to set up Redis. In a cluster, the other nodes begin as replicas of the first node.
+   *
+   * @return the defaults: plain text, no authentication, every write synced to disk. With {@link
+   *     ServerSetup#unsafeNoFsync}, the server saves nothing
+   */
+  public static ServerSetup redis() {
+    return new ServerSetup(new RedisType());
+  }
 }

@@ -12,7 +12,9 @@ public enum Store {
   /** ZooKeeper. */
   ZOOKEEPER("ZooKeeper"),
   /** PostgreSQL, one server without standbys. */
-  POSTGRESQL("PostgreSQL");
+  POSTGRESQL("PostgreSQL"),
+  /** Redis, or Valkey if the program {@code redis-server} on the {@code PATH} is Valkey. */
+  REDIS("Redis");
 
   private final String title;
 
@@ -44,7 +46,7 @@ public enum Store {
    * @return false if they need an operator or another program for that
    */
   public boolean electsLeader() {
-    return this != POSTGRESQL;
+    return this == ETCD || this == CONSUL || this == ZOOKEEPER;
   }
 
   /**

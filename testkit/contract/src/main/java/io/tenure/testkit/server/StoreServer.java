@@ -30,7 +30,7 @@ public final class StoreServer implements AutoCloseable {
   private final String address;
   private final String statusAddress;
   private String origin;
-  private @Nullable String version;
+  private @Nullable String productAndVersion;
   private boolean paused;
 
   StoreServer(
@@ -115,10 +115,10 @@ public final class StoreServer implements AutoCloseable {
    * @throws IllegalStateException if the node has never served
    */
   public String description() {
-    if (version == null) {
+    if (productAndVersion == null) {
       throw new IllegalStateException(this + " has not served yet");
     }
-    return type.store().title() + " " + version + " (" + origin + ")";
+    return productAndVersion + " (" + origin + ")";
   }
 
   /**
@@ -230,7 +230,7 @@ public final class StoreServer implements AutoCloseable {
    */
   public void restart(String other) {
     origin = runtime.changeVersion(Versions.resolve(type.store(), other));
-    version = null;
+    productAndVersion = null;
     restart();
   }
 
@@ -274,8 +274,8 @@ public final class StoreServer implements AutoCloseable {
   }
 
   private boolean knowsVersion() throws IOException {
-    if (version == null) {
-      version = type.version(statusAddress, options);
+    if (productAndVersion == null) {
+      productAndVersion = type.product(statusAddress) + " " + type.version(statusAddress, options);
       Stores.tested(description());
     }
     return true;

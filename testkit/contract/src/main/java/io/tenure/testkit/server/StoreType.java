@@ -27,6 +27,11 @@ interface StoreType {
   /** The version of the node at this address. */
   String version(String statusAddress, Options options) throws IOException;
 
+  /** The name of the product that runs at this address, which may be a fork of the store. */
+  default String product(String statusAddress) throws IOException {
+    return store().title();
+  }
+
   /** Where clients connect that take a URL. */
   default String url(String address, Options options) {
     return (options.tls().isPresent() ? "https://" : "http://") + address;

@@ -3,6 +3,7 @@ package io.tenure.testkit.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.testkit.RedisCommands;
 import io.tenure.testkit.Eventually;
 import java.io.IOException;
 import java.net.URI;
@@ -46,6 +47,7 @@ interface Client {
       case CONSUL -> new Consul(timeout);
       case ZOOKEEPER -> new Zk(timeout);
       case POSTGRESQL -> new Postgres(timeout);
+      case REDIS -> new Redis(timeout);
     };
   }
 
@@ -122,6 +124,18 @@ interface Client {
     private Connection connect(StoreServer node) throws SQLException {
       String bounds = "&connectTimeout=%1$d&socketTimeout=%1$d".formatted(timeout.toSeconds());
       return DriverManager.getConnection(node.url() + bounds);
+    }
+  }
+
+  record Redis(Duration timeout) implements Client {
+    @Override
+    public void write(StoreServer node, String key, String value) throws Exception {
+      RedisCommands.send(node.address(), timeout, "SET", key, value);
+    }
+
+    @Override
+    public String read(StoreServer node, String key) throws Exception {
+      return RedisCommands.send(node.address(), timeout, "GET", key);
     }
   }
 

@@ -31,7 +31,7 @@ class SecuredServersTest {
   }
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "POSTGRESQL")
+  @EnumSource(names = {"ETCD", "CONSUL", "ZOOKEEPER"})
   void withTlsAClientIsServedWithoutACertificateUnlessItMustHaveOne(Store store) throws Exception {
     String question = store == Store.ZOOKEEPER ? "srvr" : "GET /version HTTP/1.0\r\n\r\n";
     try (StoreServer node = Setups.own(store).tls(certificates.forServer(false)).start()) {

@@ -83,7 +83,7 @@ class ServersTest {
 
   /** A newly elected leader may refuse requests for a moment, hence the retries. */
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "POSTGRESQL")
+  @EnumSource(names = {"ETCD", "CONSUL", "ZOOKEEPER"})
   void aClusterElectsAnotherLeaderWhenItsLeaderIsKilledOrPaused(Store store) {
     Client client = Client.of(store);
     List<Long> pids;

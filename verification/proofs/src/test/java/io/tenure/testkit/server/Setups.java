@@ -13,6 +13,7 @@ final class Setups {
       case CONSUL -> Servers.consul().own();
       case ZOOKEEPER -> Servers.zookeeper().own();
       case POSTGRESQL -> Servers.postgresql().own();
+      case REDIS -> Servers.redis().own();
     };
   }
 }

@@ -16,11 +16,9 @@ class StoresTest {
 
   @Test
   void aStoreThatThereIsNotIsRefusedOnBothSides() {
-    assertThatThrownBy(() -> Stores.isSelected("redis", ""))
+    assertThatThrownBy(() -> Stores.isSelected("hazelcast", ""))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage(
-            "no such store: \"redis\" (allowed: memory, etcd, consul, zookeeper, postgresql,"
-                + " kubernetes)");
+        .hasMessageStartingWith("no such store: \"hazelcast\" (allowed: memory, etcd, consul, ");
     assertThatThrownBy(() -> Stores.isSelected("etcd", "memory,zookeper"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("-Dstores names no store: \"zookeper\"");

@@ -1,0 +1,21 @@
+package io.tenure.redis;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/** The time at which a call gives up, however many connections and commands it needs. */
+record Deadline(long nanos) {
+  static Deadline after(Duration timeout) {
+    return new Deadline(System.nanoTime() + timeout.toNanos());
+  }
+
+  boolean hasPassed() {
+    return nanos - System.nanoTime() <= 0;
+  }
+
+  /** Returns a socket timeout. It is never zero, which would mean no limit. */
+  int remainingMillis() {
+    long millis = TimeUnit.NANOSECONDS.toMillis(nanos - System.nanoTime()) + 1;
+    return (int) Math.max(1, Math.min(millis, Integer.MAX_VALUE));
+  }
+}

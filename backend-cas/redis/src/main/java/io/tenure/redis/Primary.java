@@ -1,0 +1,142 @@
+package io.tenure.redis;
+
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connections of one driver to the primary that it met first. Once another server has answered,
+ * every request fails with {@code STORE_REGRESSED}. Thread-safe.
+ */
+final class Primary implements AutoCloseable {
+  private final PrimaryFinder finder;
+  private final Duration timeout;
+  private final String identity;
+  private final Set<ServerConnection> open = ConcurrentHashMap.newKeySet();
+
+  /** Connections take turns, so that the server's idle timeout closes none of them. */
+  private final Queue<ServerConnection> idle = new ConcurrentLinkedQueue<>();
+
+  private volatile @Nullable ServerConnection subscription;
+  private volatile @Nullable String replacement;
+  private volatile boolean closed;
+
+  /** Commands that share a connection and a deadline. */
+  interface Request<T extends @Nullable Object> {
+    T send(ServerConnection connection, Deadline deadline);
+  }
+
+  /** Connects to the present primary. */
+  Primary(PrimaryFinder finder, Duration timeout) {
+    this.finder = finder;
+    this.timeout = timeout;
+    PrimaryFinder.Found first = finder.connect(Deadline.after(timeout));
+    identity = first.identity();
+    open.add(first.connection());
+    idle.add(first.connection());
+  }
+
+  String identity() {
+    return identity;
+  }
+
+  /** Runs a script in one round trip. */
+  @Nullable Object run(Script script, List<String> keys, List<byte[]> arguments) {
+    return this.<@Nullable Object>send(
+        (connection, deadline) -> connection.run(deadline, script, keys, identity, arguments));
+  }
+
+  /** Sends a request once, and never repeats it. */
+  <T extends @Nullable Object> T send(Request<T> request) {
+    requireUsable();
+    Deadline deadline = Deadline.after(timeout);
+    ServerConnection reused = idle.poll();
+    ServerConnection connection = reused != null ? reused : connect(deadline);
+    try {
+      T answer = request.send(connection, deadline);
+      idle.add(connection);
+      return answer;
+    } catch (RuntimeException e) {
+      discard(connection);
+      // The other connections lead to the same server, which may have failed or been replaced.
+      discardUnused();
+      if (e instanceof ErrorReply reply && reply.outcome() == Outcome.STORE_REGRESSED) {
+        replacement = reply.lastWord();
+        requireUsable();
+      }
+      throw e;
+    }
+  }
+
+  /** Subscribes to a channel on a new connection, which replaces the previous subscription. */
+  ServerConnection subscribe(String channel) {
+    discard(subscription);
+    requireUsable();
+    Deadline deadline = Deadline.after(timeout);
+    ServerConnection connection = connect(deadline);
+    subscription = connection;
+    try {
+      // Redis Cluster would send the messages of a plain channel to all of its nodes.
+      connection.call(deadline, "SSUBSCRIBE", channel);
+      return connection;
+    } catch (RuntimeException e) {
+      discard(connection);
+      throw e;
+    }
+  }
+
+  private ServerConnection connect(Deadline deadline) {
+    PrimaryFinder.Found found = finder.connect(deadline);
+    open.add(found.connection());
+    if (!found.identity().equals(identity)) {
+      replacement = found.identity();
+    }
+    try {
+      requireUsable();
+      return found.connection();
+    } catch (StoreException e) {
+      discard(found.connection());
+      throw e;
+    }
+  }
+
+  private void requireUsable() {
+    if (closed) {
+      throw new StoreException(Outcome.NOT_DONE, "the connections to Redis are closed");
+    }
+    if (replacement != null) {
+      throw new StoreException(
+          Outcome.STORE_REGRESSED,
+          ("Redis was restarted or has failed over, and may have lost writes: the server's"
+                  + " identity was %s, and is now %s")
+              .formatted(identity, replacement));
+    }
+  }
+
+  private void discardUnused() {
+    for (ServerConnection unused = idle.poll(); unused != null; unused = idle.poll()) {
+      discard(unused);
+    }
+    discard(subscription);
+  }
+
+  private void discard(@Nullable ServerConnection connection) {
+    if (connection != null) {
+      open.remove(connection);
+      connection.close();
+    }
+  }
+
+  /** Closes all connections, which also ends the requests that are waiting for an answer. */
+  @Override
+  public void close() {
+    closed = true;
+    open.forEach(this::discard);
+  }
+}

@@ -1,0 +1,144 @@
+package io.tenure.redis;
+
+import static io.tenure.redis.ServerConnection.items;
+import static io.tenure.redis.ServerConnection.text;
+
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens connections to the server that accepts writes of Tenure's keys. It asks a Sentinel, or
+ * follows the redirection of a Redis Cluster. Thread-safe.
+ */
+final class PrimaryFinder {
+  private final Settings settings;
+
+  /** The server to ask first. A silent server can use up a whole timeout, so failures move on. */
+  private final AtomicInteger preferred = new AtomicInteger();
+
+  /** A new connection, and the identity of the server behind it. */
+  record Found(ServerConnection connection, String identity) {}
+
+  PrimaryFinder(Settings settings) {
+    this.settings = settings;
+  }
+
+  /**
+   * Connects to the primary.
+   *
+   * @throws StoreException with the outcome {@code REFUSED} or {@code NOT_DONE}
+   */
+  Found connect(Deadline deadline) {
+    List<Endpoint> servers = settings.servers();
+    int first = preferred.get();
+    for (int tried = 1; ; tried++) {
+      int index = (first + tried - 1) % servers.size();
+      try {
+        return connectThrough(servers.get(index), deadline);
+      } catch (StoreException e) {
+        preferred.compareAndSet(index, (index + 1) % servers.size());
+        if (tried == servers.size() || deadline.hasPassed()) {
+          // Nothing has been written, whatever became of the commands on the way.
+          throw e.outcome() == Outcome.UNKNOWN
+              ? new StoreException(Outcome.NOT_DONE, String.valueOf(e.getMessage()), e)
+              : e;
+        }
+      }
+    }
+  }
+
+  private Found connectThrough(Endpoint known, Deadline deadline) {
+    Endpoint server =
+        settings.sentinelMaster().map(name -> askSentinel(known, name, deadline)).orElse(known);
+    try {
+      return connectTo(server, deadline);
+    } catch (ErrorReply e) {
+      if (!e.code().equals("MOVED")) {
+        throw e;
+      }
+      // A redirection without a host means the same host.
+      Endpoint owner = Endpoint.parse(e.lastWord());
+      return connectTo(
+          owner.host().isEmpty() ? new Endpoint(server.host(), owner.port()) : owner, deadline);
+    }
+  }
+
+  private Found connectTo(Endpoint server, Deadline deadline) {
+    ServerConnection connection = ServerConnection.open(server, settings.tls(), deadline);
+    try {
+      settings.login().ifPresent(login -> connection.logIn(login, deadline));
+      requireSupported(server, ServerInfo.of(connection, deadline));
+      selectDatabase(connection, deadline);
+      Object answer =
+          connection.run(deadline, Script.IDENTIFY, List.of(settings.prefix()), "", List.of());
+      return new Found(connection, text(items(answer).get(0)));
+    } catch (RuntimeException e) {
+      connection.close();
+      throw e;
+    }
+  }
+
+  private void requireSupported(Endpoint server, ServerInfo info) {
+    if (info.isSentinel()) {
+      throw refused(server, "is a Sentinel: add the parameter sentinelMaster=NAME to the address");
+    }
+    if (info.version().matches("[1-6]\\..*")) {
+      throw refused(
+          server, "has the version " + info.version() + ", but Tenure needs 7.0 or newer");
+    }
+    if (settings.servers().size() > 1 && settings.sentinelMaster().isEmpty() && !info.isCluster()) {
+      throw refused(
+          server,
+          "is not part of a Redis Cluster, but the address names several servers. Clients of"
+              + " independent servers would not exclude each other, so name only the primary, or"
+              + " name its Sentinels and add the parameter sentinelMaster=NAME");
+    }
+  }
+
+  private void selectDatabase(ServerConnection connection, Deadline deadline) {
+    if (settings.database() == 0) {
+      return;
+    }
+    try {
+      connection.call(deadline, "SELECT", Integer.toString(settings.database()));
+    } catch (ErrorReply e) {
+      throw e.code().equals("ERR")
+          ? new StoreException(
+              Outcome.REFUSED,
+              "cannot select the database " + settings.database() + ": " + e.getMessage(),
+              e)
+          : e;
+    }
+  }
+
+  private Endpoint askSentinel(Endpoint sentinel, String name, Deadline deadline) {
+    try (ServerConnection connection = ServerConnection.open(sentinel, settings.tls(), deadline)) {
+      settings.sentinelLogin().ifPresent(login -> connection.logIn(login, deadline));
+      List<?> primary = items(askForPrimary(connection, name, deadline));
+      if (primary.isEmpty()) {
+        throw refused(sentinel, "monitors no primary named '" + name + "': check sentinelMaster");
+      }
+      return new Endpoint(text(primary.get(0)), Integer.parseInt(text(primary.get(1))));
+    }
+  }
+
+  private @Nullable Object askForPrimary(
+      ServerConnection sentinel, String name, Deadline deadline) {
+    try {
+      return sentinel.call(deadline, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", name);
+    } catch (ErrorReply e) {
+      if (!e.code().equals("NOAUTH") || settings.login().isEmpty()) {
+        throw e;
+      }
+      sentinel.logIn(settings.login().get(), deadline);
+      return sentinel.call(deadline, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", name);
+    }
+  }
+
+  private static StoreException refused(Endpoint server, String reason) {
+    return new StoreException(Outcome.REFUSED, "Redis at " + server + " " + reason);
+  }
+}

@@ -1,0 +1,237 @@
+package io.tenure.redis;
+
+import static java.util.Objects.requireNonNull;
+
+import io.tenure.cas.CasBackend;
+import io.tenure.spi.Backend;
+import io.tenure.spi.ClientSpec;
+import io.tenure.spi.PemFiles;
+import io.tenure.spi.Printable;
+import io.tenure.spi.StoreAccess;
+import io.tenure.spi.StoreConnection;
+import io.tenure.spi.Traits;
+import java.time.Duration;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+
+/**
+ * A backend for Redis 7.0 or newer and for Valkey: a single server, Sentinel or Redis Cluster.
+ *
+ * <pre>{@code
+ * Backend backend = RedisBackend.connect("redis://cache:6379");
+ * CoordinationClient client = CoordinationClient.create(backend);
+ * }</pre>
+ *
+ * <p>Redis can lose acknowledged writes in a restart or a failover. Each such event therefore ends
+ * all leases, and starts a <em>quarantine</em> of {@link Builder#maxTtl} plus {@link
+ * Builder#oldPrimaryTimeout}, in which no lease is granted. The first use of an empty server waits
+ * for the same time, which is 42 seconds by default.
+ *
+ * <p>If the primary has replicas, locks are exclusive only if {@code min-replicas-to-write} stops a
+ * primary that has been replaced. The client's health reports a primary without that setting.
+ *
+ * <p>A backend has no open resources, and is thread-safe. Each client opens up to three
+ * connections, and closes them when it is closed.
+ */
+public final class RedisBackend implements Backend {
+  private final Settings settings;
+  private final CasBackend engine;
+
+  private RedisBackend(Settings settings, CasBackend engine) {
+    this.settings = settings;
+    this.engine = engine;
+  }
+
+  /**
+   * Creates a backend from an address. This method does no I/O.
+   *
+   * @param address as for {@link #builder}
+   * @return the backend
+   * @throws IllegalArgumentException if the address is invalid
+   */
+  public static RedisBackend connect(String address) {
+    return builder(address).build();
+  }
+
+  /**
+   * Begins a backend with further settings, which override those of the address.
+   *
+   * @param address {@code redis://[[user]:password@]host[:port][/database][?name=value&…]}, or
+   *     {@code rediss://…} for TLS. Separate several Sentinels or nodes of a Redis Cluster with
+   *     commas. The parameter {@code sentinelMaster} says that the hosts are Sentinels, and names
+   *     the primary that they monitor. The other parameters are {@code sentinelUser}, {@code
+   *     sentinelPassword}, {@code root}, {@code maxTtl}, {@code oldPrimaryTimeout} and {@code
+   *     allowTwoHoldersAfterDataLoss}
+   * @return a builder
+   * @throws IllegalArgumentException if the address is invalid. The message never contains a
+   *     password
+   */
+  public static Builder builder(String address) {
+    return new Builder(RedisAddress.parse(requireNonNull(address, "address")));
+  }
+
+  CasBackend engine() {
+    return engine;
+  }
+
+  Settings settings() {
+    return settings;
+  }
+
+  @Override
+  public Traits traits() {
+    return engine.traits();
+  }
+
+  @Override
+  public StoreConnection open(ClientSpec spec) {
+    return engine.open(spec);
+  }
+
+  @Override
+  public String toString() {
+    return "RedisBackend" + settings.servers();
+  }
+
+  /** The settings of a {@link RedisBackend}. A builder is not thread-safe. */
+  public static final class Builder {
+    private final RedisAddress address;
+    private Optional<Credentials> login;
+    private Optional<Credentials> sentinelLogin;
+    private Optional<SSLContext> tls = Optional.empty();
+    private String root = "tenure";
+    private Duration maxTtl = Duration.ofSeconds(30);
+    private Duration oldPrimaryTimeout = Duration.ofSeconds(12);
+    private boolean allowsTwoHolders;
+
+    private Builder(RedisAddress address) {
+      this.address = address;
+      login = address.login();
+      sentinelLogin = address.sentinelLogin();
+      allowsTwoHolders = address.isEnabled("allowTwoHoldersAfterDataLoss");
+      address.parameter("root").ifPresent(this::root);
+      address.duration("maxTtl").ifPresent(this::maxTtl);
+      address.duration("oldPrimaryTimeout").ifPresent(this::oldPrimaryTimeout);
+    }
+
+    /**
+     * Logs in as an ACL user.
+     *
+     * @param user the user's name, which is {@code default} for the password of {@code requirepass}
+     * @param password the user's password
+     * @return this builder
+     */
+    public Builder login(String user, String password) {
+      login = Optional.of(new Credentials(user, password));
+      return this;
+    }
+
+    /**
+     * Sets the login for the Sentinels. Without this setting, a Sentinel that asks for a password
+     * receives the {@linkplain #login login of the primary}.
+     *
+     * @param user the user's name, which is {@code default} for the password of {@code requirepass}
+     * @param password the user's password
+     * @return this builder
+     */
+    public Builder sentinelLogin(String user, String password) {
+      sentinelLogin = Optional.of(new Credentials(user, password));
+      return this;
+    }
+
+    /**
+     * Uses TLS for all connections, including those to Sentinels. Host names are always verified.
+     * With {@code rediss://} alone, the client trusts the JVM's CA certificates.
+     *
+     * @param context the trusted CA certificates, and the client certificate if there is any
+     * @return this builder
+     */
+    public Builder tls(SSLContext context) {
+      tls = Optional.of(requireNonNull(context, "context"));
+      return this;
+    }
+
+    /**
+     * Sets the prefix of all keys and channels, which becomes the hash tag <code>{root}:</code>.
+     * Clients with different roots do not exclude each other.
+     *
+     * @param name 1 to 100 ASCII letters, digits or the characters {@code . _ - / :}; "tenure" by
+     *     default
+     * @return this builder
+     */
+    public Builder root(String name) {
+      if (!requireNonNull(name, "name").matches("[A-Za-z0-9._/:-]{1,100}")) {
+        throw new IllegalArgumentException(
+            "root must consist of 1 to 100 ASCII letters, digits or . _ - / :, but is '%s'"
+                .formatted(Printable.line(name)));
+      }
+      root = name;
+      return this;
+    }
+
+    /**
+     * Sets the longest TTL that a client may use. A smaller limit shortens the quarantine. To use a
+     * longer TTL, first raise this limit in all replicas, and then raise the TTL in a second
+     * roll-out.
+     *
+     * @param limit from a second to a day; 30 seconds by default
+     * @return this builder
+     */
+    public Builder maxTtl(Duration limit) {
+      maxTtl = requireNonNull(limit, "limit");
+      return this;
+    }
+
+    /**
+     * Says for how long a primary may still accept writes after it has been replaced. This time
+     * must be at least two seconds longer than the server's {@code min-replicas-max-lag}. Zero is
+     * enough for a server that never has replicas.
+     *
+     * @param timeout from zero to a day; 12 seconds by default
+     * @return this builder
+     */
+    public Builder oldPrimaryTimeout(Duration timeout) {
+      oldPrimaryTimeout = requireNonNull(timeout, "timeout");
+      return this;
+    }
+
+    /**
+     * Turns the quarantine off, and with it the limit of {@link #maxTtl}. After a restart or a
+     * failover that has lost writes, two clients can then hold the same lock. This setting suits
+     * development, and a single server with {@code appendfsync always}.
+     *
+     * @return this builder
+     */
+    public Builder allowTwoHoldersAfterDataLoss() {
+      allowsTwoHolders = true;
+      return this;
+    }
+
+    /**
+     * Creates the backend. This method does no I/O.
+     *
+     * @return the backend
+     * @throws IllegalArgumentException if a duration is out of range
+     */
+    public RedisBackend build() {
+      Settings settings =
+          new Settings(
+              address.servers(),
+              address.sentinelMaster(),
+              address.database(),
+              login,
+              sentinelLogin,
+              address.tls() ? tls.or(() -> Optional.of(PemFiles.context(StoreAccess.NONE))) : tls,
+              "{" + root + "}:",
+              allowsTwoHolders ? Optional.empty() : Optional.of(oldPrimaryTimeout));
+      PrimaryFinder finder = new PrimaryFinder(settings);
+      CasBackend.Builder engine =
+          CasBackend.builder(
+              "Redis", client -> new RedisDriver(settings, finder, client.requestTimeout()));
+      if (!allowsTwoHolders) {
+        engine.quarantine(maxTtl, oldPrimaryTimeout).quarantineEmptyStore();
+      }
+      return new RedisBackend(settings, engine.build());
+    }
+  }
+}

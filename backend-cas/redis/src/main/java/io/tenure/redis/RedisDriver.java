@@ -1,0 +1,152 @@
+package io.tenure.redis;
+
+import static io.tenure.redis.ServerConnection.bytes;
+import static io.tenure.redis.ServerConnection.items;
+import static io.tenure.redis.ServerConnection.text;
+
+import io.tenure.cas.CasDriver;
+import io.tenure.cas.CasDriver.Stored;
+import io.tenure.cas.CasDriver.Swap;
+import io.tenure.internal.support.Causes;
+import io.tenure.internal.support.Warnings;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One client's records in Redis. Each read or write is one script and one round trip. */
+final class RedisDriver implements CasDriver {
+  private static final byte[] NO_HEADER = new byte[0];
+  private static final Long DONE = 1L;
+
+  private final String prefix;
+  private final Primary primary;
+  private final Warnings warnings = new Warnings(RedisBackend.class);
+  private final ServerCheck check;
+  private volatile @Nullable Thread subscriber;
+  private volatile boolean closed;
+
+  /** Connects to the present primary. */
+  RedisDriver(Settings settings, PrimaryFinder finder, Duration timeout) {
+    prefix = settings.prefix();
+    check = new ServerCheck(settings.oldPrimaryTimeout(), warnings);
+    primary = new Primary(finder, timeout);
+  }
+
+  @Override
+  public Map<String, Stored> read(Map<String, Long> knownTags) {
+    List<String> keys = new ArrayList<>(knownTags.size());
+    List<byte[]> headers = new ArrayList<>(knownTags.size());
+    knownTags.forEach(
+        (key, tag) -> {
+          keys.add(key);
+          headers.add(tag == 0 ? NO_HEADER : RecordFormat.header(tag));
+        });
+    List<String> fullKeys = withPrefix(keys);
+    List<?> strings = items(primary.run(Script.READ, fullKeys, headers));
+
+    Map<String, Stored> records = new HashMap<>();
+    for (int i = 0; i < keys.size(); i++) {
+      if (strings.get(i) instanceof byte[] string) {
+        records.put(keys.get(i), RecordFormat.decode(fullKeys.get(i), string));
+      }
+    }
+    return records;
+  }
+
+  @Override
+  public boolean swap(List<Swap> swaps) {
+    List<String> keys = new ArrayList<>(swaps.size());
+    List<byte[]> arguments = new ArrayList<>();
+    for (Swap swap : swaps) {
+      keys.add(prefix + swap.key());
+      arguments.add(RecordFormat.header(swap.expectedTag()));
+      arguments.add(RecordFormat.encode(swap.next()));
+    }
+    for (Swap swap : swaps) {
+      for (String channel : swap.channels()) {
+        arguments.add(bytes(prefix + channel));
+        arguments.add(bytes(swap.key()));
+      }
+    }
+    return DONE.equals(primary.run(Script.SWAP, keys, arguments));
+  }
+
+  @Override
+  public void create(Map<String, Stored> records) {
+    List<String> keys = new ArrayList<>(records.size());
+    List<byte[]> strings = new ArrayList<>(records.size());
+    records.forEach(
+        (key, record) -> {
+          keys.add(prefix + key);
+          strings.add(RecordFormat.encode(record));
+        });
+    primary.run(Script.CREATE, keys, strings);
+  }
+
+  @Override
+  public boolean delete(String key, long expectedTag) {
+    List<byte[]> header = List.of(RecordFormat.header(expectedTag));
+    return DONE.equals(primary.run(Script.DELETE, List.of(prefix + key), header));
+  }
+
+  /** Also checks the server's settings, which an operator can change at any time. */
+  @Override
+  public Server server() {
+    return primary.send(
+        (connection, deadline) -> {
+          check.run(connection, deadline);
+          String id = primary.identity();
+          List<?> answer =
+              items(connection.run(deadline, Script.IDENTIFY, List.of(prefix), id, List.of()));
+          Instant time =
+              Instant.ofEpochSecond(Long.parseLong(text(answer.get(1))))
+                  .plus(Long.parseLong(text(answer.get(2))), ChronoUnit.MICROS);
+          return new Server(id, time);
+        });
+  }
+
+  @Override
+  public boolean subscribe(String channel, Consumer<String> changedKeys) {
+    try {
+      Thread thread = Subscription.start(primary, prefix + channel, changedKeys);
+      subscriber = thread;
+      if (closed) {
+        thread.interrupt();
+      }
+      return true;
+    } catch (ErrorReply e) {
+      if (!e.code().equals("NOPERM") && !e.code().equals("ERR")) {
+        throw e;
+      }
+      warnings.report(
+          "Waiters poll instead of being notified, because the client may not subscribe to the"
+              + " channels %s*. %s".formatted(prefix, Causes.message(e)));
+      return false;
+    }
+  }
+
+  @Override
+  public List<String> problems() {
+    return warnings.sentences();
+  }
+
+  private List<String> withPrefix(List<String> keys) {
+    return keys.stream().map(key -> prefix + key).toList();
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    primary.close();
+    Thread thread = subscriber;
+    if (thread != null) {
+      thread.interrupt();
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package io.tenure.redis;
+
+import io.tenure.spi.Backend;
+import io.tenure.spi.PemFiles;
+import io.tenure.spi.StoreAccess;
+import io.tenure.spi.StoreProvider;
+import io.tenure.spi.StoreProvider.Login;
+
+/**
+ * Reads addresses such as {@code redis://host:6379}. {@link io.tenure.spi.StoreAddress} finds this
+ * class, and programs use {@link RedisBackend} instead.
+ */
+public class RedisStoreProvider implements StoreProvider {
+  /** Called by the service loader. */
+  public RedisStoreProvider() {}
+
+  @Override
+  public String scheme() {
+    return "redis";
+  }
+
+  @Override
+  public Login login() {
+    return Login.USER;
+  }
+
+  @Override
+  public boolean hasLoginInAddress() {
+    return true;
+  }
+
+  @Override
+  public Backend connect(String address, StoreAccess access) {
+    String uri = scheme() + "://" + address;
+    RedisBackend.Builder builder = RedisBackend.builder(uri);
+    RedisAddress parsed = RedisAddress.parse(uri);
+    Credentials.of(access.user().or(parsed::user), access.password().or(parsed::password))
+        .ifPresent(login -> builder.login(login.user(), login.password()));
+    access.root().ifPresent(builder::root);
+    if (access.tls() || access.trust().isPresent() || access.certificate().isPresent()) {
+      builder.tls(PemFiles.context(access));
+    }
+    return builder.build();
+  }
+
+  /** Reads {@code rediss://…}, which selects TLS. */
+  public static final class Tls extends RedisStoreProvider {
+    /** Called by the service loader. */
+    public Tls() {}
+
+    @Override
+    public String scheme() {
+      return "rediss";
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package io.tenure.redis;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+/**
+ * The Lua scripts, which Redis runs atomically. A record is a string that begins with its {@link
+ * RecordFormat header}.
+ *
+ * <p>The first line declares that a script may write, even if it only reads. Redis therefore
+ * rejects it on a replica, and on a primary that {@code min-replicas-to-write} has stopped. Both
+ * would answer with stale data.
+ *
+ * <p>Every script first compares the server's identity with its first argument. A check for each
+ * connection would not be enough, because a connection can outlive a change of roles, and a proxy
+ * can hide one.
+ */
+enum Script {
+  /** Returns the server's identity and time. The key only selects the node of a Redis Cluster. */
+  IDENTIFY(
+      "#!lua flags=allow-oom",
+      """
+      local time = redis.call('time')
+      return {identity, time[1], time[2]}
+      """),
+
+  /** Takes a known header for each key. Returns each record, its header if known, or nothing. */
+  READ(
+      "#!lua flags=allow-oom",
+      """
+      local records = {}
+      for i, key in ipairs(KEYS) do
+        local known = ARGV[i + 1]
+        if known ~= '' and header(key) == known then
+          records[i] = known
+        else
+          records[i] = redis.call('get', key)
+        end
+      end
+      return records
+      """),
+
+  /**
+   * Takes the expected header and the next record for each key, and then pairs of a channel and a
+   * message. A single MSET cannot fail halfway, and a failed notification must not fail the swap.
+   */
+  SWAP(
+      "#!lua",
+      """
+      local writes = {}
+      for i, key in ipairs(KEYS) do
+        if header(key) ~= ARGV[2 * i] then return 0 end
+        writes[2 * i - 1] = key
+        writes[2 * i] = ARGV[2 * i + 1]
+      end
+      redis.call('mset', unpack(writes))
+      for i = 2 * #KEYS + 2, #ARGV, 2 do
+        redis.pcall('spublish', ARGV[i], ARGV[i + 1])
+      end
+      return 1
+      """),
+
+  /** Takes a record for each key. */
+  CREATE(
+      "#!lua",
+      """
+      for i, key in ipairs(KEYS) do
+        redis.call('set', key, ARGV[i + 1], 'nx')
+      end
+      return 1
+      """),
+
+  /** Takes the expected header of the only key. */
+  DELETE(
+      "#!lua flags=allow-oom",
+      """
+      if header(KEYS[1]) ~= ARGV[2] then return 0 end
+      return redis.call('del', KEYS[1])
+      """);
+
+  /**
+   * The run id changes with each restart, and the second replication id with each promotion. The
+   * first replication id would also change when the first replica connects, which loses nothing.
+   */
+  private static final String PROLOGUE =
+      """
+      local info = redis.call('info', 'server', 'replication')
+      local function field(name)
+        local _, last = string.find(info, name, 1, true)
+        return string.sub(info, last + 1, last + 20)
+      end
+      local identity = field('run_id:') .. '-' .. field('master_replid2:')
+      if ARGV[1] ~= '' and ARGV[1] ~= identity then
+        return redis.error_reply('SERVERCHANGED ' .. identity)
+      end
+      local function header(key) return redis.call('getrange', key, 0, 16) end
+      """;
+
+  private final String source;
+  private final String digest;
+
+  Script(String declaration, String body) {
+    source = declaration + "\n" + PROLOGUE + body;
+    digest = sha1(source);
+  }
+
+  String source() {
+    return source;
+  }
+
+  /** Returns the name under which the server caches the script. */
+  String digest() {
+    return digest;
+  }
+
+  private static String sha1(String text) {
+    try {
+      byte[] hash = MessageDigest.getInstance("SHA-1").digest(text.getBytes(UTF_8));
+      return HexFormat.of().formatHex(hash);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java platform must provide SHA-1", e);
+    }
+  }
+}

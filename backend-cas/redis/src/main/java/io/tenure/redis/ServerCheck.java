@@ -1,0 +1,83 @@
+package io.tenure.redis;
+
+import static io.tenure.redis.ServerConnection.items;
+import static io.tenure.redis.ServerConnection.text;
+
+import io.tenure.internal.support.Warnings;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Looks for settings of the primary under which locks would not be exclusive. Thread-safe. */
+final class ServerCheck {
+  private static final String REPLICATION = "replication";
+
+  /** Redis rounds a replica's lag down to seconds, and compares it with the limit once a second. */
+  private static final Duration LAG_DETECTION = Duration.ofSeconds(2);
+
+  private final Optional<Duration> oldPrimaryTimeout;
+  private final Warnings warnings;
+
+  ServerCheck(Optional<Duration> oldPrimaryTimeout, Warnings warnings) {
+    this.oldPrimaryTimeout = oldPrimaryTimeout;
+    this.warnings = warnings;
+  }
+
+  /**
+   * Updates the warnings.
+   *
+   * @throws StoreException with the outcome {@code REFUSED} if the server may evict Tenure's keys
+   */
+  void run(ServerConnection connection, Deadline deadline) {
+    ServerInfo info = ServerInfo.of(connection, deadline);
+    // The "volatile" policies evict only keys with an expiry, and Tenure's keys have none.
+    if (info.evictionPolicy().startsWith("allkeys")) {
+      throw new StoreException(
+          Outcome.REFUSED,
+          ("Redis at %s has the maxmemory-policy %s, which can evict the keys of held locks: set it"
+                  + " to noeviction or to a volatile-* policy")
+              .formatted(connection.server(), info.evictionPolicy()));
+    }
+    oldPrimaryTimeout
+        .flatMap(timeout -> replicationProblem(timeout, info, connection, deadline))
+        .ifPresentOrElse(
+            problem ->
+                warnings.report(REPLICATION, "Redis at " + connection.server() + " " + problem),
+            () -> warnings.clear(REPLICATION));
+  }
+
+  private static Optional<String> replicationProblem(
+      Duration timeout, ServerInfo info, ServerConnection connection, Deadline deadline) {
+    if (!info.hasReplicas()) {
+      return Optional.empty();
+    }
+    if (!info.stopsWithoutReplicas()) {
+      return Optional.of(
+          "has replicas, but min-replicas-to-write or min-replicas-max-lag is 0. A primary that is"
+              + " cut off would keep granting locks after a failover, so two clients could hold"
+              + " the same lock: set min-replicas-to-write to at least 1 on all servers");
+    }
+    return maxLag(connection, deadline)
+        .filter(lag -> lag.plus(LAG_DETECTION).compareTo(timeout) > 0)
+        .map(
+            lag ->
+                ("has a min-replicas-max-lag of %d s, so it may accept writes after a failover for"
+                        + " longer than the quarantine allows, and two clients could hold the same"
+                        + " lock: set oldPrimaryTimeout to at least %d s, or lower the lag")
+                    .formatted(lag.toSeconds(), lag.plus(LAG_DETECTION).toSeconds()));
+  }
+
+  /** Returns nothing if CONFIG is forbidden, as it is in many hosted services. */
+  private static Optional<Duration> maxLag(ServerConnection connection, Deadline deadline) {
+    try {
+      List<?> setting = items(connection.call(deadline, "CONFIG", "GET", "min-replicas-max-lag"));
+      return setting.size() == 2
+          ? Optional.of(Duration.ofSeconds(Long.parseLong(text(setting.get(1)))))
+          : Optional.empty();
+    } catch (ErrorReply e) {
+      return Optional.empty();
+    }
+  }
+}

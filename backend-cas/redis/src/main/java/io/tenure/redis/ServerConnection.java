@@ -1,0 +1,226 @@
+package io.tenure.redis;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.tenure.internal.support.Causes;
+import io.tenure.spi.ClientLog;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.security.cert.CertificateException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.Connection;
+import redis.clients.jedis.exceptions.JedisConnectionException;
+import redis.clients.jedis.exceptions.JedisDataException;
+
+/**
+ * One connection to a server or a Sentinel. One thread at a time sends commands, and any thread may
+ * close the connection. All failures are {@link StoreException}s.
+ *
+ * <p>The pooled and clustered clients of Jedis reconnect and repeat commands by themselves, which a
+ * driver must not do. This class therefore uses a plain Jedis connection, and gives it only one
+ * socket.
+ */
+final class ServerConnection implements AutoCloseable {
+  private static final ClientLog log = ClientLog.of(RedisBackend.class);
+
+  /** A request of this size fits into the socket's buffer, so sending it cannot block. */
+  private static final int BUFFERED_BYTES = 16 * 1024;
+
+  private final Endpoint server;
+  private final Socket tcp;
+  private final Connection jedis;
+
+  private ServerConnection(Endpoint server, Socket tcp, Socket transport) {
+    this.server = server;
+    this.tcp = tcp;
+    this.jedis = new Connection(() -> transport);
+  }
+
+  static ServerConnection open(Endpoint server, Optional<SSLContext> tls, Deadline deadline) {
+    Socket tcp = null;
+    try {
+      tcp = connect(server, deadline);
+      tcp.setTcpNoDelay(true);
+      tcp.setKeepAlive(true);
+      tcp.setSoTimeout(deadline.remainingMillis());
+      return new ServerConnection(
+          server, tcp, tls.isPresent() ? startTls(tcp, server, tls.get()) : tcp);
+    } catch (IOException e) {
+      close(tcp);
+      boolean isUntrusted =
+          Causes.chain(e).stream().anyMatch(CertificateException.class::isInstance);
+      throw new StoreException(
+          isUntrusted ? Outcome.REFUSED : Outcome.NOT_DONE,
+          "cannot connect to Redis at " + server + ": " + Causes.message(e),
+          e);
+    }
+  }
+
+  /** Tries each address of the host, because "localhost" often has one on which nobody listens. */
+  private static Socket connect(Endpoint server, Deadline deadline) throws IOException {
+    InetAddress[] addresses = InetAddress.getAllByName(server.host());
+    for (int i = 0; ; i++) {
+      Socket socket = new Socket();
+      try {
+        int timeoutMillis = Math.max(1, deadline.remainingMillis() / (addresses.length - i));
+        socket.connect(new InetSocketAddress(addresses[i], server.port()), timeoutMillis);
+        return socket;
+      } catch (IOException e) {
+        close(socket);
+        if (i == addresses.length - 1) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private static Socket startTls(Socket tcp, Endpoint server, SSLContext context)
+      throws IOException {
+    SSLSocket socket =
+        (SSLSocket)
+            context.getSocketFactory().createSocket(tcp, server.host(), server.port(), true);
+    SSLParameters parameters = socket.getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    socket.setSSLParameters(parameters);
+    socket.startHandshake();
+    return socket;
+  }
+
+  Endpoint server() {
+    return server;
+  }
+
+  @SuppressWarnings("UnusedException") // Some errors repeat the command with its password.
+  void logIn(Credentials login, Deadline deadline) {
+    try {
+      call(deadline, "AUTH", login.user(), login.password());
+    } catch (ErrorReply e) {
+      throw new StoreException(
+          Outcome.REFUSED,
+          ("Redis at %s rejected the login (%s): check the user and the password. In an address, a"
+                  + " password without a user needs a colon, as in redis://:password@host")
+              .formatted(server, e.code()));
+    }
+  }
+
+  /** Runs a script. Its keys are followed by the expected identity, and then by the arguments. */
+  @Nullable Object run(
+      Deadline deadline,
+      Script script,
+      List<String> keys,
+      String identity,
+      List<byte[]> arguments) {
+    List<byte[]> words = new ArrayList<>(keys.size() + arguments.size() + 3);
+    words.add(bytes(script.digest()));
+    words.add(bytes(Integer.toString(keys.size())));
+    keys.forEach(key -> words.add(bytes(key)));
+    words.add(bytes(identity));
+    words.addAll(arguments);
+    try {
+      return call(deadline, "EVALSHA", words);
+    } catch (ErrorReply e) {
+      if (!e.code().equals("NOSCRIPT")) {
+        throw e;
+      }
+      // The server has run nothing, so this command does not repeat a write.
+      words.set(0, bytes(script.source()));
+      return call(deadline, "EVAL", words);
+    }
+  }
+
+  /** Sends a command, and returns the reply: a number, bytes, a list of these, or null. */
+  @Nullable Object call(Deadline deadline, String command, String... arguments) {
+    return call(deadline, command, Stream.of(arguments).map(ServerConnection::bytes).toList());
+  }
+
+  private @Nullable Object call(Deadline deadline, String command, List<byte[]> arguments) {
+    // A socket has no timeout for writes, so a timer closes it if the server stops reading.
+    CompletableFuture<Boolean> isLate = new CompletableFuture<>();
+    if (size(arguments) > BUFFERED_BYTES) {
+      isLate
+          .completeOnTimeout(true, deadline.remainingMillis(), TimeUnit.MILLISECONDS)
+          .thenAccept(late -> close(late ? tcp : null));
+    }
+    try {
+      return await(
+          deadline,
+          () -> {
+            jedis.sendCommand(() -> bytes(command), arguments.toArray(byte[][]::new));
+            return jedis.getOne();
+          });
+    } finally {
+      isLate.complete(false);
+    }
+  }
+
+  /** Waits for the next message of a subscription. */
+  @Nullable Object receive(Deadline deadline) {
+    return await(deadline, jedis::getOne);
+  }
+
+  @SuppressWarnings("UnusedException") // The exception of Jedis holds nothing but the reply.
+  private @Nullable Object await(Deadline deadline, Supplier<@Nullable Object> reply) {
+    try {
+      jedis.setSoTimeout(deadline.remainingMillis());
+      return reply.get();
+    } catch (JedisDataException e) {
+      throw new ErrorReply(server, String.valueOf(e.getMessage()));
+    } catch (JedisConnectionException e) {
+      close();
+      throw new StoreException(
+          Outcome.UNKNOWN, "Redis at " + server + " did not answer: " + Causes.message(e), e);
+    }
+  }
+
+  private static long size(List<byte[]> arguments) {
+    long bytes = 0;
+    for (byte[] argument : arguments) {
+      bytes += argument.length;
+    }
+    return bytes;
+  }
+
+  static byte[] bytes(String text) {
+    return text.getBytes(UTF_8);
+  }
+
+  /** Returns a reply that consists of bytes as text. */
+  static String text(@Nullable Object reply) {
+    return reply instanceof byte[] bytes ? new String(bytes, UTF_8) : String.valueOf(reply);
+  }
+
+  /** Returns the items of a reply, or no items if the reply is not a list. */
+  static List<?> items(@Nullable Object reply) {
+    return reply instanceof List<?> items ? items : List.of();
+  }
+
+  /** Closes the TCP socket directly, because closing TLS can wait for a blocked writer. */
+  @Override
+  public void close() {
+    close(tcp);
+  }
+
+  private static void close(@Nullable Socket socket) {
+    try {
+      if (socket != null) {
+        socket.close();
+      }
+    } catch (IOException e) {
+      log.debug("A connection to Redis did not close: {}", e.toString());
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package io.tenure.redis;
+
+import static io.tenure.redis.ServerConnection.items;
+import static io.tenure.redis.ServerConnection.text;
+
+import io.tenure.internal.support.Causes;
+import io.tenure.spi.ClientLog;
+import io.tenure.spi.DaemonThread;
+import io.tenure.spi.StoreException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Receives the messages of one channel on a thread of its own, and subscribes again after a
+ * failure. Messages are lost in between, which only delays a waiter until its next poll.
+ */
+final class Subscription {
+  private static final ClientLog log = ClientLog.of(RedisBackend.class);
+
+  /** A silent connection is replaced, because a firewall may have dropped it without notice. */
+  private static final Duration LONGEST_SILENCE = Duration.ofMinutes(3);
+
+  private static final long FIRST_PAUSE_MILLIS = 50;
+  private static final long LONGEST_PAUSE_MILLIS = 5_000;
+
+  private final Primary primary;
+  private final String channel;
+  private final Consumer<String> messages;
+
+  private Subscription(Primary primary, String channel, Consumer<String> messages) {
+    this.primary = primary;
+    this.channel = channel;
+    this.messages = messages;
+  }
+
+  /**
+   * Subscribes, and returns the running thread. To end the thread, close the primary and interrupt
+   * the thread.
+   */
+  static Thread start(Primary primary, String channel, Consumer<String> messages) {
+    ServerConnection first = primary.subscribe(channel);
+    Subscription subscription = new Subscription(primary, channel, messages);
+    Thread thread = DaemonThread.of("tenure-redis-subscription", () -> subscription.run(first));
+    thread.start();
+    return thread;
+  }
+
+  private void run(ServerConnection first) {
+    try {
+      for (Optional<ServerConnection> connection = Optional.of(first);
+          connection.isPresent();
+          connection = subscribeAgain()) {
+        deliverUntilFailure(connection.get());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void deliverUntilFailure(ServerConnection connection) {
+    try {
+      while (true) {
+        List<?> message = items(connection.receive(Deadline.after(LONGEST_SILENCE)));
+        // A Redis Cluster sends "sunsubscribe" when the slot has moved.
+        if (message.size() != 3 || !text(message.get(0)).equals("smessage")) {
+          return;
+        }
+        messages.accept(text(message.get(2)));
+      }
+    } catch (StoreException e) {
+      log.debug("The subscription to {} has ended: {}", channel, Causes.message(e));
+    }
+  }
+
+  /** Returns nothing if the server has been replaced, because a new driver then takes over. */
+  private Optional<ServerConnection> subscribeAgain() throws InterruptedException {
+    for (long pauseMillis = FIRST_PAUSE_MILLIS;
+        ;
+        pauseMillis = Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS)) {
+      TimeUnit.MILLISECONDS.sleep(
+          ThreadLocalRandom.current().nextLong(pauseMillis / 2, pauseMillis));
+      try {
+        return Optional.of(primary.subscribe(channel));
+      } catch (StoreException e) {
+        log.debug("Cannot subscribe to {}: {}", channel, Causes.message(e));
+        if (e.outcome() == StoreException.Outcome.STORE_REGRESSED) {
+          return Optional.empty();
+        }
+      }
+    }
+  }
+}

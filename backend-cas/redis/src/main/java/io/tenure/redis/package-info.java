@@ -1,0 +1,12 @@
+/**
+ * Locks and elections in Redis or Valkey. Start with {@link io.tenure.redis.RedisBackend}.
+ *
+ * <p>The compare-and-swap backend implements the protocol, and this package is its driver. {@code
+ * RedisDriver} runs one {@code Script} for each call. {@code Primary} keeps the connections, which
+ * {@code PrimaryFinder} opens, and makes sure that all scripts run on the same server. {@code
+ * Subscription} receives the notifications that wake waiters.
+ */
+@NullMarked
+package io.tenure.redis;
+
+import org.jspecify.annotations.NullMarked;

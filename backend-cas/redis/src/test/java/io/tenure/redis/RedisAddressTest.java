@@ -1,0 +1,110 @@
+package io.tenure.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.tenure.spi.StoreAccess;
+import io.tenure.spi.StoreAddress;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RedisAddressTest {
+  @Test
+  void aHostAloneGetsTheDefaultsWithTheQuarantine() {
+    RedisBackend backend = RedisBackend.connect("redis://cache");
+
+    Settings settings = backend.settings();
+    assertThat(settings.servers()).containsExactly(new Endpoint("cache", 6379));
+    assertThat(settings.database()).isZero();
+    assertThat(settings.login()).isEmpty();
+    assertThat(settings.tls()).isEmpty();
+    assertThat(settings.prefix()).isEqualTo("{tenure}:");
+    assertThat(settings.oldPrimaryTimeout()).contains(Duration.ofSeconds(12));
+    assertThat(backend.traits().maxTtl()).isEqualTo(Duration.ofSeconds(30));
+  }
+
+  @Test
+  void anAddressCanHoldEverySetting() {
+    RedisBackend backend =
+        RedisBackend.connect(
+            "rediss://app:p@ss+%2F@one,[::1]:7000/3?sentinelMaster=main&sentinelPassword=other"
+                + "&root=shop&maxTtl=1m&oldPrimaryTimeout=5s");
+
+    Settings settings = backend.settings();
+    assertThat(settings.servers())
+        .containsExactly(new Endpoint("one", 26379), new Endpoint("::1", 7000));
+    assertThat(settings.sentinelMaster()).contains("main");
+    assertThat(settings.database()).isEqualTo(3);
+    assertThat(settings.login()).contains(new Credentials("app", "p@ss+/"));
+    assertThat(settings.sentinelLogin()).contains(new Credentials("default", "other"));
+    assertThat(settings.tls()).isPresent();
+    assertThat(settings.prefix()).isEqualTo("{shop}:");
+    assertThat(settings.oldPrimaryTimeout()).contains(Duration.ofSeconds(5));
+    assertThat(backend.traits().maxTtl()).isEqualTo(Duration.ofMinutes(1));
+    assertThat(backend + " " + settings).doesNotContain("p@ss", "other");
+  }
+
+  @Test
+  void withoutTheQuarantineTheTtlHasNoSpecialLimit() {
+    RedisBackend backend = RedisBackend.connect("cache?allowTwoHoldersAfterDataLoss=true");
+
+    assertThat(backend.settings().oldPrimaryTimeout()).isEmpty();
+    assertThat(backend.traits().maxTtl()).isEqualTo(Duration.ofDays(1));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          redis://                                         | the address must be redis://
+          postgresql://cache                               | the address must be redis://
+          redis://cache/first                              | the address must be redis://
+          redis://cache:0                                  | the servers must be host:port
+          redis://cache?timeout=1s                         | unknown parameter 'timeout' (allowed:
+          redis://cache?maxTtl                             | maxTtl needs a value
+          redis://cache?maxTtl=30                          | maxTtl must be a number and a unit
+          redis://cache?maxTtl=1s&maxTtl=2s                | maxTtl twice
+          redis://cache?maxTtl=10ms                        | maxTtl must be from 1 s
+          redis://cache?oldPrimaryTimeout=-1s              | oldPrimaryTimeout must be from 0 s
+          redis://cache?allowTwoHoldersAfterDataLoss=yes   | must be true or false, but is 'yes'
+          redis://cache?root=a}b                           | root must consist of
+          redis://app:canary/x@cache                       | write / and ? in a password
+          redis://app:1?canary@cache                       | unknown parameter (allowed:
+          redis://app:%x-canary@cache                      | write a percent sign
+          redis://cache?sentinelPassword=x&canary          | unknown parameter (allowed:
+          """)
+  void aWrongAddressIsRejectedWithoutItsPassword(String address, String message) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> RedisBackend.connect(address))
+        .withMessageContaining(message)
+        .withMessageNotContaining("canary")
+        .withNoCause();
+  }
+
+  @Test
+  void aSettingCombinesTheUserOfTheAddressWithASeparatePassword() {
+    StoreAccess access =
+        new StoreAccess() {
+          @Override
+          public Optional<String> password() {
+            return Optional.of("secret");
+          }
+
+          @Override
+          public Optional<String> root() {
+            return Optional.of("shop");
+          }
+        };
+
+    RedisBackend backend =
+        (RedisBackend) StoreAddress.parse("store", "rediss://app@cache", "").connect(access);
+
+    assertThat(backend.settings().login()).contains(new Credentials("app", "secret"));
+    assertThat(backend.settings().prefix()).isEqualTo("{shop}:");
+    assertThat(backend.settings().tls()).isPresent();
+  }
+}

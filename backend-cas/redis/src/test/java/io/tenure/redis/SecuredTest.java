@@ -1,0 +1,150 @@
+package io.tenure.redis;
+
+import static io.tenure.internal.testkit.RedisCommands.run;
+import static io.tenure.redis.Drivers.assertFails;
+import static io.tenure.redis.Drivers.open;
+import static io.tenure.redis.Drivers.stored;
+import static io.tenure.redis.Drivers.swap;
+import static io.tenure.redis.Drivers.volatileServer;
+import static io.tenure.testkit.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.internal.testkit.Certificates;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import io.tenure.testkit.Eventually;
+import io.tenure.testkit.server.NeedsStore;
+import io.tenure.testkit.server.StoreServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@NeedsStore("redis")
+@Tag("full")
+class SecuredTest {
+  private static final Path PAGE = Path.of("../../docs/backends/redis.md");
+
+  @Test
+  void theUserOfTheManualMayDoEverythingThatTheDriverNeeds() throws IOException {
+    try (StoreServer server = volatileServer().start()) {
+      createDocumentedUser(server);
+
+      try (RedisDriver driver = open("redis://tenure:secret@" + server.address() + "/1")) {
+        assertThatEverythingWorks(driver);
+      }
+      assertThat(run(server, "ACL", "LOG")).isEmpty();
+    }
+  }
+
+  @Test
+  void aUserWithoutChannelsStillSwapsAndIsToldThatWaitersPoll() throws IOException {
+    try (StoreServer server = volatileServer().start()) {
+      createDocumentedUser(server);
+      run(server, "ACL", "SETUSER", "tenure", "resetchannels");
+
+      try (RedisDriver driver = open("redis://tenure:secret@" + server.address())) {
+        assertThat(driver.subscribe("me", key -> {})).isFalse();
+        assertThat(driver.problems()).singleElement().asString().contains("{tenure}:*", "NOPERM");
+        driver.create(Map.of("a", stored(1, "")));
+        assertThat(driver.swap(List.of(swap("a", 1, 2, "me")))).isTrue();
+      }
+    }
+  }
+
+  @Test
+  void missingPermissionsAndWrongPasswordsAreRefusals() throws IOException {
+    try (StoreServer server = volatileServer().start()) {
+      createDocumentedUser(server);
+      run(server, "ACL", "SETUSER", "tenure", "-set");
+      run(server, "CONFIG", "SET", "requirepass", "other");
+      String host = "@" + server.address();
+
+      assertFails(Outcome.REFUSED, () -> open(server.url())).hasMessageContaining("NOAUTH");
+      assertFails(Outcome.REFUSED, () -> open("redis://tenure:canary" + host))
+          .hasMessageContaining("WRONGPASS")
+          .hasMessageNotContaining("canary");
+      assertFails(Outcome.REFUSED, () -> open("redis://tenure:secret" + host + "?root=foreign"))
+          .hasMessageContaining("NOPERM");
+      try (RedisDriver limited = open("redis://tenure:secret" + host);
+          RedisDriver unlimited = open("redis://:other" + host)) {
+        assertFails(Outcome.REFUSED, () -> limited.create(Map.of("a", stored(1, ""))));
+        assertThatEverythingWorks(unlimited);
+      }
+    }
+  }
+
+  @Test
+  void tlsVerifiesTheServerAndPresentsTheClientCertificate(@TempDir Path files) throws Exception {
+    Certificates certificates = Certificates.in(files, "ip:127.0.0.1");
+    try (StoreServer server = volatileServer().tls(certificates.forServer(true)).start()) {
+      try (RedisDriver driver = openWithTls(server.url(), certificates.context(true))) {
+        assertThatEverythingWorks(driver);
+      }
+
+      assertFails(Outcome.REFUSED, () -> open(server.url())).hasMessageContaining("certification");
+      String otherName = "rediss://localhost:" + server.port();
+      assertFails(Outcome.REFUSED, () -> openWithTls(otherName, certificates.context(true)))
+          .hasMessageContaining("No name matching localhost");
+      assertThatThrownBy(() -> openWithTls(server.url(), certificates.context(false)))
+          .isInstanceOf(StoreException.class);
+    }
+  }
+
+  @Test
+  void aSentinelGetsItsOwnLoginOrThatOfThePrimary() {
+    try (StoreServer primary = volatileServer().start();
+        StoreServer sentinel =
+            volatileServer()
+                .arguments("--sentinel")
+                .configuration("sentinel monitor main 127.0.0.1 " + primary.port() + " 1")
+                .start()) {
+      run(primary, "ACL", "SETUSER", "app", "on", ">one", "+@all", "~*", "&*");
+      String address = "redis://app:one@" + sentinel.address() + "?sentinelMaster=";
+      try (RedisDriver driver = open(address + "main")) {
+        assertThatEverythingWorks(driver);
+      }
+      assertFails(Outcome.REFUSED, () -> open(address + "mian")).hasMessageContaining("'mian'");
+      assertFails(Outcome.REFUSED, () -> open(sentinel.url()))
+          .hasMessageContaining("add the parameter sentinelMaster");
+
+      run(sentinel, "ACL", "SETUSER", "app", "on", ">one", "+sentinel|get-master-addr-by-name");
+      run(sentinel, "ACL", "SETUSER", "default", "resetpass", ">two");
+      open(address + "main").close();
+      open(address + "main&sentinelPassword=two").close();
+      assertFails(Outcome.REFUSED, () -> open(address + "main&sentinelPassword=one"));
+    }
+  }
+
+  private static RedisDriver openWithTls(String address, SSLContext context) {
+    return open(RedisBackend.builder(address).tls(context).build(), Eventually.BOUND);
+  }
+
+  private static void createDocumentedUser(StoreServer server) throws IOException {
+    String command =
+        Files.readAllLines(PAGE).stream()
+            .filter(line -> line.startsWith("ACL SETUSER "))
+            .findFirst()
+            .orElseThrow();
+    run(server, command.split(" "));
+  }
+
+  private static void assertThatEverythingWorks(RedisDriver driver) {
+    List<String> heard = new CopyOnWriteArrayList<>();
+    assertThat(driver.server().id()).isNotEmpty();
+    assertThat(driver.subscribe("me", heard::add)).isTrue();
+    driver.create(Map.of("a", stored(1, "")));
+    assertThat(driver.swap(List.of(swap("a", 1, 2, "me")))).isTrue();
+    assertThat(driver.read(Map.of("a", 1L)).get("a").tag()).isEqualTo(2);
+    assertThat(driver.delete("a", 2)).isTrue();
+    eventually(() -> assertThat(heard).containsExactly("a"));
+    assertThat(driver.problems()).isEmpty();
+  }
+}
