@@ -5,26 +5,40 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Versioned cells of the store: small values that are changed only by compare-and-swap.
+ * Access to versioned cells, which are small values in the store that can be changed only by
+ * compare-and-swap.
  *
- * <p>A swap has three possible results: {@link CasResult.Swapped}; {@link CasResult.Differs} if the
- * cell has another content; {@link EmptyCellException} if a value or version was expected and the
- * cell is empty. If the answer is lost, an {@link OutcomeUnknownException} is thrown; the write is
- * not retried, since it may have been applied.
+ * <pre>{@code
+ * Cells cells = client.cells().guardedBy(lease);
+ * Expected expected = cells.get("offset")
+ *     .map(cell -> Expected.version(cell.version()))
+ *     .orElse(Expected.absent());
+ * CasResult result = cells.compareAndSwap("offset", expected, "42".getBytes(UTF_8));
+ * if (!result.swapped()) {
+ *   // Another writer changed the cell. Read it again and retry.
+ * }
+ * }</pre>
  *
- * <p>{@link #writeAll} swaps several cells at once, with corresponding results: {@link
- * WriteResult.Applied}, {@link WriteResult.Differs}, and the same exceptions.
+ * <p>A swap returns {@link CasResult.Swapped} if it was applied, and {@link CasResult.Differs} if
+ * the cell has different content. It throws {@link EmptyCellException} if a value or version was
+ * expected and the cell is empty. If the store's answer is lost, the swap throws {@link
+ * OutcomeUnknownException}. Tenure does not retry that write, because it may have been applied.
  *
- * <p>Keys are 1 to 255 bytes of UTF-8, values at most 65,536 bytes. Every blocking method does I/O
- * for at most the request timeout. Thread-safe. Obtained from {@link CoordinationClient#cells()}.
+ * <p>{@link #writeAll} swaps several cells at once. It returns {@link WriteResult.Applied} or
+ * {@link WriteResult.Differs}, and throws the same exceptions.
+ *
+ * <p>A key has 1 to 255 bytes in UTF-8, and a value has at most 65,536 bytes. Every blocking method
+ * does I/O for at most the request timeout. Instances are thread-safe, and come from {@link
+ * CoordinationClient#cells()}.
  */
 public interface Cells {
   /**
-   * Reads a cell, linearizably. On ZooKeeper it may miss the newest writes while a replaced leader
-   * has not noticed that yet; a swap is still applied only to the present content.
+   * Reads a cell, linearizably. On ZooKeeper, the read may miss the newest writes while a deposed
+   * ZooKeeper leader has not yet noticed that it was replaced. Even then, a swap is always checked
+   * against the current content.
    *
    * @param key the cell
-   * @return what it holds, or empty
+   * @return the cell's value and version, or empty if the cell does not exist
    * @throws InterruptedException if the thread is interrupted
    * @throws BackendUnavailableException if the store did not answer within the request timeout
    * @throws IllegalArgumentException if the key is not allowed
@@ -35,7 +49,8 @@ public interface Cells {
    * Reads a cell without blocking.
    *
    * @param key the cell
-   * @return what it holds, completed on the client's executor
+   * @return the cell's value and version, or empty; the future is completed on the client's
+   *     executor
    * @throws IllegalArgumentException if the key is not allowed
    */
   CompletableFuture<Optional<Versioned>> getAsync(String key);
@@ -44,12 +59,12 @@ public interface Cells {
    * Writes a cell if it is as expected.
    *
    * @param key the cell
-   * @param expected what it must hold; {@link Expected#absent()} creates it
+   * @param expected what the cell must hold; use {@link Expected#absent()} to create the cell
    * @param next the new value
-   * @return swapped, or what the cell holds instead
+   * @return {@link CasResult.Swapped}, or {@link CasResult.Differs} with the cell's current content
    * @throws EmptyCellException if a value or version was expected and the cell is empty
-   * @throws LeaseLostException if the view is guarded or bound and the lease is no longer held,
-   *     here or in the store; nothing was written
+   * @throws LeaseLostException if this view is guarded by or bound to a lease that the client or
+   *     the store no longer considers held; nothing was written
    * @throws OutcomeUnknownException if the answer was lost
    * @throws BackendUnavailableException if it is certain that the store was not reached; nothing
    *     was written
@@ -62,9 +77,10 @@ public interface Cells {
    * Writes a cell if it is as expected, without blocking.
    *
    * @param key the cell
-   * @param expected what it must hold
+   * @param expected what the cell must hold
    * @param next the new value
-   * @return completed on the client's executor; fails like {@link #compareAndSwap}
+   * @return a future that is completed on the client's executor, and fails like {@link
+   *     #compareAndSwap}
    * @throws IllegalArgumentException if key or value is not allowed
    */
   CompletableFuture<CasResult> compareAndSwapAsync(String key, Expected expected, byte[] next);
@@ -74,7 +90,8 @@ public interface Cells {
    *
    * @param key the cell
    * @param expected a value or a version
-   * @return swapped with version 0, or what the cell holds instead
+   * @return {@link CasResult.Swapped} with version 0, or {@link CasResult.Differs} with the cell's
+   *     current content
    * @throws InterruptedException if the thread is interrupted; the deletion may have been applied
    * @throws IllegalArgumentException if {@code expected} is {@link Expected#absent()}, or the key
    *     is not allowed
@@ -87,47 +104,51 @@ public interface Cells {
    *
    * @param key the cell
    * @param expected a value or a version
-   * @return completed on the client's executor; fails like {@link #delete}
+   * @return a future that is completed on the client's executor, and fails like {@link #delete}
    * @throws IllegalArgumentException like {@link #delete}
    */
   CompletableFuture<CasResult> deleteAsync(String key, Expected expected);
 
   /**
-   * Writes several cells in one atomic step if every one of them is as expected: all or none. It is
-   * one write of the store; ZooKeeper, and Consul where a value is expected, read the cells first.
+   * Writes several cells in one atomic step if every cell is as expected. Either all cells are
+   * written or none is. The call costs one write to the store. On ZooKeeper, and on Consul if a
+   * value is expected, it reads the cells first.
    *
-   * <p>Each store limits the number of cells. The new and expected values have at most 262,144
-   * bytes together.
+   * <p>Each store limits the number of cells in one write. The new and expected values together may
+   * have at most 262,144 bytes.
    *
-   * @param writes at least one, no cell twice
-   * @return applied, or one cell that differs
+   * @param writes at least one write, and at most one for each cell
+   * @return {@link WriteResult.Applied}, or {@link WriteResult.Differs} with one cell that was not
+   *     as expected
    * @throws EmptyCellException if a value or version was expected of a cell that is empty; nothing
    *     was written
-   * @throws LeaseLostException if the view is guarded or bound and the lease is no longer held,
-   *     here or in the store; nothing was written
-   * @throws OutcomeUnknownException if the answer was lost: all were written, or none
+   * @throws LeaseLostException if this view is guarded by or bound to a lease that the client or
+   *     the store no longer considers held; nothing was written
+   * @throws OutcomeUnknownException if the answer was lost; either all cells were written or none
+   *     was
    * @throws BackendUnavailableException if it is certain that the store was not reached; nothing
    *     was written
    * @throws BackendRefusedException if the store refuses permanently; nothing was written
    * @throws InterruptedException if the thread is interrupted; the write may have been applied
-   * @throws IllegalArgumentException if there are too many cells or bytes, none, a cell twice, or a
-   *     key is not allowed
+   * @throws IllegalArgumentException if the list is empty, has too many cells or bytes, names a
+   *     cell twice, or has a key that is not allowed
    */
   WriteResult writeAll(List<CellWrite> writes) throws InterruptedException;
 
   /**
    * Writes several cells in one atomic step, without blocking.
    *
-   * @param writes at least one, no cell twice
-   * @return completed on the client's executor; fails like {@link #writeAll}
+   * @param writes at least one write, and at most one for each cell
+   * @return a future that is completed on the client's executor, and fails like {@link #writeAll}
    * @throws IllegalArgumentException like {@link #writeAll}
    */
   CompletableFuture<WriteResult> writeAllAsync(List<CellWrite> writes);
 
   /**
-   * Returns a view whose writes are applied only while the lease's entry exists in the store,
-   * checked in the same atomic step: a late request of a former holder is refused. It can be used
-   * while the client closes, until the lease is released, so that work can save its state.
+   * Returns a view whose writes are applied only while the lease's entry exists in the store. The
+   * store checks the entry in the same atomic step as the write, so it refuses a late request from
+   * a former holder. The view stays usable while the client is closing, until the lease is
+   * released, so that running work can save its state.
    *
    * @param lease a lease of this client
    * @return the view
@@ -136,10 +157,10 @@ public interface Cells {
   Cells guardedBy(Lease lease);
 
   /**
-   * Returns a view whose writes are guarded by the lease, and whose cells are deleted when the
-   * lease ends, or with its session if this client dies. Cells that existed before are not bound. A
-   * cell whose creation ended with an {@link OutcomeUnknownException} may exist until the session
-   * ends.
+   * Returns a view whose writes are guarded by the lease, and whose new cells are deleted when the
+   * lease ends. If this client dies, the cells are deleted when its session ends. Cells that
+   * already existed are not bound to the lease. If the creation of a cell ended with an {@link
+   * OutcomeUnknownException}, the cell may exist until the session ends.
    *
    * <p>If the client has a {@linkplain ClientBuilder#crashDirectory crash directory}, the first
    * call deletes the client's socket and logs a warning. From then on, failover after a crash of

@@ -36,8 +36,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds a {@link CoordinationClient}.
  *
+ * <pre>{@code
+ * CoordinationClient client = CoordinationClient.builder(backend)
+ *     .namespace("prod/billing")
+ *     .candidate("billing-3")
+ *     .leaseTtl(Duration.ofSeconds(20))
+ *     .build();
+ * }</pre>
+ *
  * <p>{@link #build()} rejects settings that contradict each other, with a message that explains
- * why. Not thread-safe. Obtained from {@link CoordinationClient#builder}.
+ * why. A builder is not thread-safe. Get a builder from {@link CoordinationClient#builder}.
  */
 public final class ClientBuilder {
   static {
@@ -67,8 +75,8 @@ public final class ClientBuilder {
   /**
    * Sets the id that other clients see. It is only a description and need not be unique.
    *
-   * @param id 1 to 255 bytes of UTF-8 without control characters; host, process id and a random
-   *     number by default
+   * @param id 1 to 255 bytes of UTF-8 without control characters; the default consists of the host
+   *     name, the process id and a random number
    * @return this builder
    * @throws IllegalArgumentException if the id is not allowed, saying why
    */
@@ -81,7 +89,8 @@ public final class ClientBuilder {
   /**
    * Sets metadata that other clients can read, such as this client's address.
    *
-   * @param metadata together with the id at most 16 KiB; empty by default
+   * @param metadata the metadata, which together with the id may take at most 16 KiB; empty by
+   *     default
    * @return this builder
    * @throws IllegalArgumentException if a key or value has a control character or line break
    */
@@ -91,11 +100,13 @@ public final class ClientBuilder {
   }
 
   /**
-   * Sets the prefix of this client's keys in the store. Names are unique within it. The text is
-   * used exactly as given. If it looks mistyped, for example because of a trailing space, the
-   * client warns in the log and in its health.
+   * Sets the prefix of this client's keys in the store. The names of locks and elections are unique
+   * within a namespace. The text is used exactly as given. If it looks mistyped, for example
+   * because of a trailing space, the client reports a warning in the log and in {@link
+   * CoordinationClient#health()}.
    *
-   * @param namespace segments joined by '/', each like a lock's name; "default" by default
+   * @param namespace segments joined by '/', each following the rules for a lock's name; the
+   *     default is "default"
    * @return this builder
    * @throws IllegalArgumentException if a segment is not allowed, saying why
    */
@@ -106,10 +117,10 @@ public final class ClientBuilder {
   }
 
   /**
-   * Sets the time to live: how long the store keeps this client's session without a renewal. A
-   * short one shortens the failover after a crash, a long one survives longer pauses.
+   * Sets the time to live (TTL), which is how long the store keeps this client's session without a
+   * renewal. A short TTL speeds up failover after a crash, and a long TTL survives longer pauses.
    *
-   * @param ttl within the store's range; the store's default otherwise
+   * @param ttl a duration within the store's range; the default depends on the store
    * @return this builder
    */
   public ClientBuilder leaseTtl(Duration ttl) {
@@ -118,10 +129,11 @@ public final class ClientBuilder {
   }
 
   /**
-   * Sets how long before the store may expire the session its leases are lost, in addition to 0.5 %
-   * for clocks of different rates. It is the time that the user's code has to stop.
+   * Sets how much earlier than the store the client gives up its leases when renewals fail. The
+   * margin is the time that your code has to stop before another client can take over. The client
+   * subtracts a further 0.5 % to allow for clock drift.
    *
-   * @param margin 1 ms or more; a tenth of the TTL, at least 100 ms, by default
+   * @param margin 1 ms or more; the default is a tenth of the TTL, but at least 100 ms
    * @return this builder
    */
   public ClientBuilder safetyMargin(Duration margin) {
@@ -132,8 +144,8 @@ public final class ClientBuilder {
   /**
    * Sets the pause between two renewals of the session.
    *
-   * @param pause 1 ms or more; two of them and the safety margin must fit into the TTL; a sixth of
-   *     the TTL by default
+   * @param pause 1 ms or more; two pauses plus the safety margin must fit into the TTL. The default
+   *     is a sixth of the TTL.
    * @return this builder
    */
   public ClientBuilder renewEvery(Duration pause) {
@@ -142,9 +154,10 @@ public final class ClientBuilder {
   }
 
   /**
-   * Sets the time after which an unanswered request counts as unknown and is retried or reported.
+   * Sets how long the client waits for the store to answer a request. After this time the outcome
+   * counts as unknown, and the client retries the request or reports the failure.
    *
-   * @param timeout 1 ms or more; a third of the TTL, at most 5 seconds, by default
+   * @param timeout 1 ms or more; the default is a third of the TTL, but at most 5 seconds
    * @return this builder
    */
   public ClientBuilder requestTimeout(Duration timeout) {
@@ -153,17 +166,18 @@ public final class ClientBuilder {
   }
 
   /**
-   * Sets the executor of callbacks and completions of futures. The client does not shut it down.
-   * While its {@code execute} blocks, no other callback is delivered; renewals and loss policies do
-   * not depend on it. If it rejects a task or runs it in the calling thread, a fallback thread is
-   * used. If it accepts a task and drops it, that callback and all later ones of the same listener
-   * are lost.
+   * Sets the executor that runs callbacks and completes futures. The client does not shut the
+   * executor down. While the executor's {@code execute} method blocks, no other callback is
+   * delivered, but renewals and loss policies continue. If the executor rejects a task or runs it
+   * in the calling thread, the client uses a fallback thread. If the executor accepts a task and
+   * then drops it, that callback and all later callbacks of the same listener are lost.
    *
-   * <p>A callback may block, but must not wait for a future of the same client, nor for the end of
-   * a latch or a task: they are completed by the same threads.
+   * <p>A callback may block, but it must not wait for a future of the same client, nor for the end
+   * of a latch or a task, because the same threads complete those futures.
    *
-   * @param executor for example one of virtual threads; by default, up to four daemon threads for
-   *     grants and results, and four more for losses, timeouts and events
+   * @param executor the executor, for example one that uses virtual threads. By default the client
+   *     uses up to four daemon threads for grants and results, and four more for losses, timeouts
+   *     and events.
    * @return this builder
    */
   public ClientBuilder executor(Executor executor) {
@@ -172,9 +186,10 @@ public final class ClientBuilder {
   }
 
   /**
-   * Sets the factory of the threads that {@link SingletonTask}s run in, one for each term.
+   * Sets the factory for the threads that run {@link SingletonTask}s. Each term of leadership gets
+   * a new thread.
    *
-   * @param factory daemon threads by default
+   * @param factory the factory; the default creates daemon threads
    * @return this builder
    */
   public ClientBuilder threadFactory(ThreadFactory factory) {
@@ -183,7 +198,7 @@ public final class ClientBuilder {
   }
 
   /**
-   * Sets what happens to this process when a lease is lost, in addition to the report.
+   * Sets what this process does when a lease is lost, in addition to reporting the loss.
    *
    * @param policy {@link LossPolicy#report()} by default
    * @return this builder
@@ -194,10 +209,12 @@ public final class ClientBuilder {
   }
 
   /**
-   * Adds a listener for events. It is called on the executor with one event at a time. Up to 1,000
-   * events wait for it; more are dropped and counted in {@link CoordinationEvent.EventsDropped}.
+   * Adds a listener for events. The listener is called on the executor with one event at a time. Up
+   * to 1,000 events are queued for it. Further events are dropped and counted in {@link
+   * CoordinationEvent.EventsDropped}.
    *
-   * @param listener called in addition to earlier ones; an exception it throws is logged
+   * @param listener a listener that is called in addition to those added earlier; an exception that
+   *     it throws is logged
    * @return this builder
    */
   public ClientBuilder onEvent(Consumer<CoordinationEvent> listener) {
@@ -259,9 +276,9 @@ public final class ClientBuilder {
   }
 
   /**
-   * Sets the clock, for tests.
+   * Sets the monotonic clock, for tests.
    *
-   * @param ticker the system's by default
+   * @param ticker the clock; {@link Ticker#system()} by default
    * @return this builder
    */
   public ClientBuilder ticker(Ticker ticker) {
@@ -270,10 +287,10 @@ public final class ClientBuilder {
   }
 
   /**
-   * Sets the wall clock, for tests. Only {@link SingletonTask#schedule} depends on it; entries also
-   * have the time of their creation, for operators.
+   * Sets the wall clock, for tests. Only {@link SingletonTask#schedule} depends on this clock. The
+   * client also uses it to record when each entry was created, as information for operators.
    *
-   * @param clock the system's by default
+   * @param clock the clock; the system clock by default
    * @return this builder
    */
   public ClientBuilder instantSource(InstantSource clock) {
@@ -282,9 +299,9 @@ public final class ClientBuilder {
   }
 
   /**
-   * Sets the scheduler of delays, for tests. The client closes it when it is closed.
+   * Sets the scheduler for delayed tasks, for tests. Closing the client also closes the scheduler.
    *
-   * @param scheduler one daemon thread by default
+   * @param scheduler the scheduler; the default uses one daemon thread
    * @return this builder
    */
   public ClientBuilder scheduler(Scheduler scheduler) {
@@ -300,7 +317,7 @@ public final class ClientBuilder {
    *
    * @return the client
    * @throws IllegalArgumentException if settings are out of the store's range or contradict each
-   *     other; the message names the relation
+   *     other; the message names the rule that is violated
    */
   public CoordinationClient build() {
     Traits traits = backend.traits();
@@ -354,7 +371,7 @@ public final class ClientBuilder {
     try {
       return InetAddress.getLocalHost().getHostName();
     } catch (UnknownHostException e) {
-      // The host name is only informative.
+      // The host name is purely informational, so a placeholder is good enough.
       return "?";
     }
   }

@@ -6,14 +6,23 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The entry point: one candidate's connection to a store, with one session for all its locks and
- * elections.
+ * The entry point of Tenure. A client is one candidate's connection to a store, with one session
+ * for all its locks and elections.
+ *
+ * <pre>{@code
+ * Backend backend = EtcdBackend.connect("http://localhost:2379");
+ * try (CoordinationClient client = CoordinationClient.create(backend);
+ *     Lease lease = client.lock("accounts/42").acquire()) {
+ *   updateAccount(lease.token());
+ * }
+ * }</pre>
  *
  * <p>For any number of locks, a client has one session, one timer thread and a small, bounded
- * number of callback threads, all of them daemons. It opens the session on demand, renews it by
- * heartbeats, and opens a new one after a loss; leases of a lost session stay lost.
+ * number of callback threads. All its threads are daemons. The client opens the session on demand,
+ * renews it with heartbeats, and opens a new session after a loss. The leases of a lost session
+ * stay lost.
  *
- * <p>Thread-safe. Create one per process and close it at the end.
+ * <p>A client is thread-safe. Create one client per process, and close it on shutdown.
  */
 public interface CoordinationClient extends AutoCloseable {
   /**
@@ -28,7 +37,7 @@ public interface CoordinationClient extends AutoCloseable {
   }
 
   /**
-   * Returns a builder for a client with other settings.
+   * Returns a builder for a client with custom settings.
    *
    * @param backend the store; any number of clients may be made from one backend
    * @return the builder
@@ -38,10 +47,10 @@ public interface CoordinationClient extends AutoCloseable {
   }
 
   /**
-   * Returns the lock with a name. Locks and elections have separate names.
+   * Returns the lock with the given name. A lock and an election with the same name are unrelated.
    *
-   * @param name 1 to 255 bytes of UTF-8; any Unicode but control characters, lone surrogates, and
-   *     the names "." and ".."
+   * @param name 1 to 255 bytes of UTF-8 without control characters or lone surrogates; the names
+   *     "." and ".." are not allowed
    * @return the lock
    * @throws IllegalArgumentException if the name is not allowed, saying why
    * @throws ClientClosedException if the client is closed
@@ -49,20 +58,21 @@ public interface CoordinationClient extends AutoCloseable {
   DistributedLock lock(String name);
 
   /**
-   * Returns a lock of several names, which are acquired together: all of them or none.
+   * Returns a lock that acquires several names together, either all of them or none.
    *
-   * <p><b>It does not prevent every deadlock.</b> Such locks never wait for each other in a cycle,
-   * whatever names they share and in whatever order. But a thread that holds a lease and waits for
-   * another one can still deadlock, as with any lock, so take all names in one call.
+   * <p><b>This does not prevent every deadlock.</b> Such locks never wait for each other in a
+   * cycle, whatever names they share and in whatever order. But a thread that holds a lease and
+   * waits for another lease can still deadlock, as with any lock, so acquire all names in one call.
    *
-   * <p>An acquisition is one atomic write in the store. Its single lease has one token, which is
-   * greater than all earlier ones of each name, and is lost if any of its names is lost. While it
-   * waits it has a place in the queue of each name, and blocks later arrivals there.
+   * <p>An acquisition is one atomic write in the store, and yields a single lease. The lease's
+   * token is greater than all earlier tokens of each name, and the lease is lost if any of its
+   * names is lost. A waiting acquisition has a place in the queue of each name, and blocks later
+   * arrivals in those queues.
    *
-   * <p>{@link Lease#name()} and events have all names, separated by tabs. Guards refuse that as the
-   * name of a resource: let them check the token for each name. {@link DistributedLock#holder()} is
-   * not supported, since each name can have another holder, and {@link Cells} cannot be guarded by
-   * or bound to such a lease.
+   * <p>{@link Lease#name()} and events contain all names, separated by tabs. Fencing guards refuse
+   * that string as a resource name, so check the token once for each name. {@link
+   * DistributedLock#holder()} is not supported, because each name can have a different holder.
+   * {@link Cells} cannot be guarded by or bound to such a lease.
    *
    * @param names 1 to 16 distinct names of locks, each as for {@link #lock}
    * @return the lock
@@ -104,45 +114,44 @@ public interface CoordinationClient extends AutoCloseable {
    * no I/O.
    *
    * @return a view with nothing to close
-   * @throws UnsupportedOperationException if this is not a client of {@link ClientBuilder}
+   * @throws UnsupportedOperationException if this client was not built by {@link ClientBuilder}
    */
   default Jobs jobs() {
     throw new UnsupportedOperationException(getClass().getName() + " has no access to jobs");
   }
 
   /**
-   * Returns the candidacies of this client: its latches that were started and are not closed. Does
-   * no I/O.
+   * Returns this client's latches that were started and are not yet closed. Does no I/O.
    *
-   * @return unmodifiable, in the order in which they were started
+   * @return an unmodifiable list, in the order in which the latches were started
    */
   List<LeaderLatch> latches();
 
   /**
-   * Returns the leases that this client holds now, those of its latches included. Does no I/O.
-   * Closing one releases it under the code that uses it.
+   * Returns the leases that this client holds now, including the leases of its latches. Does no
+   * I/O. Closing a returned lease releases it even while other code relies on it.
    *
-   * @return unmodifiable, in no particular order
+   * @return an unmodifiable list, in no particular order
    */
   List<Lease> leases();
 
   /**
-   * Adds a listener for the events from now on, as {@link ClientBuilder#onEvent} does for all of
-   * them.
+   * Adds a listener for future events. To receive every event from the start, use {@link
+   * ClientBuilder#onEvent}.
    *
    * @param listener called on the client's executor with one event at a time
-   * @return removes the listener
+   * @return a subscription that removes the listener when it is closed
    */
   Subscription onEvent(Consumer<CoordinationEvent> listener);
 
   /**
-   * Adds a listener for the runs and plans of the jobs that this client leads, from now on. Up to
-   * 1,000 events wait for the listener. Further events are dropped with a warning in the log.
+   * Adds a listener for future runs and schedule updates of the jobs that this client leads. Up to
+   * 1,000 events are queued for the listener. Further events are dropped with a warning in the log.
    *
    * @param listener called on the client's executor with one event at a time, in order. There is no
    *     order between these calls and the calls of other listeners
-   * @return removes the listener. If this is not a client of {@link ClientBuilder}, the listener is
-   *     never called
+   * @return a subscription that removes the listener when it is closed. If this client was not
+   *     built by {@link ClientBuilder}, the listener is never called
    */
   default Subscription onJobEvent(Consumer<JobEvent> listener) {
     return () -> {};
@@ -154,15 +163,15 @@ public interface CoordinationClient extends AutoCloseable {
    * ClientBuilder#onCrashEvent} to receive that event too.
    *
    * @param listener called on the client's executor with one event at a time
-   * @return removes the listener. Without a {@linkplain ClientBuilder#crashDirectory crash
-   *     directory}, the listener is never called
+   * @return a subscription that removes the listener when it is closed. Without a {@linkplain
+   *     ClientBuilder#crashDirectory crash directory}, the listener is never called
    */
   default Subscription onCrashEvent(Consumer<CrashEvent> listener) {
     return () -> {};
   }
 
   /**
-   * Returns this client's id, as others see it.
+   * Returns this client's id, as other clients see it.
    *
    * @return the candidate id
    */
@@ -176,15 +185,18 @@ public interface CoordinationClient extends AutoCloseable {
   Health health();
 
   /**
-   * Closes this client: latches drain and release, leases still held are lost with {@link
-   * LossReason#CLIENT_CLOSED}, waiters fail with {@link ClientClosedException}, the session is
-   * closed in the store so that successors need not wait for the TTL, and the connection is closed.
-   * If a session has just expired locally, this also waits until the safety margin has passed and
-   * the session can be closed. Never throws; blocks for at most the latches' drain time, the margin
-   * and a few request timeouts. A second call waits for the first. An interrupt ends the waiting
-   * and stays in the thread's flag, while closing continues in another thread; if the process ends
-   * before that, the session ends with its TTL. Called from one of this client's own callbacks or
-   * tasks it does not wait, to avoid a deadlock.
+   * Closes this client. Its latches drain their work and release their leases. Any other lease that
+   * is still held is lost with {@link LossReason#CLIENT_CLOSED}, and waiting calls fail with {@link
+   * ClientClosedException}. The client then closes its session in the store, so that successors
+   * need not wait for the TTL, and closes the connection. If a session has just expired locally,
+   * this method also waits until the safety margin has passed and the session can be closed.
+   *
+   * <p>This method never throws. It blocks for at most the latches' drain time, the safety margin
+   * and a few request timeouts. A second call waits for the first call. An interrupt ends the wait
+   * and leaves the thread's interrupt flag set, while closing continues in another thread. If the
+   * process exits before closing has finished, the session ends when its TTL expires. When called
+   * from one of this client's own callbacks or tasks, this method does not wait, to avoid a
+   * deadlock.
    */
   @Override
   void close();

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What the command can do, each with its words and its own options. */
+/** The CLI's subcommands, each with the words that select it and the options that it accepts. */
 enum Action {
   STATUS("status", false, "--json", "--watch"),
   LIST("list", false, "--json"),
@@ -31,12 +31,15 @@ enum Action {
     this.options = Set.of(options);
   }
 
-  /** Whether it needs the name of a lock or an election. */
+  /** Returns whether the subcommand takes the name of a lock, an election or a job. */
   boolean isNamed() {
     return named;
   }
 
-  /** Whether its name is that of a job, which has no kind in front. */
+  /**
+   * Returns whether the subcommand takes a job's name, which has no {@code lock/} or {@code
+   * election/} prefix.
+   */
   boolean isForJob() {
     return first().equals("job");
   }
@@ -52,14 +55,15 @@ enum Action {
   /**
    * Reads the first words of a command line.
    *
-   * @throws IllegalArgumentException if they are no action
+   * @throws IllegalArgumentException if the words name no subcommand
    */
   static Action parse(CommandLine line) {
     String first = line.next();
     List<Action> actions =
         Arrays.stream(values()).filter(action -> action.first().equals(first)).toList();
     if (actions.isEmpty()) {
-      // Anything else may be a misplaced secret.
+      // Quote the word only if it looks like a command, because anything else may be a misplaced
+      // secret.
       String word = first.matches("[A-Za-z-]{1,20}") ? " '" + first + "'" : "";
       throw new IllegalArgumentException("unknown command" + word + "; see --help");
     }

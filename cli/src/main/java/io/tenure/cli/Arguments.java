@@ -9,17 +9,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The arguments of one run.
+ * The parsed arguments of one invocation of the CLI.
  *
  * @param action what to do
- * @param name the lock or election, with its kind in front; empty if the action has none
- * @param token of the entry to revoke
+ * @param name the lock or election with its prefix, or the job; empty if the action takes no name
+ * @param token the token of the entry to revoke
  * @param force whether to delete the entry
  * @param json whether to print JSON
- * @param least the minimum to raise the generation to, or empty to raise it by one
- * @param patience how long to wait for the lock, or empty for any time
+ * @param minGeneration the minimum to raise the generation to, or empty to raise it by one
+ * @param waitTimeout how long to wait for the lock or for a job's run. If it is empty, {@code exec}
+ *     waits without a limit and {@code job run} does not wait
  * @param ttl the time to live of the lock's session, or empty for the store's default
- * @param grace how long a program has that was asked to end, or empty while the lock is safe
+ * @param killAfter how long the program may keep running after SIGTERM, or empty to let it run for
+ *     as long as the lock is held
  * @param program the program to run, and its arguments
  * @param directory the crash directory that the sidecar watches; empty for other actions
  * @param backend the store
@@ -32,10 +34,10 @@ record Arguments(
     boolean force,
     boolean json,
     boolean watch,
-    Optional<Integer> least,
-    Optional<Duration> patience,
+    Optional<Integer> minGeneration,
+    Optional<Duration> waitTimeout,
     Optional<Duration> ttl,
-    Optional<Duration> grace,
+    Optional<Duration> killAfter,
     List<String> program,
     Optional<Path> directory,
     Backend backend,
@@ -48,15 +50,15 @@ record Arguments(
    * @throws IllegalArgumentException with a message for the user, if it is invalid
    */
   static Arguments parse(CommandLine line, Map<String, String> environment) {
-    Reading reading = new Reading(Action.parse(line), new StoreOptions(environment));
+    Parser parser = new Parser(Action.parse(line), new StoreOptions(environment));
     while (line.hasNext()) {
-      reading.take(line.next(), line);
+      parser.take(line.next(), line);
     }
-    return reading.arguments();
+    return parser.arguments();
   }
 
-  /** The options so far. */
-  private static final class Reading {
+  /** Collects the options while the command line is parsed. */
+  private static final class Parser {
     private final Action action;
     private final StoreOptions store;
     private String name = "";
@@ -64,14 +66,14 @@ record Arguments(
     private boolean force;
     private boolean json;
     private boolean watch;
-    private Optional<Integer> least = Optional.empty();
-    private Optional<Duration> patience = Optional.empty();
+    private Optional<Integer> minGeneration = Optional.empty();
+    private Optional<Duration> waitTimeout = Optional.empty();
     private Optional<Duration> ttl = Optional.empty();
-    private Optional<Duration> grace = Optional.empty();
+    private Optional<Duration> killAfter = Optional.empty();
     private List<String> program = List.of();
     private Optional<Path> directory = Optional.empty();
 
-    Reading(Action action, StoreOptions store) {
+    Parser(Action action, StoreOptions store) {
       this.action = action;
       this.store = store;
     }
@@ -93,7 +95,7 @@ record Arguments(
 
     private void takeOwn(String option, CommandLine line) {
       if (!option.startsWith("--")) {
-        // Does not print the argument, which may be a misplaced secret.
+        // Do not print the argument, because it may be a misplaced secret.
         throw new IllegalArgumentException("unexpected argument; see --help");
       }
       if (!action.has(option)) {
@@ -105,24 +107,26 @@ record Arguments(
         case "--force" -> force = true;
         case "--json" -> json = true;
         case "--watch" -> watch = true;
-        case "--to" -> least = Optional.of((int) number(option, line, FencingToken.MAX_GENERATION));
-        case "--wait" -> patience = Optional.of(Durations.parse(option, line.valueOf(option)));
+        case "--to" ->
+            minGeneration = Optional.of((int) number(option, line, FencingToken.MAX_GENERATION));
+        case "--wait" -> waitTimeout = Optional.of(Durations.parse(option, line.valueOf(option)));
         case "--ttl" -> ttl = Optional.of(Durations.parse(option, line.valueOf(option)));
-        case "--kill-after" -> grace = Optional.of(Durations.parse(option, line.valueOf(option)));
+        case "--kill-after" ->
+            killAfter = Optional.of(Durations.parse(option, line.valueOf(option)));
         default -> throw CommandLine.unknown(option);
       }
     }
 
-    private static long number(String option, CommandLine line, long most) {
+    private static long number(String option, CommandLine line, long max) {
       try {
         long number = Long.parseLong(line.valueOf(option));
-        if (number >= 0 && number <= most) {
+        if (number >= 0 && number <= max) {
           return number;
         }
       } catch (NumberFormatException e) {
-        // Does not print the argument, which may be a misplaced secret.
+        // Do not print the argument, because it may be a misplaced secret.
       }
-      throw new IllegalArgumentException(option + " needs a number from 0 to " + most);
+      throw new IllegalArgumentException(option + " needs a number from 0 to " + max);
     }
 
     Arguments arguments() {
@@ -143,7 +147,8 @@ record Arguments(
             "give the application's crash directory: tenure sidecar DIR");
       }
       if (action == Action.GENERATION_RAISE && !store.hasNamespace()) {
-        // In a wrong namespace it would succeed, and the clients' tokens would still repeat.
+        // Require an explicit namespace. In the wrong namespace the command would succeed, and the
+        // clients' tokens would still repeat.
         throw new IllegalArgumentException(
             "give --namespace, with the clients' namespace: \"default\" if they set none");
       }
@@ -155,10 +160,10 @@ record Arguments(
           force,
           json,
           watch,
-          least,
-          patience,
+          minGeneration,
+          waitTimeout,
           ttl,
-          grace,
+          killAfter,
           program,
           directory,
           backend,
@@ -170,7 +175,7 @@ record Arguments(
     return name.startsWith(LOCK);
   }
 
-  /** The lock's name without its kind. */
+  /** Returns the lock's name without the {@code lock/} prefix. */
   String lock() {
     return name.substring(LOCK.length());
   }

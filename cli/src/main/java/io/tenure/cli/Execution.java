@@ -65,8 +65,8 @@ final class Execution {
   private int run() throws InterruptedException {
     DistributedLock lock = client.lock(arguments.lock());
     Optional<Lease> acquired =
-        arguments.patience().isPresent()
-            ? lock.tryAcquire(arguments.patience().get())
+        arguments.waitTimeout().isPresent()
+            ? lock.tryAcquire(arguments.waitTimeout().get())
             : Optional.of(lock.acquire());
     if (acquired.isEmpty()) {
       throw new IllegalStateException(arguments.name() + " was not free in time");
@@ -126,8 +126,8 @@ final class Execution {
       Optional<ProcessGroup> group = askToStop();
       if (group.isPresent() && finished.getCount() > 0) {
         group.get().terminate();
-        if (arguments.grace().isPresent()
-            && !finished.await(arguments.grace().get().toMillis(), TimeUnit.MILLISECONDS)) {
+        if (arguments.killAfter().isPresent()
+            && !finished.await(arguments.killAfter().get().toMillis(), TimeUnit.MILLISECONDS)) {
           group.get().stop(Duration.ZERO);
         }
         finished.await();

@@ -39,10 +39,10 @@ record JobOperations(Jobs jobs, Arguments arguments) {
     Instant due = jobs.runNow(name);
     Map<String, Object> json = json("requested");
     json.put("due", due.toString());
-    if (arguments.patience().isEmpty()) {
+    if (arguments.waitTimeout().isEmpty()) {
       return new Answer(List.of("job " + name + " will run for " + due), json);
     }
-    Optional<JobRun.Outcome> outcome = jobs.awaitRun(name, due, arguments.patience().get());
+    Optional<JobRun.Outcome> outcome = jobs.awaitRun(name, due, arguments.waitTimeout().get());
     outcome.ifPresent(known -> json.put("result", OverviewJson.word(known)));
     boolean succeeded = outcome.equals(Optional.of(JobRun.Outcome.SUCCEEDED));
     String ending =

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The commands that show or change a namespace. */
 final class Operations {
-  private static final long LOOK_AGAIN_MILLIS = 100;
+  private static final long POLL_MILLIS = 100;
 
   private final Operator operator;
   private final Arguments arguments;
@@ -33,15 +33,16 @@ final class Operations {
   /**
    * Runs a command.
    *
-   * @throws IllegalStateException if it could not be done, with a message for the user
+   * @throws IllegalStateException with a message for the user, if the command could not be carried
+   *     out
    */
   static Answer run(Arguments arguments) throws InterruptedException {
     return run(Operator.create(arguments.backend(), arguments.namespace()), arguments);
   }
 
   /**
-   * Runs a command and closes the operator; after a failure in the background, since that may take
-   * as long as a request to a store that does not answer.
+   * Runs a command and closes the operator. After a failure the operator is closed in the
+   * background, because closing may take a whole request timeout if the store does not answer.
    */
   static Answer run(Operator operator, Arguments arguments) throws InterruptedException {
     boolean done = false;
@@ -112,7 +113,8 @@ final class Operations {
 
   private static String line(Contender contender) {
     Candidate who = contender.candidate();
-    // An entry is not written again when it begins to hold, so only its beginning is known.
+    // An entry is not rewritten when it gets the lock, so only the time at which it joined the
+    // queue is known.
     String since = contender.isHolder() ? "(in the queue since %s)  " : "since %s  ";
     return (contender.isHolder() ? "  holds " : "  waits ")
         + contender.since().map(since::formatted).orElse("")
@@ -135,7 +137,7 @@ final class Operations {
     json.put("host", who.host());
     json.put("process", who.pid());
     json.put("metadata", who.metadata());
-    // As text, since many readers of JSON round such large numbers.
+    // The token is a string, because many JSON parsers round such large numbers.
     json.put("token", who.token().toString());
     contender.since().ifPresent(since -> json.put("since", since.toString()));
     json.put("ttlMillis", contender.ttl().toMillis());
@@ -178,7 +180,7 @@ final class Operations {
                 + seconds(contender.ttl())
                 + ": stop its process, or see --force");
       }
-      TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN_MILLIS);
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
     Duration took = Duration.ofNanos(System.nanoTime() - askedAtNanos);
     json.put("tookMillis", took.toMillis());
@@ -203,8 +205,8 @@ final class Operations {
 
   private Answer raiseGeneration() throws InterruptedException {
     Raised raised =
-        arguments.least().isPresent()
-            ? operator.raiseGeneration(arguments.least().get())
+        arguments.minGeneration().isPresent()
+            ? operator.raiseGeneration(arguments.minGeneration().get())
             : operator.raiseGeneration();
     String did =
         raised.before() == raised.now()

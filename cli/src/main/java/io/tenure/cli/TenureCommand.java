@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The operator's command. Without arguments it prints its usage. */
+/** The main class of the {@code tenure} CLI. Without arguments it prints the help text. */
 public final class TenureCommand {
   static final int DONE = 0;
   static final int NOT_DONE = 1;
@@ -31,7 +31,7 @@ public final class TenureCommand {
   public static void main(String... args) {
     LocaleText locale = LocaleText.ofThisProcess();
     PrintStream err = locale.stream(FileDescriptor.err);
-    // The log has names, too.
+    // Log lines also contain names, so they need the same encoding.
     System.setErr(err);
     System.exit(run(locale.stream(FileDescriptor.out), err, () -> Invocation.ofThisProcess(args)));
   }
@@ -57,7 +57,10 @@ public final class TenureCommand {
     }
   }
 
-  /** On JDK 22 to 24 the remark also comes without a terminal, on the error output. */
+  /**
+   * Runs the invocation. JDK 22 to 24 report a console even without a terminal, so on those
+   * versions the remark is always printed to standard error.
+   */
   @SuppressWarnings("SystemConsoleNull")
   private static int run(PrintStream out, PrintStream err, Invocation invocation)
       throws InterruptedException {
