@@ -35,6 +35,9 @@ final class ReadmeTest {
         + " backend-postgresql/src/test/java/io/tenure/postgres/PageLines.java",
     "docs/backends/kubernetes.md,"
         + " backend-kubernetes/src/test/java/io/tenure/kubernetes/backend/PageLines.java",
+    "docs/backends/your-own-store.md,"
+        + " verification/proofs/src/test/java/io/tenure/cas/MapDriver.java"
+        + " verification/proofs/src/test/java/io/tenure/cas/MapContractTest.java",
     "docs/simulation.md, manual/StorePageLines",
     "docs/testing-your-code.md, test/SimulatedTaskTest test/FrozenProcessTest",
     "docs/guides/kubernetes.md,"

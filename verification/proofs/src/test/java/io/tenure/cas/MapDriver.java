@@ -9,7 +9,7 @@ import java.util.Map;
 /**
  * A driver for a map in memory. The manual shows this class as the example of a complete driver.
  */
-final class MapDriver implements CasDriver {
+class MapDriver implements CasDriver {
   private final Map<String, Stored> records = new HashMap<>();
 
   @Override

@@ -38,7 +38,12 @@ record CoreDefect(
   record Schedules(String program, String profile, Set<String> faults, Set<String> checks) {}
 
   static List<CoreDefect> all() {
-    return Stream.of(SessionDefects.ALL, ExpiryDefects.ALL, QueueDefects.ALL, RecipeDefects.ALL)
+    return Stream.of(
+            SessionDefects.ALL,
+            ExpiryDefects.ALL,
+            QueueDefects.ALL,
+            RecipeDefects.ALL,
+            CasDefects.ALL)
         .flatMap(List::stream)
         .toList();
   }

@@ -260,10 +260,11 @@ public class DriverFixture implements BackendFixture {
     return false;
   }
 
-  /** Returns false without a restart. */
+  /** Only reconnects, because an embedded store has no server. Override this for a server. */
   @Override
   public boolean restart() {
-    return false;
+    reconnect();
+    return true;
   }
 
   /**

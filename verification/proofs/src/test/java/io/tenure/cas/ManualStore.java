@@ -1,0 +1,205 @@
+package io.tenure.cas;
+
+import static io.tenure.testkit.Eventually.answer;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.tenure.cas.CasDriver.Server;
+import io.tenure.cas.CasDriver.Stored;
+import io.tenure.cas.CasDriver.Swap;
+import io.tenure.internal.cas.AsyncDriver;
+import io.tenure.internal.cas.CasConnection;
+import io.tenure.internal.cas.Settings;
+import io.tenure.spi.ClientSpec;
+import io.tenure.spi.Scheduler;
+import io.tenure.spi.Scheduler.Cancellable;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import io.tenure.spi.StoreSession;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** A store in memory whose clients run in the test's thread, on a clock that the test advances. */
+final class ManualStore {
+  static final Duration TTL = Duration.ofSeconds(15);
+  static final Settings PLAIN =
+      new Settings("the store", false, 128 * 1024, Settings.MAX_TTL, Duration.ZERO, false);
+
+  private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+
+  final MapDriver records = new MapDriver();
+  boolean notifies;
+  int server;
+
+  private final Map<String, Consumer<String>> subscribers = new HashMap<>();
+  private final PriorityQueue<Task> tasks =
+      new PriorityQueue<>(Comparator.comparingLong(Task::dueNanos).thenComparingLong(Task::order));
+  private final Random random = new Random(1);
+  private long nowNanos;
+  private long scheduled;
+
+  private record Task(long dueNanos, long order, Runnable work) {}
+
+  static Settings quarantined(Duration length) {
+    return new Settings("the store", false, 128 * 1024, length, length, true);
+  }
+
+  void advance(Duration time) {
+    long endNanos = nowNanos + time.toNanos();
+    while (!tasks.isEmpty() && tasks.peek().dueNanos() <= endNanos) {
+      Task task = tasks.poll();
+      nowNanos = Math.max(nowNanos, task.dueNanos());
+      task.work().run();
+    }
+    nowNanos = endNanos;
+  }
+
+  String text(String key) {
+    Stored stored = records.read(Map.of(key, 0L)).get(key);
+    return stored == null ? null : new String(stored.value(), ISO_8859_1);
+  }
+
+  /** Replaces or creates a record, or deletes the record if the text is null. */
+  void put(String key, String text) {
+    records.read(Map.of(key, 0L)).forEach((same, stored) -> records.delete(key, stored.tag()));
+    if (text != null) {
+      records.create(
+          Map.of(
+              key, new Stored(random.nextInt(Integer.MAX_VALUE) + 1L, text.getBytes(ISO_8859_1))));
+    }
+  }
+
+  Client client() {
+    return new Client(PLAIN);
+  }
+
+  Client client(Settings settings) {
+    return new Client(settings);
+  }
+
+  /** One connection, with its driver and its timers. */
+  final class Client implements AsyncDriver, Scheduler {
+    final CasConnection connection;
+    int requests;
+    private boolean crashed;
+    private int boundServer = server;
+
+    private Client(Settings settings) {
+      ClientSpec spec =
+          new ClientSpec("test", TTL, TTL.dividedBy(6), TTL.dividedBy(10), TTL.dividedBy(3));
+      connection = new CasConnection(settings, spec, this, () -> nowNanos, this);
+    }
+
+    /** Opens a session that is renewed until the client crashes. */
+    StoreSession session() {
+      StoreSession session = answer(connection.openSession());
+      renewLater(session);
+      return session;
+    }
+
+    private void renewLater(StoreSession session) {
+      schedule(() -> session.heartbeat().thenRun(() -> renewLater(session)), TTL.toNanos() / 6);
+    }
+
+    void crash() {
+      crashed = true;
+    }
+
+    @Override
+    public <T> CompletableFuture<T> call(boolean urgent, Call<T> call) {
+      requests++;
+      try {
+        if (boundServer != server) {
+          throw new StoreException(Outcome.STORE_REGRESSED, "the server has changed");
+        }
+        return completedFuture(call.on(new Driver()));
+      } catch (Exception e) {
+        return failedFuture(e);
+      }
+    }
+
+    @Override
+    public void reopen() {
+      boundServer = server;
+    }
+
+    @Override
+    public List<String> problems() {
+      return List.of();
+    }
+
+    @Override
+    public Cancellable schedule(Runnable work, long delayNanos) {
+      Task task =
+          new Task(
+              nowNanos + delayNanos,
+              scheduled++,
+              () -> {
+                if (!crashed) {
+                  work.run();
+                }
+              });
+      tasks.add(task);
+      return () -> tasks.remove(task);
+    }
+
+    @Override
+    public double random() {
+      return random.nextDouble();
+    }
+
+    @Override
+    public void close() {
+      crash();
+    }
+  }
+
+  private final class Driver implements CasDriver {
+    @Override
+    public Map<String, Stored> read(Map<String, Long> knownTags) {
+      return records.read(knownTags);
+    }
+
+    @Override
+    public boolean swap(List<Swap> swaps) {
+      boolean swapped = records.swap(swaps);
+      for (Swap swap : swapped ? swaps : List.<Swap>of()) {
+        swap.channels()
+            .forEach(channel -> subscribers.getOrDefault(channel, key -> {}).accept(swap.key()));
+      }
+      return swapped;
+    }
+
+    @Override
+    public void create(Map<String, Stored> added) {
+      records.create(added);
+    }
+
+    @Override
+    public boolean delete(String key, long expectedTag) {
+      return records.delete(key, expectedTag);
+    }
+
+    @Override
+    public Server server() {
+      return new Server("server-" + server, START.plusNanos(nowNanos));
+    }
+
+    @Override
+    public boolean subscribe(String channel, Consumer<String> changedKeys) {
+      if (notifies) {
+        subscribers.put(channel, changedKeys);
+      }
+      return notifies;
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package io.tenure.defects;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Defects in the engine for stores with compare-and-swap. */
+final class CasDefects {
+  private static final String[] UNSAFE = {
+    "one holder", "a loss is reported before the session expires"
+  };
+
+  static final List<CoreDefect> ALL =
+      List.of(
+          // The write then succeeds although the guard's entry has been removed in the meantime.
+          defect(
+                  "THE_BUCKET_OF_THE_GUARD_IS_NOT_SWAPPED",
+                  "Operations",
+                  "change.touch(names(guard, writes))",
+                  "change.touch(names(Optional.empty(), writes))")
+              .inSchedules(
+                  "GUARDED_WRITES", "CAS", Set.of("SLOW"), "a guarded write needs its lease"),
+          // A late enqueue then leaves an entry that its living session never removes.
+          defect(
+                  "A_WITHDRAWAL_WRITES_ONLY_IF_IT_FINDS_THE_ENTRY",
+                  "Operations",
+                  "change.touch(List.of(name)); Optional<Row> row = find(change.bucketOf(name), name, session, entryId);",
+                  "Optional<Row> row = find(change.bucketOf(name), name, session, entryId);"
+                      + " row.ifPresent(found -> change.touch(List.of(name)));")
+              .inSchedules(
+                  "LOCK", "CAS", Set.of("SLOW"), "no wake-up is lost", "a waiter keeps its place"),
+          defect(
+                  "ROWS_OF_DEAD_SESSIONS_ARE_ONLY_SKIPPED",
+                  "Change",
+                  "return put(key, nextNumber(List.of(key)),",
+                  "return new Bucket(bucket.number(),")
+              .inSchedules("LOCK", "CAS", Set.of(), "no wake-up is lost", "one holder"),
+          defect("A_SESSION_IS_DEAD_ALTHOUGH_A_RENEWAL_CAME_FIRST", "Peers", "if (deleted) {", "{")
+              .inSchedules("LOCK", "CAS", Set.of("SLOW", "PAUSE"), UNSAFE),
+          defect(
+                  "A_COPY_ANSWERS_WITHOUT_A_READ",
+                  "Committer",
+                  "copy.requestNumber() > step.afterRequest",
+                  "copy.requestNumber() > 0")
+              .inSchedules("LOCK", "CAS", Set.of(), "no wake-up is lost"),
+          defect(
+                  "THE_QUARANTINE_LASTS_HALF_A_TTL",
+                  "StoreLayout",
+                  "new Sighting(pause.id(), length,",
+                  "new Sighting(pause.id(), length.dividedBy(2),")
+              .inSchedules("LOCK", "CAS_FAILOVER", Set.of("PARTITION"), UNSAFE),
+          defect(
+                  "TOKENS_IGNORE_THE_CLOCK_OF_THE_STORE",
+                  "Change",
+                  "long number = storeMicros++;",
+                  "long number = 1;")
+              .inSchedules(
+                  "LATCH",
+                  "CAS_FAILOVER",
+                  Set.of(),
+                  "tokens grow",
+                  "tokens are unique",
+                  "grants come in order"));
+
+  private CasDefects() {}
+
+  private static CoreDefect defect(String name, String type, String find, String replacement) {
+    SourceChange change =
+        new SourceChange(
+            "backend-cas/engine", "io/tenure/internal/cas/" + type + ".java", find, replacement);
+    return new CoreDefect(name, change, Optional.empty(), Optional.empty());
+  }
+}
