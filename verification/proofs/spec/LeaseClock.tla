@@ -132,7 +132,7 @@ TakeAnswer(s) ==
 
 (* A timer of the client runs, at the deadline or long after it. What the  *)
 (* session still has on its way could at most make the store wait longer.  *)
-\* Code: LiveSession.watchDeadline, SessionKeeper.live, SessionKeeper.end, HeldLease.lose
+\* Code: LiveSession.watchDeadline, SessionKeeper.endExpiredSessions, SessionKeeper.end, HeldLease.lose
 TellLoss(s) ==
   /\ step[s] = "granted"
   /\ left[s] = 0

@@ -34,7 +34,7 @@ public final class Backoff {
   /**
    * Resets the backoff if the operation worked for longer than the maximum pause before it failed.
    */
-  public void worked(long nanos) {
+  public void resetIfWorkedFor(long nanos) {
     if (nanos > maxNanos) {
       reset();
     }

@@ -67,7 +67,7 @@ public class Context {
    *
    * @param remainingNanos returns the remaining time for a given reading of the ticker
    */
-  public Scheduler.Cancellable whenOver(LongUnaryOperator remainingNanos, Runnable task) {
+  public Scheduler.Cancellable atDeadline(LongUnaryOperator remainingNanos, Runnable task) {
     for (; ; ) {
       long nowNanos = ticker.read();
       long leftNanos = Math.max(0, remainingNanos.applyAsLong(nowNanos));
@@ -82,7 +82,7 @@ public class Context {
 
   /** Completes a user's future with the result of an internal future. */
   public <T> void deliver(String where, CompletableFuture<T> internal, CompletableFuture<T> users) {
-    Stages.whenOver(
+    Stages.whenDone(
         internal,
         (value, error) -> {
           if (error == null) {

@@ -191,7 +191,8 @@ public final class EventLog {
   }
 
   public static String sentence(CoordinationEvent.RunInterrupted run) {
-    return "'%s': the run for %s was interrupted because its replica stopped or resigned (%d times so far), and starts again; it may need a longer drain time"
+    return ("'%s': the run for %s was interrupted because its replica stopped or resigned"
+            + " (%d times so far), and starts again; it may need a longer drain time")
         .formatted(run.name(), run.due(), run.times());
   }
 }

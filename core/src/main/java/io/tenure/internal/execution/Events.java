@@ -14,7 +14,10 @@ import java.util.function.Consumer;
 
 /** Logs the events of a client and passes them to the user's listeners, in order. */
 public final class Events {
-  /** How many events wait for one listener; more are dropped and counted. */
+  /**
+   * The maximum number of events that wait for one listener. Further events are dropped and
+   * counted.
+   */
   static final int CAPACITY = 1_000;
 
   private static final String WHERE = "onEvent";
@@ -26,9 +29,9 @@ public final class Events {
   private final EventLog eventLog;
 
   /**
-   * Creates the events of a client.
+   * Creates the event dispatch for a client.
    *
-   * @param isAnyMissing whether the client still repeats a request that has failed
+   * @param isAnyMissing tells whether the client is still retrying a failed request
    */
   Events(
       Dispatcher dispatcher,
@@ -47,21 +50,27 @@ public final class Events {
         });
   }
 
-  /** Adds a listener for later events; the result removes it. */
+  /** Adds a listener for future events. Closing the subscription removes the listener. */
   public Subscription add(Consumer<CoordinationEvent> user) {
     Listener<CoordinationEvent> listener = new Listener<>(user, listeners, Listener::tell);
     listeners.add(listener);
     return listener;
   }
 
-  /** Adds a listener for later events of jobs. If it misses events, only the log says so. */
+  /**
+   * Adds a listener for future job events. If the listener is too slow, only the log reports the
+   * dropped events.
+   */
   public Subscription addForJobs(Consumer<JobEvent> user) {
     Listener<JobEvent> listener = new Listener<>(user, jobListeners, (slow, dropped) -> {});
     jobListeners.add(listener);
     return listener;
   }
 
-  /** Adds a listener for crashes of other clients. If it misses events, only the log says so. */
+  /**
+   * Adds a listener for crashes of other clients. If it is too slow, only the log reports the
+   * dropped events.
+   */
   public Subscription addForCrashes(Consumer<CrashEvent> user) {
     Listener<CrashEvent> listener = new Listener<>(user, crashListeners, (slow, dropped) -> {});
     crashListeners.add(listener);

@@ -18,7 +18,7 @@ public final class Stages {
    *
    * @param then the callback, which must not throw
    */
-  public static <T extends @Nullable Object> void whenOver(
+  public static <T extends @Nullable Object> void whenDone(
       CompletionStage<T> stage, BiConsumer<? super T, ? super @Nullable Throwable> then) {
     stage.handle(
         (value, error) -> {

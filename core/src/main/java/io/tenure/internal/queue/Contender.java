@@ -220,7 +220,7 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
   }
 
   @Override
-  public void live(LiveSession session) {
+  public void sessionReady(LiveSession session) {
     if (terms.queues().size() == 1) {
       QueueEntry entry = new QueueEntry(context, session, terms.queues().get(0), this, this);
       entries = List.of(entry);
@@ -298,7 +298,7 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
       if (reentry == null) {
         reentry = context.backoff();
       } else {
-        reentry.worked(context.ticker.read() - reenteredAtNanos);
+        reentry.resetIfWorkedFor(context.ticker.read() - reenteredAtNanos);
       }
       pause = context.retry(terms.what() + ": enter again", reentry, cause, this::reenter);
     } else if (reason != LossReason.CLIENT_CLOSED) {

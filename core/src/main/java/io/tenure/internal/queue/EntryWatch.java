@@ -85,7 +85,7 @@ final class EntryWatch implements EntryListener {
         () -> {
           over = true;
           // Check the deadline first, so that an entry of an expired session is not granted.
-          context.sessions.live();
+          context.sessions.endExpiredSessions();
           event.run();
         });
   }

@@ -106,7 +106,7 @@ public final class HeldLease implements Lease {
 
   private void watchLimit() {
     limitTimer =
-        context.whenOver(
+        context.atDeadline(
             this::limitLeftNanos,
             () -> {
               limitPassed();
@@ -244,7 +244,7 @@ public final class HeldLease implements Lease {
 
   private void releaseLate() {
     if (state == State.HELD) {
-      context.sessions.live();
+      context.sessions.endExpiredSessions();
       limitPassed();
     }
     // After loseWithGrace the entry stays for a grace period. Closing the lease ends that period.

@@ -49,7 +49,7 @@ final class HolderLog {
       logHolder(QueueReader.candidate(first, entry.session.generation));
     } else if (entry.contender.terms.recipe() == CoordinationEvent.Kind.ELECTION) {
       logged = true;
-      Stages.whenOver(
+      Stages.whenDone(
           context.queueReader.first(entry.queue()),
           (candidate, error) -> {
             logged = false;

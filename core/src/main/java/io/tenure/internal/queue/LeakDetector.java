@@ -64,7 +64,7 @@ public final class LeakDetector {
     for (Object dropped = unreachable.poll(); dropped != null; dropped = unreachable.poll()) {
       ((Tracker) dropped).handleDropped();
     }
-    for (Contender waiting : context.localQueues.waitingLongerThan(context.config.ttlNanos())) {
+    for (Contender waiting : context.localQueues.takeStalledLongerThan(context.config.ttlNanos())) {
       log.warn(
           "{} is held by this client, and another caller has been waiting for {}; locks are not"
               + " reentrant, so this is a deadlock if that caller holds it",

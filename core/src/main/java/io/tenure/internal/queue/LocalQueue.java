@@ -100,7 +100,7 @@ final class LocalQueue<C extends LocalQueue.Member> {
    * Returns the first contender that waits for a lease of this client, if the queue has not moved
    * for longer than the limit. Each stall is returned only once.
    */
-  Optional<C> stalled(long nowNanos, long limitNanos) {
+  Optional<C> takeStalled(long nowNanos, long limitNanos) {
     if (reported
         || front.stream().noneMatch(Member::isHolding)
         || nowNanos - movedAtNanos <= limitNanos) {

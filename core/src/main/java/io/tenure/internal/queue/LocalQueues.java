@@ -92,10 +92,10 @@ public final class LocalQueues implements ClientResource {
    * Returns the contenders that wait for a holder in this client, in queues that have not moved for
    * the given time. Each stall is returned only once.
    */
-  public List<Contender> waitingLongerThan(long nanos) {
+  public List<Contender> takeStalledLongerThan(long nanos) {
     long nowNanos = ticker.read();
     return queues.values().stream()
-        .flatMap(queue -> queue.stalled(nowNanos, nanos).stream())
+        .flatMap(queue -> queue.takeStalled(nowNanos, nanos).stream())
         .distinct()
         .toList();
   }

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many shards this client has planned for each candidate, in all the tasks whose plan it makes.
- * Belongs to the lane.
+ * Counts the shards that this client has assigned to each candidate, across all the sharded tasks
+ * that it plans. This class is confined to the client's {@code Lane}.
  *
  * <p>A task's plan depends on the plans of the other tasks, so every task plans again after any
  * plan has changed. These rounds end, because a task moves a shard only to a candidate with less
@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PlannedLoads {
   /**
-   * A replica joins or leaves its tasks one after the other. The pause lets it finish, so that no
-   * shard moves because of a half-finished change.
+   * The pause before all tasks plan again. A replica joins or leaves its tasks one after the other,
+   * and the pause lets it finish, so that no shard moves because of a half-finished change.
    */
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 

@@ -145,7 +145,7 @@ final class Predecessors implements EntryWatch.Owner {
         };
     Consumer<StoreException> failed =
         e -> {
-          if (mine == reads && !context.sessions.endedBy(entry.session, e)) {
+          if (mine == reads && !context.sessions.endIfLost(entry.session, e)) {
             read(e);
           }
         };

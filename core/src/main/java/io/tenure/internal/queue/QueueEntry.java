@@ -32,10 +32,10 @@ import org.jspecify.annotations.Nullable;
  * When may an entry hold the lock?
  *
  * New entries only join at the end of a queue, so the first view contains every entry that can ever
- * be ahead. If all those entries are watched, their deletions alone show when the grant rule is met.
- * The entry itself may be deleted too, so it is also watched, and a grant without a read requires
- * that this watch has not failed. In all other cases the queue is read again. The session's deadline
- * is checked before every grant.
+ * be ahead. If all those entries are watched, their deletions alone show when the grant rule is
+ * met. The entry itself may be deleted too, so it is also watched, and a grant without a read
+ * requires that this watch has not failed. In all other cases the queue is read again. The
+ * session's deadline is checked before every grant.
  */
 
 /**
@@ -155,13 +155,13 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     session
         .released
         .check(slot, answer, enqueueMayArriveLate)
-        .ifPresent(evidence -> context.sessions.endedBy(session, evidence));
+        .ifPresent(evidence -> context.sessions.endIfLost(session, evidence));
     seen(answer.ahead(), answer.version());
     updatePayload();
   }
 
   void notEnqueued(StoreException e) {
-    if (!context.sessions.endedBy(session, e)) {
+    if (!context.sessions.endIfLost(session, e)) {
       disruption = e;
       on(isAmbiguous() ? Input.UNCERTAIN : Input.ABSENT);
     }
@@ -171,7 +171,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   private void seen(List<Entry> ahead, long seenVersion) {
     version = seenVersion;
     // If the deadline has passed, this call ends the session and with it this entry.
-    context.sessions.live();
+    context.sessions.endExpiredSessions();
     if (GrantRule.grants(kind(), ahead, Entry::kind)) {
       on(Input.ALLOWED);
     } else {
@@ -192,7 +192,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     if (position < entries.size()) {
       seen(entries.subList(0, position), view.version());
     } else {
-      context.sessions.live();
+      context.sessions.endExpiredSessions();
       on(Input.DELETED);
     }
   }
@@ -293,7 +293,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
    */
   @Override
   public void watchFailed(StoreException e) {
-    if (!context.sessions.endedBy(session, e)) {
+    if (!context.sessions.endIfLost(session, e)) {
       context.needs.failing(EntryWatch.class, "the watch of " + what(), e);
       disruption = e;
       on(Input.OUTDATED);
@@ -408,7 +408,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
    * revoked it.
    */
   public void deleted() {
-    context.sessions.live();
+    context.sessions.endExpiredSessions();
     on(Input.DELETED);
   }
 
@@ -524,7 +524,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
       if (e.outcome() != Outcome.UNKNOWN) {
         writeAnswered();
       }
-      if (!context.sessions.endedBy(session, e) && !ended) {
+      if (!context.sessions.endIfLost(session, e) && !ended) {
         String what = what() + ": update metadata";
         context.needs.missing(this, what, e);
         pause = context.retry(what, backoff, e, this::send);
@@ -589,7 +589,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
 
     private void failed(StoreException e) {
       ambiguous |= requireNonNull(request).isAmbiguous();
-      if (context.sessions.endedBy(session, e) || ended) {
+      if (context.sessions.endIfLost(session, e) || ended) {
         return;
       }
       context.problems.report(

@@ -144,7 +144,7 @@ public final class QueueObserver<T> implements ClientResource, Subscription {
    */
   private void broke(int begun, StoreException e) {
     if (begun == epoch) {
-      backoff.worked(context.ticker.read() - watchingSinceNanos);
+      backoff.resetIfWorkedFor(context.ticker.read() - watchingSinceNanos);
     }
     disrupted(begun, e);
   }
@@ -245,7 +245,7 @@ public final class QueueObserver<T> implements ClientResource, Subscription {
      * session.
      */
     void withGeneration(IntConsumer then, Consumer<StoreException> failed) {
-      Optional<LiveSession> session = context.sessions.live();
+      Optional<LiveSession> session = context.sessions.endExpiredAndGetCurrent();
       if (session.isPresent()) {
         then.accept(session.get().generation);
       } else {

@@ -7,7 +7,7 @@
  *       |
  *       +-------&gt; QueueEntry: waits in the store's queue (lockAll has several, in an EntryGroup)
  *       |              what has happened --&gt; EntryMachine --&gt; what to do next
- *       |              entries ahead ------&gt; GrantRule -----&gt; whether the entry may hold the lock
+ *       |              entries ahead ------&gt; GrantRule -----&gt; whether the entry is granted
  *       |
  *       +-------&gt; HeldLease: lasts from the grant to the release or the loss
  * </pre>

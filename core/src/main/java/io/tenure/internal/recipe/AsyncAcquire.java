@@ -47,13 +47,13 @@ final class AsyncAcquire<T> {
       String caller) {
     AsyncAcquire<T> acquire = new AsyncAcquire<>(context, terms, shape, caller);
     acquire.attempt(timeout);
-    Stages.whenOver(acquire.result, (value, error) -> context.lane.execute(acquire::abandon));
+    Stages.whenDone(acquire.result, (value, error) -> context.lane.execute(acquire::abandon));
     return acquire.result;
   }
 
   private void attempt(WaitTimeout timeout) {
     LockCall next = new LockCall(context, terms, timeout);
-    Stages.whenOver(
+    Stages.whenDone(
         next.result,
         (lease, error) -> {
           if (error != null) {

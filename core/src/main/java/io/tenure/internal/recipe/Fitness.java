@@ -21,8 +21,8 @@ import java.util.function.IntSupplier;
  * asks to overtake another candidate by publishing the revision of that candidate's entry. It first
  * asks the first waiter, which rejoins the queue at the end, and then the leader, which resigns.
  *
- * Only a live process can ask, so no candidate gives up its place for a dead process. A lost or late
- * request can change which candidate leads, but never causes two leaders.
+ * Only a live process can ask, so no candidate gives up its place for a dead process. A lost or
+ * late request can change which candidate leads, but never causes two leaders.
  */
 
 /**

@@ -85,8 +85,8 @@ final class LeadershipFutures {
 
   private void completeWhenLeading(CompletableFuture<Lease> users) {
     CompletableFuture<Lease> future = add();
-    Stages.whenOver(users, (lease, error) -> remove(future));
-    Stages.whenOver(
+    Stages.whenDone(users, (lease, error) -> remove(future));
+    Stages.whenDone(
         future,
         (lease, error) -> {
           if (error == null) {

@@ -130,7 +130,7 @@ public final class QueuedLock implements DistributedLock {
 
   /** Releases a lease that was granted at the moment of the interrupt. */
   private static void release(CompletableFuture<Optional<HeldLease>> result) {
-    Stages.whenOver(
+    Stages.whenDone(
         result,
         (lease, error) -> {
           if (error == null) {

@@ -26,8 +26,8 @@ import java.util.concurrent.TimeUnit;
 /*
  * Safety and balance are separate. Each shard has its own election, and only the leader of that
  * election runs the shard. A table says which member should enter which shard's election. The first
- * member publishes the table in the metadata of its entry, and all members watch it. A wrong or late
- * table can unbalance the shards, but never gives a shard two owners.
+ * member publishes the table in the metadata of its entry, and all members watch it. A wrong or
+ * late table can unbalance the shards, but never gives a shard two owners.
  */
 
 /**

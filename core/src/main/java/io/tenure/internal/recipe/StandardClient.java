@@ -36,7 +36,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The client: creates locks, latches and other views on one {@link QueueContext}, and closes it.
+ * Implements the client. It creates locks, latches and cells that share one {@link QueueContext},
+ * and closes that context.
  */
 public final class StandardClient implements CoordinationClient, SetupWarnings {
   private static final ClientLog log = ClientLog.of("io.tenure.StandardClient");
@@ -95,7 +96,7 @@ public final class StandardClient implements CoordinationClient, SetupWarnings {
     return inLane(context.localQueues::leases);
   }
 
-  /** Reads what belongs to the lane, whose tasks are short. */
+  /** Reads lane-confined state. The wait is brief, because the lane's tasks are short. */
   private <T> T inLane(Supplier<T> read) {
     CompletableFuture<T> result = new CompletableFuture<>();
     context.lane.execute(() -> result.complete(read.get()));
@@ -178,7 +179,8 @@ public final class StandardClient implements CoordinationClient, SetupWarnings {
     if (context.resources.isClosed()) {
       return Health.Status.CLOSED;
     }
-    // After a refusal a candidate has no request for a session and no entry until its next attempt.
+    // A refused candidate has neither an entry nor a request for a session until its next attempt,
+    // so the checks below would miss it.
     if (context.problems.hasRefusal() || context.needs.isVitalMissing()) {
       return Health.Status.DOWN;
     }
@@ -195,9 +197,9 @@ public final class StandardClient implements CoordinationClient, SetupWarnings {
   public void close() {
     boolean first = closing.compareAndSet(false, true);
     if (context.dispatcher.isCalling()) {
-      // Closing may wait for the callback or task that has called it.
+      // Closing may wait for the calling callback or task, so another thread has to do it.
       if (first) {
-        beside(this::closeAndWait);
+        runInNewThread(this::closeAndWait);
       }
     } else if (first) {
       closeAndWait();
@@ -206,10 +208,7 @@ public final class StandardClient implements CoordinationClient, SetupWarnings {
     }
   }
 
-  /**
-   * Waits for another thread that is closing the client, for example if a shutdown hook closes it
-   * too.
-   */
+  /** Waits for another thread that is already closing the client, such as a shutdown hook. */
   private void awaitClosed() {
     try {
       context.awaitEnd(closed);
@@ -218,14 +217,14 @@ public final class StandardClient implements CoordinationClient, SetupWarnings {
     }
   }
 
-  private void beside(Runnable closing) {
+  private void runInNewThread(Runnable closing) {
     try {
       requireNonNull(
               context.config.threadFactory().newThread(closing), "the thread factory returned null")
           .start();
     } catch (RuntimeException | Error e) {
       log.warn(
-          "cannot start a thread to close {} from the thread factory; using another one",
+          "cannot start a thread to close {} from the thread factory; using a daemon thread",
           candidate(),
           e);
       DaemonThread.of("tenure-" + candidate() + "-close", closing).start();
@@ -240,7 +239,7 @@ public final class StandardClient implements CoordinationClient, SetupWarnings {
     } catch (InterruptedException e) {
       // The interrupt ends only the waiting. Closing continues, so that running work keeps its
       // lease.
-      beside(this::closeAndWait);
+      runInNewThread(this::closeAndWait);
       Thread.currentThread().interrupt();
       return;
     }
@@ -266,7 +265,7 @@ public final class StandardClient implements CoordinationClient, SetupWarnings {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     context.lane.execute(
         () -> {
-          // The session first: its end deletes all entries at once.
+          // The session is closed first, because that deletes all its entries at once.
           CompletableFuture<Void> closed = context.sessions.close();
           context.resources.close();
           closed.whenComplete((done, error) -> ended.complete(null));

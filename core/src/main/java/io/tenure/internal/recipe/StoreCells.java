@@ -34,7 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The cells of a namespace, unguarded or under a lease. */
+/** Reads and writes the cells of a namespace. Writes can be guarded by a lease. */
 public final class StoreCells implements Cells {
   private final QueueContext context;
   private final @Nullable HeldLease guard;
@@ -127,11 +127,11 @@ public final class StoreCells implements Cells {
 
   private List<CellChange> checked(List<CellChange> writes) {
     Traits traits = context.traits;
-    int most = traits.maxWritesAtOnce();
-    if (writes.isEmpty() || writes.size() > most) {
+    int maxWrites = traits.maxWritesAtOnce();
+    if (writes.isEmpty() || writes.size() > maxWrites) {
       throw new IllegalArgumentException(
-          "%s writes 1 to %d cells at once, but these are %d"
-              .formatted(traits.store(), most, writes.size()));
+          "%s writes 1 to %d cells at once, but this write has %d"
+              .formatted(traits.store(), maxWrites, writes.size()));
     }
     Set<String> keys = new HashSet<>();
     for (CellChange write : writes) {
@@ -141,12 +141,12 @@ public final class StoreCells implements Cells {
       }
     }
     long bytes = writes.stream().mapToLong(CellChange::bytes).sum();
-    int mostBytes = context.store.maxBytesAtOnce();
-    if (bytes > mostBytes) {
+    int maxBytes = context.store.maxBytesAtOnce();
+    if (bytes > maxBytes) {
       throw new IllegalArgumentException(
           "the new and expected values of one write"
-              + " must have at most %d bytes together, but these are %d"
-                  .formatted(mostBytes, bytes));
+              + " must have at most %d bytes together, but they have %d"
+                  .formatted(maxBytes, bytes));
     }
     return writes;
   }
@@ -188,7 +188,8 @@ public final class StoreCells implements Cells {
   }
 
   /**
-   * One atomic write of cells, with or without a lease. Belongs to the lane.
+   * One atomic write of cells, with or without a lease. This class is confined to the client's
+   * {@code Lane}.
    *
    * @param <T> the type of the result
    */
@@ -235,7 +236,8 @@ public final class StoreCells implements Cells {
 
     private void sendInLane() {
       if (guard != null) {
-        // Also while the client closes: work that drains can save what it has done.
+        // A guarded write is sent even while the client closes, so draining work can save its
+        // state.
         sendGuarded(guard);
       } else if (context.resources.isClosed()) {
         result.completeExceptionally(Failures.closed("write of " + cells()));
@@ -245,7 +247,8 @@ public final class StoreCells implements Cells {
     }
 
     private void sendGuarded(HeldLease lease) {
-      // Checked in the lane, where no lease can end between the check and the request.
+      // The lease is checked in the lane, so that its entry cannot be removed between the check and
+      // the request.
       try {
         lease.ensureHeld(Duration.ZERO);
       } catch (LeaseLostException e) {
@@ -263,7 +266,7 @@ public final class StoreCells implements Cells {
             if (e.outcome() != Outcome.UNKNOWN) {
               lease.entry().writeAnswered();
             }
-            context.sessions.endedBy(lease.session(), e);
+            context.sessions.endIfLost(lease.session(), e);
             if (e.outcome() == Outcome.SESSION_GONE) {
               holderGone(lease);
             } else {
@@ -335,8 +338,8 @@ public final class StoreCells implements Cells {
     }
 
     private void failed(StoreException e) {
-      // The caller is told too, but may only write cells, and nothing else would show that they
-      // fail.
+      // The caller gets the failure too. The health report also needs it, because a client that
+      // only writes cells has no other failing request.
       context.needs.failing(CellRequest.class, "write of " + cells(), e);
       result.completeExceptionally(Failures.ofWrite("write of " + cells(), e));
     }

@@ -72,7 +72,7 @@ final class SwitchedOffTask implements SingletonTask, ClientResource {
 
   private void writeOff() {
     if (isOffEverywhere && !ended.isDone()) {
-      Stages.whenOver(
+      Stages.whenDone(
           cells.getAsync(ScheduleCell.RECORD + name).thenCompose(this::writeIfItHasRun),
           (done, error) -> {
             if (error != null) {

@@ -102,7 +102,10 @@ final class CrashSocket implements AutoCloseable {
     }
   }
 
-  /** The backlog is always full, because the client never accepts a connection. */
+  /**
+   * Checks that the kernel does not refuse connections when the backlog is full. The backlog soon
+   * fills up, because the client never accepts a connection.
+   */
   private static void requireNoRefusalWithFullBacklog(Path socket) throws IOException {
     for (int i = 0; i < SELF_TEST_CONNECTIONS; i++) {
       if (refuses(socket)) {

@@ -50,7 +50,7 @@ final class KnownGeneration {
    * Restores the generation if the store has lost it. Other clients need it even if this client
    * opens no further session.
    */
-  void storeMayHaveLostIt() {
+  void restoreIfLost() {
     if (highest > 0) {
       read(generation -> {}, e -> log.debug("the generation cannot be checked", e));
     }

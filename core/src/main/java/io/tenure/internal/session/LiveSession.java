@@ -125,7 +125,8 @@ public final class LiveSession {
 
     private void sendHeartbeat() {
       context.heartbeatDue();
-      if (!context.sessions.isToBeRenewed(session)) {
+      context.sessions.endIfExpiredOrUnused(session);
+      if (!context.sessions.isOpen(session)) {
         return;
       }
       long sentAtNanos = context.ticker.read();
@@ -140,7 +141,7 @@ public final class LiveSession {
     }
 
     private void onHeartbeatSucceeded(long sentAtNanos, Duration validity) {
-      if (!context.sessions.isLive(session)) {
+      if (!context.sessions.endExpiredAndCheckOpen(session)) {
         return;
       }
       Duration left = Duration.ofNanos(session.deadline.remainingNanos(context.ticker.read()));
@@ -153,10 +154,10 @@ public final class LiveSession {
     }
 
     private void onHeartbeatFailed(StoreException e) {
-      if (!context.sessions.isLive(session)) {
+      if (!context.sessions.endExpiredAndCheckOpen(session)) {
         return;
       }
-      if (context.sessions.endedBy(session, e)) {
+      if (context.sessions.endIfLost(session, e)) {
         return;
       }
       context.problems.report(problem(), "the session cannot be renewed: " + Causes.message(e));
@@ -172,10 +173,10 @@ public final class LiveSession {
 
     private void watchDeadline() {
       deadlineTimer =
-          context.whenOver(
+          context.atDeadline(
               session.deadline::remainingNanos,
               () -> {
-                if (context.sessions.isLive(session)) {
+                if (context.sessions.endExpiredAndCheckOpen(session)) {
                   watchDeadline();
                 }
               });

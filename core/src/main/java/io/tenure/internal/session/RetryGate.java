@@ -138,7 +138,7 @@ public final class RetryGate {
 
   private void failed(Waiter waiter, StoreException e) {
     long nowNanos = context.ticker.read();
-    backoff.worked(nowNanos - newestFailureNanos);
+    backoff.resetIfWorkedFor(nowNanos - newestFailureNanos);
     newestFailureNanos = nowNanos;
     await(waiter);
     if (!reported && !closed) {

@@ -7,7 +7,10 @@ import io.tenure.spi.StoreException;
 import io.tenure.spi.Traits;
 import org.jspecify.annotations.Nullable;
 
-/** What one client has of its store: the connection, the requests, and the session. */
+/**
+ * Adds a client's access to its store to the {@link Context}: the connection, the requests and the
+ * session.
+ */
 public abstract class SessionContext extends Context {
   public final Traits traits;
   public final StoreConnection store;
@@ -29,18 +32,21 @@ public abstract class SessionContext extends Context {
     return scheduler.uniqueId();
   }
 
-  /** A heartbeat is due: the time for periodic checks, which need no timer then. In the lane. */
+  /**
+   * Runs periodic checks whenever a heartbeat is due, so that they need no timer of their own. The
+   * lane calls this method.
+   */
   public abstract void heartbeatDue();
 
   /**
-   * Whether a wait that timed out without an answer indicates an outage. It does not if it was
-   * shorter than the request timeout and no request failed.
+   * Returns whether a wait that timed out without an answer indicates an outage. That is the case
+   * if a request failed, or if the wait lasted at least the request timeout.
    */
   public boolean isOutage(long timeoutNanos, @Nullable StoreException newest) {
     return newest != null || timeoutNanos >= config.requestTimeoutNanos();
   }
 
-  /** Ends every unanswered request, since there are no timers after the client was closed. */
+  /** Fails every unanswered request, because no timer runs after the client has been closed. */
   public void endRequests() {
     gate.close();
     calls.close();

@@ -24,31 +24,35 @@ import org.jspecify.annotations.Nullable;
 /*
  * Overview
  *
- *   NONE --request--> OPENING --opened--> LIVE --deadline passed, or gone--> NONE
- *                        ^  |                                                  |
- *                        +--+ failed: waits in the retry gate, while needed    +-- close at the store
+ *   NONE --request--> OPENING --opened--> LIVE --deadline passed, or session gone--> NONE
+ *                      ^  |                         |
+ *                      +--+ failed: the retry       +-- the session is closed in the store
+ *                           gate tries again
  *
- * If the store refuses to remove an entry, its session is retired: the next request opens another
- * one, and the retired one is renewed only while a lease needs it.
+ * If the store refuses to remove an entry, the entry's session is retired. The next request opens a
+ * new session, and the retired session is renewed only while a lease needs it.
  *
  * The clock is read before each request is sent, and only answers move the deadline (see
- * LeaseDeadline). Two timers run while a session is live: the next heartbeat, and the deadline. The
- * second one only notifies: whether a lease is held is computed from the clock.
+ * LeaseDeadline). Two timers run while a session is live: one for the next heartbeat and one for
+ * the deadline. The deadline timer only notifies, because whether a lease is held is computed from
+ * the clock.
  *
  * A session whose deadline has passed has ended for this client, even if the store would still
- * renew it. It is closed at the store only after the reserve (margin and drift), which its holders
- * have to stop.
+ * renew it. The client closes it in the store only after the reserve (safety margin plus drift),
+ * which gives the holders of its leases time to stop.
  */
 
-/** Opens the client's session on demand, and ends it. */
+/** Opens the client's session on demand, and ends it when it is lost or the client closes. */
 public final class SessionKeeper {
   private static final ClientLog log = ClientLog.of("io.tenure.SessionKeeper");
 
-  /** Waits for a session. Called in the lane. */
+  /** A caller that waits for a session. The lane calls all methods. */
   public interface User {
-    void live(LiveSession session);
+    void sessionReady(LiveSession session);
 
-    /** The store refuses to open a session; the user no longer waits. */
+    /**
+     * Reports that the store refuses to open a session. This caller is no longer waiting for one.
+     */
     void refused(StoreException e);
   }
 
@@ -59,7 +63,7 @@ public final class SessionKeeper {
   private final Set<User> waiting = new LinkedHashSet<>();
   private volatile @Nullable LiveSession current;
 
-  /** Former sessions that leases still need; usually none. */
+  /** Former sessions that leases still need. The list is usually empty. */
   private final List<LiveSession> retired = new CopyOnWriteArrayList<>();
 
   private volatile boolean needed;
@@ -72,18 +76,18 @@ public final class SessionKeeper {
     this.context = context;
     this.closer = new SessionCloser(context);
     this.knownGeneration = new KnownGeneration(context);
-    // Opening may take several requests, each of which the backend limits. An answer after the TTL
-    // would prove nothing.
+    // Opening may take several requests, and the backend limits the time of each. The whole attempt
+    // gets a TTL, because a later answer would not prove that the session is alive.
     this.openings =
         new StoreRequests(
             context, Math.max(context.config.ttlNanos(), context.config.requestTimeoutNanos()));
   }
 
-  /** Provides a session to the user, now or when it is open. */
+  /** Passes a session to the caller, either now or as soon as a session has been opened. */
   public void request(User user) {
-    Optional<LiveSession> session = live();
+    Optional<LiveSession> session = endExpiredAndGetCurrent();
     if (session.isPresent()) {
-      user.live(session.get());
+      user.sessionReady(session.get());
     } else if (closing == null) {
       waiting.add(user);
       needed = true;
@@ -96,15 +100,22 @@ public final class SessionKeeper {
     needed = !waiting.isEmpty();
   }
 
-  /** The session for new requests. Checks the clock, which may end sessions. */
-  public Optional<LiveSession> live() {
+  /**
+   * Ends every session whose deadline has passed, and then returns the session for new requests.
+   */
+  public Optional<LiveSession> endExpiredAndGetCurrent() {
+    endExpiredSessions();
+    return Optional.ofNullable(current);
+  }
+
+  /** Reads the clock, and ends every session whose deadline has passed. */
+  public void endExpiredSessions() {
     assert context.lane.isCurrent();
     retired.forEach(this::endIfOver);
     LiveSession session = current;
     if (session != null) {
       endIfOver(session);
     }
-    return Optional.ofNullable(current);
   }
 
   private void endIfOver(LiveSession session) {
@@ -113,8 +124,11 @@ public final class SessionKeeper {
     }
   }
 
-  boolean isLive(LiveSession session) {
-    live();
+  /**
+   * Ends every session whose deadline has passed, and then returns whether this session is open.
+   */
+  boolean endExpiredAndCheckOpen(LiveSession session) {
+    endExpiredSessions();
     return isOpen(session);
   }
 
@@ -122,12 +136,14 @@ public final class SessionKeeper {
     return current == session || retired.contains(session);
   }
 
-  /** The session without checking the clock; for reports, from any thread. */
+  /**
+   * Returns the session without checking its deadline. Any thread may call this method for reports.
+   */
   public Optional<LiveSession> current() {
     return Optional.ofNullable(current).or(() -> retired.stream().findFirst());
   }
 
-  /** Why a requested session could not be opened yet. */
+  /** Returns why the requested session could not be opened yet, or null. */
   public @Nullable StoreException newestFailure() {
     return newestFailure;
   }
@@ -143,8 +159,8 @@ public final class SessionKeeper {
       return;
     }
     opening = true;
-    // The generation is read first, so that no heartbeat is needed meanwhile. Operators raise it
-    // before they start clients again.
+    // The generation is read before the session opens, so that the read uses none of its TTL.
+    // Operators raise the generation before they restart the clients.
     knownGeneration.read(this::openSession, this::openFailed);
   }
 
@@ -154,7 +170,7 @@ public final class SessionKeeper {
         context.store::openSession,
         store -> opened(store, sentAtNanos, generation),
         this::openFailed,
-        // A later attempt may have opened another session already.
+        // A session that opens after the timeout is closed, because a later attempt may have won.
         closer::close);
   }
 
@@ -217,11 +233,11 @@ public final class SessionKeeper {
     current = session;
     context.events.emit(new CoordinationEvent.SessionOpened(store.id(), store.ttl()));
     session.renewal = SessionRenewal.start(context, session, granted.renewEvery());
-    store.ended().thenAccept(e -> context.lane.execute(() -> endedBy(session, e)));
+    store.ended().thenAccept(e -> context.lane.execute(() -> endIfLost(session, e)));
     List<User> users = List.copyOf(waiting);
     waiting.clear();
     needed = false;
-    users.forEach(user -> user.live(session));
+    users.forEach(user -> user.sessionReady(session));
     if (store.ttl().compareTo(context.config.spec().ttl()) < 0) {
       log.warn(
           "requested a TTL of {}, {} grants {}: renewing every {}, safety margin {}",
@@ -238,47 +254,51 @@ public final class SessionKeeper {
   }
 
   /**
-   * Uses another session for new requests: the store refuses to remove an entry of this one, which
-   * blocks others until the session ends.
+   * Stops using a session for new requests. The store refuses to remove one of its entries, which
+   * blocks other clients until the session ends.
    */
   public void retire(LiveSession session) {
     if (current == session) {
       current = null;
       retired.add(session);
-      isToBeRenewed(session);
+      endIfExpiredOrUnused(session);
     }
   }
 
-  /** Whether a session is live and, if it is retired, still needed; otherwise ends it. */
-  boolean isToBeRenewed(LiveSession session) {
-    if (isLive(session) && retired.contains(session) && !isNeeded(session)) {
+  /** Ends a session that has expired, or that is retired and no longer needed. */
+  void endIfExpiredOrUnused(LiveSession session) {
+    if (endExpiredAndCheckOpen(session)
+        && retired.contains(session)
+        && !evictWaitersAndCheckInUse(session)) {
       end(session, LossReason.EXPIRED, Optional.empty());
     }
-    return isOpen(session);
   }
 
-  private static boolean isNeeded(LiveSession session) {
+  /**
+   * Moves the waiting entries out of a retired session, and returns whether a lease still needs it.
+   */
+  private static boolean evictWaitersAndCheckInUse(LiveSession session) {
     return session.entries().all().stream().filter(SessionEntries.Member::sessionRetired).count()
         > 0;
   }
 
   /**
-   * Handles a failed request of a session.
+   * Ends a session if the failure of one of its requests shows that it is lost.
    *
    * @return true if the failure means that the session has ended
    */
-  public boolean endedBy(LiveSession session, StoreException e) {
+  public boolean endIfLost(LiveSession session, StoreException e) {
     Optional<LossReason> reason = Failures.endOfSession(e);
     if (reason.isPresent() && isOpen(session)) {
       end(session, reason.get(), Optional.of(e));
-      knownGeneration.storeMayHaveLostIt();
+      knownGeneration.restoreIfLost();
     }
     return reason.isPresent();
   }
 
   private void end(LiveSession session, LossReason reason, Optional<Throwable> cause) {
     finish(session, reason, cause);
-    // The safety margin is not needed for a session that the store has ended.
+    // If the store has already ended the session, waiting for the safety margin protects nothing.
     ClientSpec timing = timing(session.store);
     long delayNanos =
         reason == LossReason.SESSION_LOST
@@ -301,12 +321,12 @@ public final class SessionKeeper {
   }
 
   /**
-   * Ends the session, and closes it and all former ones at the store. Completes in the lane when
-   * the store has confirmed that, and never fails.
+   * Ends the session, and closes it and all former sessions in the store. The future completes in
+   * the lane when the store has confirmed the closing, and never fails.
    */
   public CompletableFuture<Void> close() {
     if (closing == null) {
-      live();
+      endExpiredSessions();
       closing = closer.begin();
       waiting.clear();
       needed = false;
@@ -326,9 +346,10 @@ public final class SessionKeeper {
   }
 
   /**
-   * Closes former sessions at the store, with retries until that is definite: after an outage the
-   * store restarts a session's TTL, and until then its entries would block other clients and this
-   * client's next session. Belongs to the lane.
+   * Closes former sessions in the store, and retries until the result is definite. A store restarts
+   * a session's TTL after an outage, so the entries of an unclosed session would block other
+   * clients and this client's next session for another TTL. This class is confined to the client's
+   * {@code Lane}.
    */
   public static final class SessionCloser {
     private static final ClientLog log = ClientLog.of("io.tenure.SessionCloser");
@@ -340,7 +361,7 @@ public final class SessionKeeper {
       this.context = context;
     }
 
-    /** Announces a session that will be closed, so that {@link #allClosed} waits for it. */
+    /** Registers a session that will be closed later, so that {@link #allClosed} waits for it. */
     CompletableFuture<Void> begin() {
       CompletableFuture<Void> closed = new CompletableFuture<>();
       open.add(closed);
@@ -352,7 +373,7 @@ public final class SessionKeeper {
       close(session, begin());
     }
 
-    /** Closes a session that was announced. */
+    /** Closes a session that was registered with {@link #begin}. */
     void close(StoreSession session, CompletableFuture<Void> closed) {
       context.gate.send(
           () -> "session " + session.id() + ": close",
@@ -363,7 +384,7 @@ public final class SessionKeeper {
               ended(session, closed);
             } else {
               log.warn(
-                  "session {} was not closed and ends with its TTL: {}",
+                  "session {} could not be closed, and remains until its TTL has passed: {}",
                   session.id(),
                   Causes.describe(e));
               context.after(session.ttl().toNanos(), () -> ended(session, closed));
@@ -377,12 +398,17 @@ public final class SessionKeeper {
       closed.complete(null);
     }
 
-    /** The key prefix of problems that are solved when a session is closed. */
+    /**
+     * Returns the key prefix of the health problems that are cleared when this session is closed.
+     */
     public static String problems(StoreSession session) {
       return "session " + session.id() + ": ";
     }
 
-    /** Completes in the lane, and never fails. */
+    /**
+     * Returns a future that completes in the lane when all registered sessions are closed. It never
+     * fails.
+     */
     CompletableFuture<Void> allClosed() {
       return CompletableFuture.allOf(open.toArray(CompletableFuture<?>[]::new));
     }

@@ -96,7 +96,7 @@ public final class StoreRequests {
         lane.execute(() -> fail(storeException(e)));
         return;
       }
-      Stages.whenOver(
+      Stages.whenDone(
           answer,
           (value, error) -> {
             hasAnswer = true;

@@ -55,10 +55,9 @@ public final class Timing {
     atLeastAMillisecond("requestTimeout", timeout);
     if (LeaseDeadline.usableNanos(ttl, margin) / 2 < renew) {
       throw new IllegalArgumentException(
-          "two renewals and the safety margin must fit into the TTL, so that a lease"
-              + " survives one failed renewal, but leaseTtl is %s, safetyMargin %s and renewEvery %s"
-                  .formatted(
-                      Durations.format(ttl), Durations.format(margin), Durations.format(renew)));
+          ("two renewals and the safety margin must fit into the TTL, so that a lease survives"
+                  + " one failed renewal, but leaseTtl is %s, safetyMargin %s and renewEvery %s")
+              .formatted(Durations.format(ttl), Durations.format(margin), Durations.format(renew)));
     }
   }
 

@@ -40,7 +40,7 @@ class LeavingContenderTest extends ContenderFixture {
     store.fail("enqueue 1", Outcome.UNKNOWN);
 
     script.time.pause(Script.USABLE);
-    script.inLane(script.context.sessions::live);
+    script.inLane(script.context.sessions::endExpiredSessions);
     script.time.pass(Script.SECOND_PAUSE);
 
     assertThat(store.asked()).containsExactly("enqueue 2");
@@ -78,7 +78,7 @@ class LeavingContenderTest extends ContenderFixture {
     leave();
 
     script.time.pause(Script.USABLE);
-    script.inLane(script.context.sessions::live);
+    script.inLane(script.context.sessions::endExpiredSessions);
 
     assertThat(store.asked()).containsExactly("remove 1");
     assertThat(reports).containsExactly("left");

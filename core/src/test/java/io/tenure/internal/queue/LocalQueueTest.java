@@ -67,9 +67,9 @@ final class LocalQueueTest {
     grant(add("r"), 0);
     Caller nested = add("r");
 
-    assertThat(queue.stalled(TTL, TTL)).isEmpty();
-    assertThat(queue.stalled(TTL + 1, TTL)).contains(nested);
-    assertThat(queue.stalled(TTL + 2, TTL)).isEmpty();
+    assertThat(queue.takeStalled(TTL, TTL)).isEmpty();
+    assertThat(queue.takeStalled(TTL + 1, TTL)).contains(nested);
+    assertThat(queue.takeStalled(TTL + 2, TTL)).isEmpty();
   }
 
   @Test
@@ -78,13 +78,13 @@ final class LocalQueueTest {
     add("w");
     grant(first, 9 * TTL);
 
-    assertThat(queue.stalled(10 * TTL, TTL)).isEmpty();
+    assertThat(queue.takeStalled(10 * TTL, TTL)).isEmpty();
   }
 
   @Test
   void aWaitForOtherClientsIsNotReported() {
     add("r");
     add("w");
-    assertThat(queue.stalled(10 * TTL, TTL)).isEmpty();
+    assertThat(queue.takeStalled(10 * TTL, TTL)).isEmpty();
   }
 }

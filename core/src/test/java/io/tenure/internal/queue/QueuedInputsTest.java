@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** What happens to an entry while it reports something else. */
 class QueuedInputsTest extends ContenderFixture {
   private void endTheSession() {
-    script.context.sessions.endedBy(
+    script.context.sessions.endIfLost(
         listener.lease.session(), new StoreException(Outcome.SESSION_GONE, "planned"));
   }
 

@@ -103,7 +103,7 @@ class RemovalTest extends ContenderFixture {
     store.fail("remove 1", Outcome.UNKNOWN);
 
     script.time.pause(Script.USABLE);
-    script.inLane(script.context.sessions::live);
+    script.inLane(script.context.sessions::endExpiredSessions);
     script.time.pass(Script.SECOND_PAUSE);
 
     assertThat(reports).containsExactly("left");

@@ -131,7 +131,7 @@ public final class Script {
     public final List<StoreException> refusals = new ArrayList<>();
 
     @Override
-    public void live(LiveSession session) {
+    public void sessionReady(LiveSession session) {
       got.add(session);
     }
 

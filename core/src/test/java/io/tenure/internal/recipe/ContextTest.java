@@ -28,13 +28,13 @@ class ContextTest {
   private final Stage stage = new Stage();
   private final List<String> received = new ArrayList<>();
 
-  private Scheduler.Cancellable whenOver(long untilNanos) {
-    return stage.context.whenOver(nowNanos -> untilNanos - nowNanos, () -> received.add("over"));
+  private Scheduler.Cancellable atDeadline(long untilNanos) {
+    return stage.context.atDeadline(nowNanos -> untilNanos - nowNanos, () -> received.add("over"));
   }
 
   @Test
   void aDeadlineIsReportedWhenItPasses() {
-    whenOver(LEFT_NANOS);
+    atDeadline(LEFT_NANOS);
 
     stage.moveClock(LEFT_NANOS - 1);
     assertThat(received).isEmpty();
@@ -44,7 +44,7 @@ class ContextTest {
 
   @Test
   void aCancelledDeadlineIsNotReported() {
-    whenOver(LEFT_NANOS).cancel();
+    atDeadline(LEFT_NANOS).cancel();
 
     stage.moveClock(LEFT_NANOS);
     assertThat(received).isEmpty();
@@ -54,7 +54,7 @@ class ContextTest {
   void aPauseWhileTheTimerIsSetDoesNotDelayTheReport() {
     stage.pauseAfterLook(1, PROMPT_NANOS);
 
-    whenOver(LEFT_NANOS);
+    atDeadline(LEFT_NANOS);
     assertThat(stage.looks()).as("twice for each of two timers").isEqualTo(4);
 
     stage.moveClock(LEFT_NANOS);
@@ -66,7 +66,7 @@ class ContextTest {
   void aShortPauseIsTolerated() {
     stage.pauseAfterLook(1, PROMPT_NANOS - 1);
 
-    whenOver(LEFT_NANOS);
+    atDeadline(LEFT_NANOS);
 
     assertThat(stage.looks()).isEqualTo(2);
   }
@@ -75,7 +75,7 @@ class ContextTest {
   void aDeadlineThatHasPassedIsReportedImmediately() {
     stage.moveClock(LEFT_NANOS + 1);
 
-    whenOver(LEFT_NANOS);
+    atDeadline(LEFT_NANOS);
     stage.moveClock(LEFT_NANOS + 1);
 
     assertThat(received).containsExactly("over");

@@ -99,10 +99,10 @@ class LeakedLeaseTest {
     long ttlNanos = ScriptedStore.TTL.toNanos();
 
     script.time.pass(Duration.ofSeconds(1));
-    assertThat(queues.waitingLongerThan(ttlNanos)).isEmpty();
-    assertThat(queues.waitingLongerThan(0)).hasSize(1);
+    assertThat(queues.takeStalledLongerThan(ttlNanos)).isEmpty();
+    assertThat(queues.takeStalledLongerThan(0)).hasSize(1);
 
-    assertThat(queues.waitingLongerThan(0)).isEmpty();
+    assertThat(queues.takeStalledLongerThan(0)).isEmpty();
     assertThat(held.isHeld()).isTrue();
   }
 }

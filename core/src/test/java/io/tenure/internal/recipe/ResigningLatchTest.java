@@ -46,7 +46,7 @@ class ResigningLatchTest {
     resignWithAListenerThatIsSlow();
     LiveSession session = script.context.sessions.current().orElseThrow();
     StoreException gone = new StoreException(Outcome.SESSION_GONE, "for this test");
-    script.inLane(() -> script.context.sessions.endedBy(session, gone));
+    script.inLane(() -> script.context.sessions.endIfLost(session, gone));
     store.enqueued(2, 9);
     assertThat(latch.lease()).map(lease -> lease.token().revision()).contains(2L);
   }

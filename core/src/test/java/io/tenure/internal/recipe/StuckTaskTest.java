@@ -66,7 +66,7 @@ class StuckTaskTest {
     store.opensAtOnce = reopens;
     LiveSession session = context.sessions.current().orElseThrow();
     StoreException gone = new StoreException(Outcome.SESSION_GONE, "for this test");
-    context.lane.execute(() -> context.sessions.endedBy(session, gone));
+    context.lane.execute(() -> context.sessions.endIfLost(session, gone));
   }
 
   @Test

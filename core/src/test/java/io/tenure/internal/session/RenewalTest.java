@@ -192,8 +192,8 @@ class RenewalTest {
   void aCheckAfterTheDeadlineReportsTheExpiryOnceAndEndsRenewals() {
     script.time.pause(Script.USABLE);
 
-    script.inLane(() -> assertThat(sessions.live()).isEmpty());
-    script.inLane(() -> assertThat(sessions.live()).isEmpty());
+    script.inLane(() -> assertThat(sessions.endExpiredAndGetCurrent()).isEmpty());
+    script.inLane(() -> assertThat(sessions.endExpiredAndGetCurrent()).isEmpty());
     script.time.pass(Script.RENEW_EVERY);
 
     assertEnded(LossReason.EXPIRED);
@@ -265,12 +265,12 @@ class RenewalTest {
   void aFailureOfAFormerSessionDoesNotEndTheCurrentOne() {
     StoreException gone = new StoreException(Outcome.SESSION_GONE, "for this test");
     StoreException unknown = new StoreException(Outcome.UNKNOWN, "for this test");
-    script.inLane(() -> assertThat(sessions.endedBy(session, unknown)).isFalse());
+    script.inLane(() -> assertThat(sessions.endIfLost(session, unknown)).isFalse());
     assertThat(sessions.current()).contains(session);
-    script.inLane(() -> assertThat(sessions.endedBy(session, gone)).isTrue());
+    script.inLane(() -> assertThat(sessions.endIfLost(session, gone)).isTrue());
     LiveSession next = script.session();
 
-    script.inLane(() -> assertThat(sessions.endedBy(session, gone)).isTrue());
+    script.inLane(() -> assertThat(sessions.endIfLost(session, gone)).isTrue());
 
     assertThat(sessions.current()).isEqualTo(Optional.of(next));
     assertThat(received).containsExactly("ended SESSION_LOST");
@@ -280,7 +280,7 @@ class RenewalTest {
   void anAnswerToAFormerSessionsRenewalDoesNotAffectTheCurrentOne() {
     script.time.pass(Script.RENEW_EVERY);
     script.inLane(
-        () -> sessions.endedBy(session, new StoreException(Outcome.SESSION_GONE, "gone")));
+        () -> sessions.endIfLost(session, new StoreException(Outcome.SESSION_GONE, "gone")));
     LiveSession next = script.session();
 
     store.fail("beat", Outcome.SESSION_GONE);

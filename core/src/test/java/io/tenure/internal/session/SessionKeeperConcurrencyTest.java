@@ -144,7 +144,7 @@ class SessionKeeperConcurrencyTest {
       }
 
       @Override
-      public void live(LiveSession session) {
+      public void sessionReady(LiveSession session) {
         require(waiting, "received a session without waiting for one");
         require(
             stage.context.sessions.current().orElse(null) == session, "received another session");

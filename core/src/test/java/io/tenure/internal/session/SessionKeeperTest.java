@@ -56,7 +56,7 @@ class SessionKeeperTest {
   @Test
   void aUserWithASessionIsNotNotifiedOfTheNext() {
     Want first = want();
-    script.inLane(() -> sessions.endedBy(first.got.get(0), gone()));
+    script.inLane(() -> sessions.endIfLost(first.got.get(0), gone()));
 
     assertThat(want().got).hasSize(1);
 

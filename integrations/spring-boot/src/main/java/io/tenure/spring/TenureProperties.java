@@ -15,24 +15,26 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The properties {@code tenure.*}. What is not set keeps the default of {@link ClientBuilder}.
- * Durations are bound as text, so that they are read as in the annotation and the command line.
+ * The properties {@code tenure.*}. A property that is not set keeps the default of {@link
+ * ClientBuilder}. Durations are bound as text, so that they are parsed in the same way as in the
+ * annotations and the CLI.
  *
  * @param store where the leases are kept: {@code etcd://host:port,host:port}, {@code
  *     zookeeper://host:port,host:port}, {@code consul://host:port}, {@code
- *     postgresql://host:port/database} or {@code memory:}; by default the application's database,
- *     if it is PostgreSQL and {@code tenure-backend-postgresql} is there
- * @param username the user of etcd or PostgreSQL
- * @param password the user's password, or the token of Consul
+ *     postgresql://host:port/database} or {@code memory:}. The default is the application's
+ *     database, if it is PostgreSQL and {@code tenure-backend-postgresql} is on the class path
+ * @param username the user name for etcd or PostgreSQL
+ * @param password the user's password, or the token for Consul
  * @param schema the schema of Tenure's tables in PostgreSQL
- * @param pollEvery how often waiting clients read PostgreSQL's tables instead of listening
+ * @param pollEvery how often waiting clients poll PostgreSQL's tables instead of listening for
+ *     notifications
  * @param namespace the prefix of all names
- * @param candidate how others see this replica
- * @param metadata what else others can read about it
+ * @param candidate the id under which other clients and operators see this replica
+ * @param metadata further information about this replica that other clients can read
  * @param leaseTtl how long the store keeps a session that sends no renewal
- * @param safetyMargin how much earlier this client ends a lease
- * @param renewEvery the pause between two renewals
- * @param requestTimeout after which an unanswered request has an unknown outcome
+ * @param safetyMargin how much earlier than the store this client ends a lease
+ * @param renewEvery the interval between two renewals
+ * @param requestTimeout the time after which an unanswered request has an unknown outcome
  * @param crashDirectory the directory through which other clients on this machine notice a crash
  * @param endpoint the properties of the actuator endpoint
  */
@@ -86,7 +88,7 @@ record TenureProperties(
         .map(given -> SettingText.durationOrMillis("tenure." + property, given, warnings));
   }
 
-  /** Whether nothing is said about a store. */
+  /** Returns whether neither a store nor credentials are configured. */
   boolean hasNoStore() {
     return (store == null || store.isBlank()) && username == null && password == null;
   }

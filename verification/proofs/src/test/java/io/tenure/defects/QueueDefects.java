@@ -11,7 +11,7 @@ final class QueueDefects {
           CoreDefect.of(
                   "GRANTED_WITHOUT_CHECKING_THE_CLOCK",
                   "internal/queue/EntryWatch.java",
-                  "context.sessions.live(); event.run();",
+                  "context.sessions.endExpiredSessions(); event.run();",
                   "event.run();")
               .inContract("Regressions.aWaiterWhoseLeaseLapsedIsNotGranted"),
           // CURATOR-653: ownership is concluded from the predecessor's deletion alone.

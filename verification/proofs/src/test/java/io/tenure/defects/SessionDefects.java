@@ -62,7 +62,7 @@ final class SessionDefects {
           CoreDefect.of(
                   "SESSION_GONE_IS_RETRIED",
                   "internal/session/LiveSession.java",
-                  "if (context.sessions.endedBy(session, e)) { return; } context.problems",
+                  "if (context.sessions.endIfLost(session, e)) { return; } context.problems",
                   "context.problems")
               .inContract("Losses.theEndOfASessionIsNoticedWithoutAWatch"),
           CoreDefect.of(
