@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /** The faults that currently affect one replica and its connections. */
 final class ActiveFaults {
-  private static final int MOST_READINGS = 12;
+  private static final int MAX_READINGS = 12;
 
   private final Map<FaultKind, Integer> active = new EnumMap<>(FaultKind.class);
   private double worst;
@@ -39,7 +39,7 @@ final class ActiveFaults {
     return !is(FaultKind.PARTITION) && !is(FaultKind.ANSWERS_CUT);
   }
 
-  /** The highest severity of all faults so far. */
+  /** Returns the highest severity of all faults so far. */
   double worst() {
     return worst;
   }
@@ -60,7 +60,7 @@ final class ActiveFaults {
     stalls.add(fault);
   }
 
-  /** The stall that affects the current answer, if one is due. */
+  /** Removes and returns the stall that affects the current answer, if a stall is due. */
   Optional<PlannedFault> takeStall() {
     return Optional.ofNullable(stalls.poll());
   }
@@ -100,12 +100,15 @@ final class ActiveFaults {
     clockPauses.add(fault);
   }
 
-  /** The number of clock readings until the pause; several may happen in one step. */
+  /**
+   * Returns how many clock readings happen until the pause. A step may read the clock several
+   * times.
+   */
   private static int readings(PlannedFault fault) {
-    return 1 + (int) (fault.amount() * MOST_READINGS);
+    return 1 + (int) (fault.amount() * MAX_READINGS);
   }
 
-  /** Counts a reading of the clock; returns how long to pause there, usually zero. */
+  /** Counts a reading of the clock, and returns how long the process pauses there, usually zero. */
   long takeClockPause() {
     if (clockPauses.isEmpty() || --readingsLeft > 0) {
       return 0;

@@ -15,9 +15,9 @@ import java.util.Set;
  * Checks that callers of a lock and candidates of an election are served in the order of their
  * arrival.
  *
- * <p>"One holder" already covers grants while an older entry exists. This class adds two checks:
- * callers of one process are served in order, and a waiter keeps its entry, and so its place, for
- * as long as it waits.
+ * <p>The check named "one holder" already detects a grant while an older entry exists. This class
+ * adds two checks: callers of one process are served in order, and a waiter keeps its queue entry,
+ * and therefore its position, for as long as it waits.
  */
 final class ArrivalOrder {
   private static final long REPORT_NANOS = 1_000_000_000L;
@@ -28,14 +28,14 @@ final class ArrivalOrder {
   private static final class Line {
     final List<Call> waiting = new ArrayList<>();
 
-    /** Entries that their own process has removed, and when. */
+    /** The entries that their own process has removed, each with the time of its removal. */
     final Map<EntryKey, Long> removed = new LinkedHashMap<>();
 
     int gaveUp;
     long externalDeletionNanos = -1;
   }
 
-  /** One call or candidacy, until it is granted a lease or gives up. */
+  /** A lock call or a candidacy, tracked until the caller gets a lease or gives up. */
   final class Call {
     private final Replica owner;
     private final Line line;
@@ -51,7 +51,7 @@ final class ArrivalOrder {
     void granted(FencingToken token) {
       int place = line.waiting.indexOf(this);
       line.waiting.remove(place);
-      // An earlier grant may be reported later: only the tokens show the order.
+      // An earlier grant may be reported later, so only the tokens show the true order.
       line.waiting.subList(0, place).forEach(earlier -> earlier.overtakers.add(token));
       if (place > 0 || !line.waiting.isEmpty()) {
         world.count("grants in a local queue");
@@ -71,14 +71,17 @@ final class ArrivalOrder {
     }
 
     /**
-     * A process that was paused while it read the clock may have enqueued late, or found its lease
-     * expired; and an entry may be deleted externally between the grant and the return.
+     * Returns whether the caller may legitimately have a later queue entry. A process that was
+     * paused while it read the clock may have enqueued late, or found its lease expired. An entry
+     * may also be deleted externally between the grant and the return of the call.
      */
     private boolean mayHaveEnteredAgain() {
       return owner.pausedUntilNanos() >= begunNanos || line.externalDeletionNanos >= begunNanos;
     }
 
-    /** Ends the call without a lease, unless it has ended. */
+    /**
+     * Records that the call has ended without a lease. Does nothing if the call has already ended.
+     */
     void over() {
       if (line.waiting.remove(this)) {
         line.gaveUp++;
@@ -90,7 +93,7 @@ final class ArrivalOrder {
   private final Map<Place, Line> lines = new HashMap<>();
   private final Set<EntryKey> deletedExternally = new HashSet<>();
 
-  /** The sessions, queues and ids of these entries. */
+  /** The externally deleted entries, each identified by its session, queue and entry id. */
   private final Set<String> deletedIds = new HashSet<>();
 
   ArrivalOrder(World world) {
@@ -101,7 +104,7 @@ final class ArrivalOrder {
     return new Call(owner, lines.computeIfAbsent(new Place(owner, queue), place -> new Line()));
   }
 
-  /** Another client has deleted an entry. */
+  /** Records that another client has deleted an entry. */
   void deletedExternally(StoredEntry entry) {
     deletedExternally.add(new EntryKey(entry.queue(), entry.revision()));
     deletedIds.add(idInSession(entry));
@@ -116,15 +119,18 @@ final class ArrivalOrder {
   }
 
   /**
-   * An enqueue that was never answered has created a deleted entry again. Its client withdraws it,
-   * and waits with another one.
+   * Returns whether an unanswered enqueue request has recreated a deleted entry. The client
+   * withdraws such a copy, and waits with a new entry.
    */
   private boolean isLateCopy(StoredEntry entry) {
     return deletedIds.contains(idInSession(entry))
         && entry.session().hasWithdrawn(entry.queue(), entry.id());
   }
 
-  /** An entry was deleted; if its session is open, its own client removed it. */
+  /**
+   * Records the deletion of an entry. If the entry's session is still open and nobody else deleted
+   * the entry, its own client removed it.
+   */
   void departed(StoredEntry entry) {
     Line line = lines.get(new Place(SimulatedStore.owner(entry.session()), entry.queue()));
     EntryKey key = new EntryKey(entry.queue(), entry.revision());
@@ -136,7 +142,10 @@ final class ArrivalOrder {
     }
   }
 
-  /** Without faults, no more waiters may be removed from a queue than have given up. */
+  /**
+   * Checks that no process has removed more waiting entries from a queue than it had callers that
+   * gave up. This check runs after the faults have ended.
+   */
   void requirePlacesKept() {
     lines.forEach((place, line) -> requirePlacesKept(place.owner(), line));
   }
@@ -152,7 +161,7 @@ final class ArrivalOrder {
             .map(Map.Entry::getKey)
             .filter(key -> !world.leaseChecks().reports().isAcquired(key))
             .toList();
-    // Waiters in a process that ends have given up too.
+    // The waiters of a process that is shutting down count as having given up.
     int gaveUp = line.gaveUp + (owner.isEnding() ? line.waiting.size() : 0);
     world.require(
         "a waiter keeps its place",

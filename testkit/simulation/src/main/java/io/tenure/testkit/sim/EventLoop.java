@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The virtual clock and its event loop. One step runs at a time; steps of the same moment run in
- * the order in which they were scheduled.
+ * The virtual clock and its event loop. One step runs at a time. Steps that are due at the same
+ * time run in the order in which they were scheduled.
  */
 final class EventLoop {
   private final EventQueue due = new EventQueue();
@@ -22,7 +22,7 @@ final class EventLoop {
   /**
    * Creates an event loop without events.
    *
-   * @param afterStep called after each step with the process that it belonged to
+   * @param afterStep called after each step with the process that the step belonged to
    * @param lastStep the maximum number of steps
    */
   EventLoop(Consumer<@Nullable Replica> afterStep, long lastStep) {
@@ -53,17 +53,20 @@ final class EventLoop {
     return due.add(nowNanos, nowNanos + Math.max(0, delayNanos), null, work);
   }
 
-  /** Schedules a step of a process: delayed while it is paused, dropped when it has crashed. */
+  /**
+   * Schedules a step of a process. The step is delayed while the process is paused, and dropped if
+   * the process has crashed.
+   */
   Cancellable after(long delayNanos, Replica owner, Runnable work) {
     return due.add(nowNanos, nowNanos + Math.max(0, delayNanos), owner, work);
   }
 
-  /** The scheduled steps of a process, in no particular order. */
+  /** Returns the scheduled steps of a process, in no particular order. */
   List<Runnable> planned(Replica owner) {
     return due.planned(owner);
   }
 
-  /** Runs no further step, not even in a nested loop. */
+  /** Stops the loop, including nested loops, so that no further step runs. */
   void stop() {
     stopped = true;
   }
@@ -72,7 +75,9 @@ final class EventLoop {
     return stopped || steps >= lastStep;
   }
 
-  /** Runs all events before a moment, and moves the clock to it. */
+  /**
+   * Runs all events that are due before the given time, and then advances the clock to that time.
+   */
   void runUntil(long untilNanos) {
     runWhile(() -> due.firstNanos() < untilNanos);
     if (!isStopped()) {
@@ -80,7 +85,7 @@ final class EventLoop {
     }
   }
 
-  /** Runs steps while a condition holds and there are any. */
+  /** Runs steps until the condition is false or no step is left. */
   void runWhile(BooleanSupplier condition) {
     while (!isStopped() && condition.getAsBoolean()) {
       EventQueue.Task task = due.poll();
@@ -104,7 +109,7 @@ final class EventLoop {
       }
       if (owner.pausedUntilNanos() > nowNanos) {
         EventQueue.Task later = due.add(nowNanos, owner.pausedUntilNanos(), owner, () -> {});
-        // The caller may cancel the original task, so it keeps the work.
+        // The caller may still cancel the original task, so the work stays in the original task.
         later.work =
             () -> {
               Runnable still = task.work;

@@ -7,13 +7,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scheduled events: two binary heaps, from which a task is removed when it is cancelled. Most
- * timers of a schedule are timeouts that are cancelled; they would make up nearly all of a plain
- * queue. And most events are due soon, so that heap is small.
+ * Holds the scheduled events in two binary heaps, and removes a task as soon as it is cancelled.
+ * Most timers are timeouts that get cancelled, and they would fill nearly all of a plain priority
+ * queue. Most events are due soon, so they have a separate heap, which stays small.
  */
 final class EventQueue {
   private static final int GONE = -1;
-  private static final long MOMENT_NANOS = 4_000_000;
+  private static final long SOON_NANOS = 4_000_000;
 
   static final class Task implements Scheduler.Cancellable {
     final long atNanos;
@@ -48,14 +48,14 @@ final class EventQueue {
   private final Heap later = new Heap();
   private long planned;
 
-  /** When the first task is due; the maximum if there is none. */
+  /** Returns when the first task is due, or {@code Long.MAX_VALUE} if there is no task. */
   long firstNanos() {
     return Math.min(soon.firstNanos(), later.firstNanos());
   }
 
-  /** Adds a task; tasks of the same moment run in the order in which they were added. */
+  /** Adds a task. Tasks that are due at the same time run in the order in which they were added. */
   Task add(long nowNanos, long atNanos, @Nullable Replica owner, Runnable work) {
-    Heap heap = atNanos - nowNanos < MOMENT_NANOS ? soon : later;
+    Heap heap = atNanos - nowNanos < SOON_NANOS ? soon : later;
     Task task = new Task(atNanos, planned++, owner, work, heap);
     heap.add(task);
     return task;
@@ -69,7 +69,7 @@ final class EventQueue {
     return later.size > 0 && later.tasks[0].isBefore(soon.tasks[0]) ? later.poll() : soon.poll();
   }
 
-  /** The scheduled work of a process. */
+  /** Returns the scheduled work of a process. */
   List<Runnable> planned(Replica owner) {
     List<Runnable> all = new ArrayList<>();
     soon.collect(owner, all);
@@ -90,7 +90,7 @@ final class EventQueue {
       if (size == tasks.length) {
         tasks = Arrays.copyOf(tasks, 2 * size);
       }
-      rise(size++, task);
+      siftUp(size++, task);
     }
 
     @Nullable Task poll() {
@@ -104,17 +104,17 @@ final class EventQueue {
 
     void remove(int place) {
       tasks[place].place = GONE;
-      // The task stays in the array behind the end, which lives only as long as its schedule.
+      // The unused array slot is not cleared, because the array lives for only one simulation run.
       Task last = tasks[--size];
       if (place < size) {
-        sink(place, last);
+        siftDown(place, last);
         if (last.place == place) {
-          rise(place, last);
+          siftUp(place, last);
         }
       }
     }
 
-    private void rise(int from, Task task) {
+    private void siftUp(int from, Task task) {
       int place = from;
       while (place > 0) {
         int parent = (place - 1) / 2;
@@ -127,7 +127,7 @@ final class EventQueue {
       put(place, task);
     }
 
-    private void sink(int from, Task task) {
+    private void siftDown(int from, Task task) {
       int place = from;
       for (int child = 2 * place + 1; child < size; child = 2 * place + 1) {
         if (child + 1 < size && tasks[child + 1].isBefore(tasks[child])) {

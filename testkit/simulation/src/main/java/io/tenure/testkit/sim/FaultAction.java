@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 
 /** Carries out one planned fault. */
 final class FaultAction {
-  private static final long SHORTEST_NANOS = 1_000_000;
+  private static final long MIN_DURATION_NANOS = 1_000_000;
 
   private final World world;
   private final PlannedFault fault;
@@ -73,13 +73,13 @@ final class FaultAction {
   private void restart(SimulatedStore store) {
     if (store.isUp()) {
       store.stop();
-      // With an outage of minutes, little else would happen in the schedule.
+      // The outage is shortened, because little else would happen during an outage of minutes.
       long awayNanos = world.untilCalmNanos(fault.lasts().toNanos() / 8);
       world.eventLoop().after(awayNanos, store::restart);
     }
   }
 
-  /** Up to 50 % slower or faster. */
+  /** Makes the replica's clock run up to 50 % slower or faster. */
   private void distortClock(Replica replica) {
     replica.distrustClock();
     replica.clock().rate((long) ((fault.amount() - 0.5) * 1_000_000));
@@ -93,7 +93,7 @@ final class FaultAction {
   }
 
   private void later(Runnable end) {
-    long lasts = Math.max(fault.lasts().toNanos(), SHORTEST_NANOS);
+    long lasts = Math.max(fault.lasts().toNanos(), MIN_DURATION_NANOS);
     world.eventLoop().after(lasts, end);
   }
 

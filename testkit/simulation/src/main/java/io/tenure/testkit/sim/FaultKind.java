@@ -24,10 +24,13 @@ public enum FaultKind {
   /** The next answer is lost. */
   LOST_ANSWER,
   /**
-   * The connection stalls with the next answer in it: it arrives late, and no requests are sent.
+   * The connection stalls while the next answer is in transit. That answer arrives late, and no
+   * requests get through during the stall.
    */
   STALLED_ANSWER,
-  /** Heartbeats are answered without extending the session, as by a replaced leader. */
+  /**
+   * The store answers heartbeats without extending the session, as a deposed store leader would.
+   */
   STALE_HEARTBEATS,
   /**
    * The store is unavailable, loses pending requests, and restarts the TTL of every session when it
@@ -36,7 +39,10 @@ public enum FaultKind {
   STORE_RESTART,
   /** The store restarts when a process next closes a session. */
   RESTART_AT_CLOSE,
-  /** A new leader restarts the TTL of every session, and every watch is disrupted. */
+  /**
+   * The store elects a new leader, which restarts the TTL of every session and disrupts every
+   * watch.
+   */
   LEADER_CHANGE,
   /** Every watch of a process is disrupted. */
   WATCHES_CANCELLED,
@@ -46,34 +52,37 @@ public enum FaultKind {
   PAUSE,
   /** A process is paused in the middle of its code: right before or after it has read the clock. */
   PAUSE_AT_THE_CLOCK,
-  /** The user's executor blocks every thread that calls it, except the one for user code. */
+  /**
+   * The user's executor blocks every thread that submits a task, except the client's thread for
+   * user code.
+   */
   USER_CODE_BLOCKS,
   /** A process cannot start a thread. */
   NO_THREADS,
-  /** A process crashes; another one replaces it later. */
+  /** A process crashes, and a new process replaces it later. */
   CRASH,
-  /** A process closes its client in good order; another one replaces it later. */
+  /** A process closes its client gracefully, and a new process replaces it later. */
   ORDERLY_STOP,
   /** An operator ends the session of a running client. */
   SESSION_KILLED,
   /** Another client deletes the first entry of a queue, or an operator revokes it. */
   EXTERNAL_DELETION,
-  /** A process's clock deviates by more than the margins allow for. */
+  /** A process's clock drifts by more than the safety margins allow for. */
   CLOCK_RATE,
   /** A process and its clock are paused, as in a suspended machine. */
   CLOCK_STOPPED;
 
   /**
-   * Returns the faults that violate no assumption: under all of them, at most one lease is held at
-   * any moment.
+   * Returns the faults that violate none of Tenure's assumptions. Under these faults, at most one
+   * exclusive lease of a name is held at any moment.
    *
-   * @return all except those of the clock
+   * @return all kinds except the clock faults {@link #CLOCK_RATE} and {@link #CLOCK_STOPPED}
    */
   public static Set<FaultKind> withinAssumptions() {
     return EnumSet.complementOf(EnumSet.of(CLOCK_RATE, CLOCK_STOPPED));
   }
 
-  /** True if it affects one process and not the whole store. */
+  /** Returns whether this fault affects a single process rather than the whole store. */
   boolean isOfOneProcess() {
     return switch (this) {
       case STORE_RESTART, LEADER_CHANGE, EXTERNAL_DELETION -> false;

@@ -7,27 +7,29 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 
-/** Draws the faults of a schedule: first a mix of kinds, then some faults of that mix. */
+/**
+ * Chooses the faults of a schedule at random: first a subset of the fault kinds, and then faults of
+ * those kinds.
+ */
 final class FaultPlan {
-  private static final int MOST = 14;
+  private static final int MAX_FAULTS = 14;
 
   private FaultPlan() {}
 
   static List<PlannedFault> draw(
       SplittableRandom random, Set<FaultKind> allowed, int slots, Duration until) {
-    // Each seed excludes half of the kinds, so that rare ones have an effect.
+    // Each seed excludes about half of the kinds, so that the other kinds do not mask rare faults.
     List<FaultKind> mix =
         new ArrayList<>(allowed.stream().sorted().filter(kind -> random.nextBoolean()).toList());
-    // With a wrong clock, little can be promised: most seeds have none.
+    // Few guarantees hold with a wrong clock, so most seeds have no clock faults.
     if (random.nextInt(4) > 0 && FaultKind.withinAssumptions().stream().anyMatch(mix::contains)) {
       mix.retainAll(FaultKind.withinAssumptions());
     }
     if (mix.isEmpty()) {
       mix.addAll(allowed);
     }
-    int count = random.nextInt(MOST + 1);
-    // Faults of single processes rarely combine unless they affect the same one, so most of them
-    // do.
+    int count = random.nextInt(MAX_FAULTS + 1);
+    // Faults rarely interact unless they hit the same process, so most faults hit one victim.
     int victim = random.nextInt(slots);
     List<PlannedFault> faults = new ArrayList<>();
     for (int i = 0; i < count; i++) {
@@ -40,7 +42,7 @@ final class FaultPlan {
   private static PlannedFault one(
       SplittableRandom random, FaultKind kind, int slots, int victim, Duration until) {
     long atNanos = random.nextLong(until.toNanos());
-    // Mostly short, sometimes longer than any TTL.
+    // Most faults are short, but some last longer than any TTL.
     double length = Math.pow(random.nextDouble(), 2) * 40e9 + 1e6;
     long lastsNanos = Math.min((long) length, until.toNanos() - atNanos);
     return new PlannedFault(

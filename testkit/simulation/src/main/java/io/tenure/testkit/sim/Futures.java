@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Callbacks for the end of futures. */
+/** Registers callbacks for the completion of futures. */
 final class Futures {
   private Futures() {}
 

@@ -3,11 +3,11 @@ package io.tenure.testkit.sim;
 import io.tenure.spi.Ticker;
 
 /**
- * A process's clock as its code reads it. A fault may pause the process at such a reading, in the
- * middle of its code, so that it continues with an outdated time.
+ * The clock that a process's code reads. A fault may pause the process during a reading, so that
+ * the code continues with an outdated time.
  */
 final class InterruptedTicker implements Ticker {
-  private static final int DEEPEST = 6;
+  private static final int MAX_NESTED_PAUSES = 6;
 
   private final World world;
   private final Replica replica;
@@ -22,7 +22,9 @@ final class InterruptedTicker implements Ticker {
 
   @Override
   public long read() {
-    if (world.leaseChecks().isQuerying() || replica.isDead() || world.pausedInCode() >= DEEPEST) {
+    if (world.leaseChecks().isQuerying()
+        || replica.isDead()
+        || world.pausedInCode() >= MAX_NESTED_PAUSES) {
       return replica.clock().read();
     }
     long drawnNanos = activeFaults.takeClockPause();
@@ -37,7 +39,7 @@ final class InterruptedTicker implements Ticker {
     if (thread != null) {
       thread.pause(replica.pausedUntilNanos());
     } else {
-      world.stand(replica, replica.pausedUntilNanos());
+      world.pauseInCode(replica, replica.pausedUntilNanos());
     }
     old = !old;
     return old ? before : replica.clock().read();

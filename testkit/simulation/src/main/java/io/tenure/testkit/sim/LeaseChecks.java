@@ -14,11 +14,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records every lease of a schedule, and checks what does not depend on the user's code: who holds
- * what and when, in which order, and whether each loss is reported.
+ * Records every lease of a schedule, and runs the checks that do not depend on the user's code: who
+ * holds each lease and when, in which order leases are granted, and whether each loss is reported.
  */
 final class LeaseChecks implements SimulatedStore.Observer {
-  private static final long SLOWEST_WAKE_UP_NANOS = 10_000_000_000L;
+  private static final long MAX_WAKE_UP_NANOS = 10_000_000_000L;
   private static final long REPORT_NANOS = 20_000_000L;
   private static final long REMEMBERED_NANOS = 20_000_000_000L;
 
@@ -39,32 +39,29 @@ final class LeaseChecks implements SimulatedStore.Observer {
     this.arrivalOrder = new ArrivalOrder(world);
   }
 
-  /** The checks of the clients' reports. */
   ReportChecks reports() {
     return reports;
   }
 
-  /** The checks of the order of arrival. */
   ArrivalOrder arrivalOrder() {
     return arrivalOrder;
   }
 
-  /** The times without a holder. */
   HandoverGaps gaps() {
     return gaps;
   }
 
-  /** True while the checks themselves query a lease, which must not cause a fault. */
+  /** Returns true while a check queries a lease. Such a query must not trigger a fault. */
   boolean isQuerying() {
     return querying;
   }
 
-  /** The greatest token that was granted so far. */
+  /** Returns the greatest token that was granted so far. */
   long newest(QueueName queue) {
     return newest.getOrDefault(queue, 0L);
   }
 
-  /** Reports the terms of a latch to the checks. */
+  /** Returns a listener that reports each leadership term of a latch to the checks. */
   LeadershipListener listener(Replica owner, String name) {
     return new LeadershipListener() {
       @Override
@@ -74,15 +71,15 @@ final class LeaseChecks implements SimulatedStore.Observer {
     };
   }
 
-  /** A lease was granted to the user's code. */
+  /** Records and checks a lease that was granted to the user's code. */
   void granted(Replica owner, QueueName queue, Lease lease, long newestAtCall) {
     granted(owner, queue, lease, newestAtCall, false);
   }
 
   /**
-   * A lease was granted to the user's code.
+   * Records and checks a lease that was granted to the user's code.
    *
-   * @param now true if it must be held at this moment
+   * @param now true if the lease must be held at this moment
    */
   void granted(Replica owner, QueueName queue, Lease lease, long newestAtCall, boolean now) {
     FencingToken token = lease.token();
@@ -109,8 +106,8 @@ final class LeaseChecks implements SimulatedStore.Observer {
         "what is returned is held",
         held || !now || owner.pausedUntilNanos() >= world.eventLoop().nowNanos(),
         () -> "lease " + key + " was returned and is not held");
-    if (held && isBound(tracked)) {
-      // Shared holders overlap: the store may have answered a later one first.
+    if (held && mustBeExclusive(tracked)) {
+      // Shared leases overlap, so the store may have answered a later shared request first.
       long before = token.isShared() ? newestExclusive.getOrDefault(queue, 0L) : newest(queue);
       world.require(
           "grants come in order",
@@ -134,8 +131,11 @@ final class LeaseChecks implements SimulatedStore.Observer {
     world.count("grants");
   }
 
-  /** True if the assumptions hold under which a lease excludes all others. */
-  private boolean isBound(TrackedLease tracked) {
+  /**
+   * Returns whether mutual exclusion must hold for a lease: its owner's clock is within the
+   * margins, and nobody deleted its entry externally.
+   */
+  private boolean mustBeExclusive(TrackedLease tracked) {
     return tracked.owner.isClockTrusted() && !deletedExternally.containsKey(tracked.key);
   }
 
@@ -143,7 +143,7 @@ final class LeaseChecks implements SimulatedStore.Observer {
     return querying(tracked.lease::isHeld);
   }
 
-  /** Queries a client without counting as a step of its process. */
+  /** Queries a client without triggering a clock pause in its process. */
   <T> T querying(Supplier<T> question) {
     boolean before = querying;
     querying = true;
@@ -159,7 +159,7 @@ final class LeaseChecks implements SimulatedStore.Observer {
    * own process, since no other step can revive it.
    */
   void check(@Nullable Replica owner) {
-    // With an index and without lambdas, since this runs most often in the simulation.
+    // This is the hottest code of the simulation, so it avoids iterators and lambdas.
     querying = true;
     try {
       for (int i = present.size() - 1; i >= 0; i--) {
@@ -203,7 +203,7 @@ final class LeaseChecks implements SimulatedStore.Observer {
 
   private void requireRightfullyHeld(TrackedLease tracked) {
     boolean granted = tracked.entry != null && world.store().isGranted(tracked.entry);
-    if (!granted && isBound(tracked)) {
+    if (!granted && mustBeExclusive(tracked)) {
       world.violated(
           "one holder",
           tracked.owner.name()
@@ -242,7 +242,10 @@ final class LeaseChecks implements SimulatedStore.Observer {
         () -> owner.name() + " was not notified that " + key + " is over");
   }
 
-  /** The client may lose its entry, but no other client may hold before it has stopped. */
+  /**
+   * Records a revocation. The revoked client may lose its entry, but no other client may get the
+   * lock before the revoked client has stopped holding it.
+   */
   @Override
   public void revoked(StoredEntry entry) {
     world.note("entry " + entry.revision() + " of " + entry.queue() + " is revoked");
@@ -256,14 +259,14 @@ final class LeaseChecks implements SimulatedStore.Observer {
         "entry " + entry.revision() + " of " + entry.queue() + " is deleted by another client");
     deletedExternally.put(
         new EntryKey(entry.queue(), entry.revision()), world.eventLoop().nowNanos());
-    // Its client removes those that were created with it.
+    // The entry's client will also remove the entries that it created in the same request.
     world.store().createdAt(entry.revision()).forEach(arrivalOrder::deletedExternally);
     world.count("external deletions");
   }
 
   /**
-   * Without faults, the first entry of a queue is granted soon, unless it was created together with
-   * one that is blocked in another queue.
+   * Checks that the first entry of a queue is granted soon once the faults have ended, unless the
+   * entry was created together with an entry that is blocked in another queue.
    */
   void requireProgress(QueueName queue, long judgedFromNanos) {
     Optional<StoredEntry> head = world.store().head(queue);
@@ -276,7 +279,7 @@ final class LeaseChecks implements SimulatedStore.Observer {
     }
     long slowUntilNanos = SimulatedStore.owner(head.get().session()).slowUntilNanos();
     if (world.eventLoop().nowNanos() <= slowUntilNanos + world.worstExpiryNanos()) {
-      // A heartbeat that was delayed keeps the session even of a process that has crashed.
+      // A delayed heartbeat keeps a session alive even if its process has crashed.
       return;
     }
     long since =
@@ -287,7 +290,7 @@ final class LeaseChecks implements SimulatedStore.Observer {
     boolean granted = report != null && report.acquired > 0;
     world.require(
         "no wake-up is lost",
-        granted || world.eventLoop().nowNanos() - since < SLOWEST_WAKE_UP_NANOS,
+        granted || world.eventLoop().nowNanos() - since < MAX_WAKE_UP_NANOS,
         () ->
             "entry "
                 + head.get().revision()
@@ -302,13 +305,13 @@ final class LeaseChecks implements SimulatedStore.Observer {
             || report.delivered
             || !QueueNames.isLock(queue)
             || report.lost + report.released > 0
-            || world.eventLoop().nowNanos() - report.acquiredNanos < SLOWEST_WAKE_UP_NANOS,
+            || world.eventLoop().nowNanos() - report.acquiredNanos < MAX_WAKE_UP_NANOS,
         () -> "the lease " + head.get().revision() + " of " + queue + " was granted to no caller");
     world.require(
         "what has ended departs",
         report == null
             || report.lost + report.released == 0
-            || world.eventLoop().nowNanos() - report.endedNanos < SLOWEST_WAKE_UP_NANOS,
+            || world.eventLoop().nowNanos() - report.endedNanos < MAX_WAKE_UP_NANOS,
         () -> "the entry of the ended lease " + head.get().revision() + " is still in " + queue);
   }
 
@@ -316,7 +319,10 @@ final class LeaseChecks implements SimulatedStore.Observer {
     return world.store().entries(entry.queue()).contains(entry) && !world.store().isGranted(entry);
   }
 
-  /** Without faults, no client continues for long with an entry that was deleted externally. */
+  /**
+   * Checks that, once the faults have ended, no client keeps holding a lease for long after its
+   * entry was deleted externally.
+   */
   void requireExternalDeletionsNoticed(long calmFromNanos) {
     long latestNanos =
         world.eventLoop().nowNanos() - world.clientSettings().ttl().toNanos() - REPORT_NANOS;

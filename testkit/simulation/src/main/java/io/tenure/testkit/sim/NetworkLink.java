@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** The network between one process and the store, with the current faults. */
 final class NetworkLink {
   private static final int USUAL_NANOS = 1_500_000;
-  private static final double LONGEST_NANOS = 30e9;
+  private static final double MAX_DELAY_NANOS = 30e9;
   private static final long OVERTAKEN_NANOS = 1_000_000_000;
 
   private final Replica replica;
@@ -59,22 +59,25 @@ final class NetworkLink {
     return activeFaults;
   }
 
-  /** Until when a delayed message may arrive, or a disrupted watch stay unnoticed. */
+  /**
+   * Returns the time until which a delayed message may arrive, or a broken watch may go unnoticed.
+   */
   long slowUntilNanos() {
     return slowUntilNanos;
   }
 
-  /** The number of pending requests. */
   int pendingRequests() {
     return pendingRequests;
   }
 
-  /** How long an unwanted entry may still exist, or be created. */
+  /**
+   * Returns how long an abandoned entry may still exist, or may still be created by a late request.
+   */
   long settlingNanos() {
     return reserveNanos;
   }
 
-  /** Sets the timeout after which an unanswered request fails as unknown. */
+  /** Sets the timeout after which an unanswered request fails with an unknown outcome. */
   void limit(long nanos) {
     limitNanos = nanos;
   }
@@ -84,7 +87,9 @@ final class NetworkLink {
     reserveNanos = nanos;
   }
 
-  /** Sends a request; the work is done when it arrives at the store, if it does. */
+  /**
+   * Sends a request. The work runs when the request arrives at the store, which may never happen.
+   */
   <T extends @Nullable Object> CompletableFuture<T> request(Supplier<T> work) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     if (replica.isDead()) {
@@ -108,7 +113,7 @@ final class NetworkLink {
           pendingRequests--;
           limit.cancel();
         });
-    long leg = leg();
+    long leg = oneWayDelay();
     boolean lost = isLost();
     if (!activeFaults.requestsPass() || lost) {
       return answer;
@@ -141,8 +146,8 @@ final class NetworkLink {
   }
 
   /**
-   * Whether the store applies what is sent now, and its duplicates, when they arrive: only without
-   * a restart.
+   * Returns a test of whether the store still applies a request that is sent now, or its duplicate,
+   * on arrival. The store drops the request if it has restarted in between.
    */
   private BooleanSupplier applies() {
     long epoch = store.epoch();
@@ -152,7 +157,7 @@ final class NetworkLink {
   private <T extends @Nullable Object> void arrive(
       Supplier<T> work, CompletableFuture<T> answer, BooleanSupplier applies) {
     Runnable reply = apply(work, answer);
-    long back = leg();
+    long back = oneWayDelay();
     boolean lost = isLost();
     boolean twice = random.nextBoolean() && activeFaults.is(FaultKind.DUPLICATES);
     if (twice) {
@@ -167,11 +172,11 @@ final class NetworkLink {
     if (activeFaults.takeLostAnswer() || lost || !activeFaults.answersPass()) {
       return;
     }
-    eventLoop.after(answerDelay(back + stall()), replica, reply);
+    eventLoop.after(answerDelay(back + beginStallIfDue()), replica, reply);
   }
 
-  /** Begins a stall if one is due; returns for how long the current answer is delayed. */
-  private long stall() {
+  /** Begins a stall if a stall is due, and returns how long the current answer is delayed. */
+  private long beginStallIfDue() {
     return activeFaults
         .takeStall()
         .map(
@@ -195,9 +200,9 @@ final class NetworkLink {
     }
   }
 
-  /** Sends an event to the process: it arrives, or its watch is disrupted later. */
+  /** Sends a watch event to the process. If the event is lost, the watch fails some time later. */
   void event(Runnable arrives, Consumer<StoreException> fails) {
-    long back = leg();
+    long back = oneWayDelay();
     boolean lost = isLost();
     if (lost || !activeFaults.answersPass()) {
       long breaksAfterNanos = 500_000_000 + random.nextLong(5_000_000_000L);
@@ -228,16 +233,17 @@ final class NetworkLink {
   }
 
   /**
-   * The delay in one direction: usually about a millisecond, on a slow network up to half a minute.
+   * Returns a random one-way delay: usually about a millisecond, but up to half a minute on a slow
+   * network.
    */
-  private long leg() {
+  private long oneWayDelay() {
     long usual = 100_000 + random.nextLong(USUAL_NANOS);
     double chance = random.nextDouble();
     boolean slow = random.nextBoolean();
     if (!activeFaults.is(FaultKind.SLOW) || !slow) {
       return usual;
     }
-    long leg = usual + (long) (Math.pow(chance, 4) * LONGEST_NANOS * activeFaults.worst());
+    long leg = usual + (long) (Math.pow(chance, 4) * MAX_DELAY_NANOS * activeFaults.worst());
     slowUntilNanos = Math.max(slowUntilNanos, eventLoop.nowNanos() + leg);
     return leg;
   }

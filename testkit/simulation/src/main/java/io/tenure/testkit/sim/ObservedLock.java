@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The real lock; reports its grants to the checks. */
+/** Wraps the real lock, and reports its grants to the checks. */
 final class ObservedLock implements DistributedLock {
   private final DistributedLock real;
   private final Replica replica;
@@ -47,7 +47,7 @@ final class ObservedLock implements DistributedLock {
     return blocking(() -> real.tryAcquire(timeout));
   }
 
-  /** A blocking attempt. */
+  /** A blocking attempt to acquire the lock. */
   private interface Attempt {
     Optional<Lease> make() throws InterruptedException;
   }
@@ -63,7 +63,10 @@ final class ObservedLock implements DistributedLock {
     }
   }
 
-  /** A call as one of its queues sees it. */
+  /**
+   * Tracks a lock call in one queue. A call that locks several names has one instance for each
+   * name.
+   */
   private final class Call {
     private final QueueName queue;
     private final long newest;
@@ -87,20 +90,20 @@ final class ObservedLock implements DistributedLock {
 
   @Override
   public CompletableFuture<Lease> acquireAsync() {
-    return shown(real::acquireAsync, Optional::of);
+    return observeAsync(real::acquireAsync, Optional::of);
   }
 
   @Override
   public CompletableFuture<Optional<Lease>> tryAcquireAsync() {
-    return shown(real::tryAcquireAsync, Function.identity());
+    return observeAsync(real::tryAcquireAsync, Function.identity());
   }
 
   @Override
   public CompletableFuture<Optional<Lease>> tryAcquireAsync(Duration timeout) {
-    return shown(() -> real.tryAcquireAsync(timeout), Function.identity());
+    return observeAsync(() -> real.tryAcquireAsync(timeout), Function.identity());
   }
 
-  private <T> CompletableFuture<T> shown(
+  private <T> CompletableFuture<T> observeAsync(
       Supplier<CompletableFuture<T>> attempt, Function<T, Optional<Lease>> lease) {
     List<Call> calls = queues.stream().map(Call::new).toList();
     CompletableFuture<T> future = attempt.get();

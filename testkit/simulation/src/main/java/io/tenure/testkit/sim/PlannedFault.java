@@ -13,7 +13,7 @@ import java.util.Locale;
  * @param amount its severity, from 0 to 1
  */
 public record PlannedFault(FaultKind kind, Duration at, Duration lasts, int slot, double amount) {
-  /** The same fault with another kind. */
+  /** Returns a copy of this fault with another kind. */
   PlannedFault as(FaultKind other) {
     return new PlannedFault(other, at, lasts, slot, amount);
   }

@@ -10,7 +10,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
-/** The timers, waits and random numbers of one process: on its own clock, in simulated time. */
+/**
+ * Provides the timers, waits and random numbers of one process. Timers follow the process's own
+ * clock, in simulated time.
+ */
 final class ProcessScheduler implements Scheduler {
   /** The greatest delay of a timer in a process that is not paused. */
   private static final int LATE_NANOS = 2_000_000;
@@ -54,7 +57,9 @@ final class ProcessScheduler implements Scheduler {
     }
   }
 
-  /** One timer; reads its process's clock again when it fires, since that may run slow. */
+  /**
+   * A timer that reads its process's clock again when it fires, because that clock may run slow.
+   */
   private final class Timer implements Cancellable, Runnable {
     private final Runnable task;
     private final long dueNanos;
@@ -110,7 +115,10 @@ final class ProcessScheduler implements Scheduler {
     return future.get();
   }
 
-  /** The thread for user code may block, since nothing waits for it: its tasks run immediately. */
+  /**
+   * Runs the tasks of the thread for user code immediately. That thread is allowed to block,
+   * because nothing waits for it.
+   */
   @Override
   public Executor userCode(Executor thread) {
     return task -> {
@@ -148,10 +156,10 @@ final class ProcessScheduler implements Scheduler {
             .mapToLong(timer -> ((Timer) timer).dueNanos - replica.clock().read())
             .sorted()
             .toArray();
-    long forNothing =
+    long unneeded =
         LongStream.of(dueInNanos).filter(nanos -> nanos > replica.link().settlingNanos()).count();
     requireNoTimers(
-        forNothing <= replica.link().pendingRequests(),
+        unneeded <= replica.link().pendingRequests(),
         () ->
             "has closed, has "
                 + replica.link().pendingRequests()
@@ -160,7 +168,7 @@ final class ProcessScheduler implements Scheduler {
                 + " ns");
   }
 
-  /** A client that can close in good order leaves no unneeded timer. */
+  /** Checks that a client that closes gracefully leaves no unneeded timer behind. */
   private void requireNoTimers(boolean none, Supplier<String> what) {
     World world = replica.simulation().world();
     world.require(

@@ -7,7 +7,7 @@ import java.util.SplittableRandom;
 /**
  * The settings that all clients of one schedule share, as a user of that store might choose them.
  *
- * @param ttl their TTL
+ * @param ttl the session TTL
  * @param eager true to renew more often than by default
  * @param timeout the backend's own timeout as a fraction of the client's
  */

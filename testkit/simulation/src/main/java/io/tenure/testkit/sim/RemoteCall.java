@@ -4,10 +4,10 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** A request of a process to another service than the store. */
+/** A request from a process to a service other than the store. */
 final class RemoteCall<T> {
   private static final int USUAL_NANOS = 2_000_000;
-  private static final double LONGEST_NANOS = 30e9;
+  private static final double MAX_DELAY_NANOS = 30e9;
 
   private final Replica replica;
   private final EventLoop eventLoop;
@@ -34,10 +34,10 @@ final class RemoteCall<T> {
       return answer;
     }
     if (!isLost()) {
-      eventLoop.after(leg(), this::arrive);
+      eventLoop.after(oneWayDelay(), this::arrive);
     }
     if (random.nextBoolean() && activeFaults.is(FaultKind.DUPLICATES)) {
-      eventLoop.after(leg(), this::arrive);
+      eventLoop.after(oneWayDelay(), this::arrive);
     }
     return answer;
   }
@@ -51,12 +51,13 @@ final class RemoteCall<T> {
       replica.simulation().sometimes(e.getClass().getSimpleName());
       reply = () -> answer.completeExceptionally(e);
     } catch (Error e) {
-      // For example a failed assertion: the service itself is wrong, even if its answer is lost.
+      // An error, such as a failed assertion, fails the simulation even if the answer would be
+      // lost.
       replica.failed("what " + replica.name() + " has called", e);
       return;
     }
     if (!isLost()) {
-      eventLoop.after(leg(), replica, reply);
+      eventLoop.after(oneWayDelay(), replica, reply);
     }
   }
 
@@ -64,9 +65,9 @@ final class RemoteCall<T> {
     return random.nextDouble() < 0.3 && activeFaults.is(FaultKind.LOSS);
   }
 
-  private long leg() {
+  private long oneWayDelay() {
     long usual = 100_000 + random.nextLong(USUAL_NANOS);
-    long tail = (long) (Math.pow(random.nextDouble(), 4) * LONGEST_NANOS);
+    long tail = (long) (Math.pow(random.nextDouble(), 4) * MAX_DELAY_NANOS);
     boolean slow = random.nextInt(3) == 0;
     return activeFaults.is(FaultKind.SLOW) && slow ? usual + tail : usual;
   }

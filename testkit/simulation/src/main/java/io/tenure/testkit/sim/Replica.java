@@ -18,12 +18,23 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * One simulated process: its client, its clock, and the user's code in it.
+ * One simulated process, with its client, its clock and the user's code.
  *
- * <p>Its code runs one step at a time. Later steps are scheduled by {@link #after}. Code that
- * blocks runs in {@link #start}, and waits with {@link #sleep} or the client's own blocking
- * methods, never with the JVM's. When the process crashes none of its code runs any more, and
- * another process replaces it with the same program.
+ * <p>The code of a process runs one step at a time, and {@link #after} schedules later steps. Run
+ * blocking code in {@link #start}, and wait only with {@link #sleep}, {@link #await} or the
+ * client's blocking methods, never with the blocking methods of the JDK. When the process crashes,
+ * none of its code runs any more, and a new process with the same program replaces it.
+ *
+ * <pre>{@code
+ * sim.replicas(3, replica -> replica.start(() -> {
+ *   while (!replica.isEnding()) {
+ *     try (Lease lease = replica.client().lock("accounts").acquire()) {
+ *       replica.sleep(Duration.ofSeconds(1));
+ *     }
+ *   }
+ *   return null;
+ * }));
+ * }</pre>
  */
 public final class Replica {
   private final World world;
@@ -57,7 +68,7 @@ public final class Replica {
             world.setup().profile(),
             slot.activeFaults(),
             random.split());
-    // Within what the margins allow for: the core takes 0.5 % off.
+    // This drift is within the margins, because the core shortens each deadline by 0.5 %.
     long ppm = random.nextLong(8_000) - 4_000;
     this.clock = new ProcessClock(world.eventLoop(), random.nextLong(), ppm);
     this.scheduler = new ProcessScheduler(this, world.eventLoop(), random.split());
@@ -68,7 +79,7 @@ public final class Replica {
   /**
    * Returns the process's name, which is its client's candidate id.
    *
-   * @return the numbers of the replica and of the process
+   * @return a name such as {@code r1.4}, made of the replica's index and the process's number
    */
   public String name() {
     return name;
@@ -77,18 +88,18 @@ public final class Replica {
   /**
    * Returns the process's client, which the first call creates. The simulation checks its leases.
    *
-   * @return always the same
+   * @return the same client on every call
    */
   public CoordinationClient client() {
     return client(settings -> {});
   }
 
   /**
-   * Returns the process's client, with its own settings if this is the first call.
+   * Returns the process's client. The given settings apply only if this call creates the client.
    *
-   * @param settings changes any setting except namespace, name, time, threads and events, which the
-   *     simulation sets
-   * @return always the same
+   * @param settings changes any setting except the namespace, the candidate id, the clocks, the
+   *     threads and the event listener, which the simulation sets
+   * @return the same client on every call
    */
   public CoordinationClient client(Consumer<ClientBuilder> settings) {
     return client.get(settings);
@@ -106,7 +117,7 @@ public final class Replica {
   /**
    * Schedules a step of this process.
    *
-   * @param delay in simulated time
+   * @param delay the delay, in simulated time
    * @param work the step; an exception fails the simulation
    */
   public void after(Duration delay, Runnable work) {
@@ -132,8 +143,11 @@ public final class Replica {
   /**
    * Runs code that may block, in a new thread of this process.
    *
-   * @param work the code; an {@link InterruptedException} ends it normally, and so does a {@link
-   *     ClientClosedException} once {@link #isEnding}; it has to end within a minute after that
+   * <p>An {@link InterruptedException} ends the thread normally. Once {@link #isEnding} is true, a
+   * {@link ClientClosedException} also ends the thread normally, and the code must return within a
+   * minute.
+   *
+   * @param work the code to run
    * @return the started thread
    */
   public Thread start(Callable<?> work) {
@@ -160,11 +174,11 @@ public final class Replica {
    * Waits in a simulated thread until a future is done, such as a {@link #call}.
    *
    * @param future the future
-   * @param timeout in simulated time
-   * @param <T> the type of its value
-   * @return its value
-   * @throws ExecutionException if it failed
-   * @throws TimeoutException if it was not done in time; it may still complete later
+   * @param timeout the maximum wait, in simulated time
+   * @param <T> the type of the future's value
+   * @return the future's value
+   * @throws ExecutionException if the future failed
+   * @throws TimeoutException if the future was not done in time; it may still complete later
    * @throws InterruptedException if the thread is interrupted
    */
   public <T> T await(CompletableFuture<T> future, Duration timeout)
@@ -179,22 +193,23 @@ public final class Replica {
   }
 
   /**
-   * Calls a remote service, such as the resource that the lock protects: over the same network as
-   * the store, but never partitioned. The request may be lost, or arrive twice or half a minute
-   * late, even after this process has crashed.
+   * Calls a remote service, such as the resource that the lock protects. The call suffers the same
+   * network faults as requests to the store, except for partitions. The request may be lost, arrive
+   * twice, or arrive half a minute late, even after this process has crashed.
    *
-   * @param service runs once for each arrival
-   * @param <T> the type of its answer
-   * @return the first answer that arrives, if any; fails with the service's exception
+   * @param service the code of the service, which runs each time that the request arrives
+   * @param <T> the type of the answer
+   * @return a future that completes with the first answer or exception that arrives, and never
+   *     completes if nothing arrives
    */
   public <T> CompletableFuture<T> call(Supplier<T> service) {
     return new RemoteCall<>(this, world.eventLoop(), slot.activeFaults(), random, service).send();
   }
 
   /**
-   * Returns the random numbers of this process.
+   * Returns the random number generator of this process.
    *
-   * @return seeded
+   * @return a generator that is derived from the schedule's seed
    */
   public SplittableRandom random() {
     return random;
@@ -210,8 +225,8 @@ public final class Replica {
   }
 
   /**
-   * Tells whether this process is ending: its client is being closed, and its program must start
-   * nothing new.
+   * Returns whether this process is shutting down. Its client is then being closed, and its program
+   * must not start new work.
    *
    * @return true during an orderly stop, and for all processes in the last part of the schedule
    */
@@ -241,7 +256,10 @@ public final class Replica {
     elections.add(election);
   }
 
-  /** The entry of its current term; empty for a process with several elections. */
+  /**
+   * Returns the entry of this process's current leadership term. The result is empty if the process
+   * does not lead, or takes part in several elections.
+   */
   Optional<EntryKey> term() {
     return elections.size() == 1
         ? world
@@ -252,7 +270,7 @@ public final class Replica {
         : Optional.empty();
   }
 
-  /** The client's session, if it has one. */
+  /** Returns the client's session, if it has one. */
   Optional<String> session() {
     return client.session();
   }
@@ -273,7 +291,7 @@ public final class Replica {
     return pausedUntilNanos;
   }
 
-  /** True if its clock has never deviated by more than the margins allow for. */
+  /** Returns whether this process's clock has always stayed within the safety margins. */
   boolean isClockTrusted() {
     return clockTrusted;
   }
@@ -297,9 +315,10 @@ public final class Replica {
   }
 
   /**
-   * Closes the client, in a step of its own.
+   * Closes the client in a separate step.
    *
-   * @param thread true to do it in a thread; without one, other steps run inside this one
+   * @param thread true to close in a simulated thread, or false to close in the step itself, which
+   *     then runs other steps while it waits
    */
   void close(boolean thread) {
     ending = true;

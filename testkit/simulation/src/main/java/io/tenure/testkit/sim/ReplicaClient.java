@@ -28,7 +28,7 @@ final class ReplicaClient {
     this.scheduler = scheduler;
   }
 
-  /** Returns the client; the first call creates it, and only its settings are used. */
+  /** Returns the client. The first call creates the client, and later calls ignore the settings. */
   CoordinationClient get(Consumer<ClientBuilder> settings) {
     if (observed == null) {
       client = build(settings);
@@ -73,14 +73,15 @@ final class ReplicaClient {
   }
 
   private Thread thread(Runnable work) {
-    // Elsewhere the client would start a thread of its own, which the simulation does not control.
+    // In other threads, this fault would make the client start a real thread, which the simulation
+    // does not control.
     if (activeFaults.is(FaultKind.NO_THREADS) && scheduler.isInUserCodeThread()) {
       throw new OutOfMemoryError("unable to create native thread, in this simulation");
     }
     return new WorkThread(replica, world, work);
   }
 
-  /** The client's session, if it has one. */
+  /** Returns the client's session, if it has one. */
   Optional<String> session() {
     return client == null ? Optional.empty() : client.health().session();
   }
@@ -89,7 +90,7 @@ final class ReplicaClient {
     return closed || client == null;
   }
 
-  /** Closes the client in a step of its own, in a thread or not. */
+  /** Closes the client in a separate step, optionally in a simulated thread. */
   void close(boolean inThread) {
     CoordinationClient closing = client;
     if (closing == null) {

@@ -6,7 +6,9 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One replica: a process that is replaced by another one when it crashes or stops. */
+/**
+ * The position of one replica. When its process crashes or stops, a new process takes the position.
+ */
 final class ReplicaSlot {
   private final World world;
   private final int index;
@@ -47,7 +49,7 @@ final class ReplicaSlot {
     replica.run("its program", () -> program.accept(replica));
   }
 
-  /** Until when a delayed message of the current process may arrive. */
+  /** Returns the time until which a delayed message of the current process may arrive. */
   long slowUntilNanos() {
     return present == null ? 0 : present.slowUntilNanos();
   }
@@ -60,7 +62,7 @@ final class ReplicaSlot {
     }
   }
 
-  /** Stops the process in good order; does nothing if it is already being stopped. */
+  /** Stops the process gracefully. Does nothing if the process is already stopping. */
   void stop() {
     Replica stopping = present;
     if (stopping != null) {
@@ -70,7 +72,7 @@ final class ReplicaSlot {
     }
   }
 
-  /** Ends all faults for good. */
+  /** Ends all faults permanently, and starts a process if none is running. */
   void heal() {
     activeFaults.clear();
     if (present == null) {
@@ -81,7 +83,7 @@ final class ReplicaSlot {
     }
   }
 
-  /** Closes the client; no process follows. */
+  /** Closes the client without starting a replacement process. */
   void close() {
     if (present != null) {
       present.close(false);

@@ -39,7 +39,10 @@ final class ReplicaThreads {
     }
   }
 
-  /** Those that were started and have not returned; they add and remove themselves. */
+  /**
+   * Returns the threads that have started and not yet finished. Each thread adds and removes
+   * itself.
+   */
   Set<SimulatedThread> running() {
     return running;
   }

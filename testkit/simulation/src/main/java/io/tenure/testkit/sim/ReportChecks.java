@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the clients' reports of their leases, by events and loss callbacks: each once, and in
- * order.
+ * Checks the events and loss callbacks with which clients report their leases. Each report must
+ * come exactly once, and in order.
  */
 final class ReportChecks {
   /** The reports of one lease. */
@@ -37,7 +37,8 @@ final class ReportChecks {
   private final Map<EntryKey, Report> reports = new HashMap<>();
 
   /**
-   * The leases whose end has not been reported yet: one exclusive, or any number of shared ones.
+   * The leases whose end has not been reported yet, for each process and queue. These are either
+   * one exclusive lease or any number of shared leases.
    */
   private final Map<Place, Map<EntryKey, FencingToken>> openOf = new HashMap<>();
 
@@ -59,8 +60,8 @@ final class ReportChecks {
   }
 
   /**
-   * Finds the queues of an event, which has the names but does not say whether they are locks or an
-   * election.
+   * Finds the entries that an event refers to. The event has only a name, which does not say
+   * whether it belongs to a lock or to an election.
    */
   private List<EntryKey> keys(Replica owner, String name, FencingToken token) {
     List<EntryKey> keys =
@@ -71,7 +72,7 @@ final class ReportChecks {
     return keys.isEmpty() ? List.of(new EntryKey(QueueNames.lock(name), token.revision())) : keys;
   }
 
-  /** A client has reported an event. */
+  /** Records and checks an event that a client has reported. */
   void event(Replica owner, CoordinationEvent event) {
     if (event instanceof CoordinationEvent.Acquired acquired) {
       keys(owner, acquired.name(), acquired.token()).forEach(key -> acquired(owner, key, acquired));
@@ -103,7 +104,7 @@ final class ReportChecks {
     }
   }
 
-  /** The work of a term has returned, some time after its interrupt. */
+  /** Records that the task of a term has returned some time after its interrupt. */
   void workStopped(EntryKey term) {
     Report report = reports.get(term);
     if (report != null) {
@@ -112,8 +113,8 @@ final class ReportChecks {
   }
 
   /**
-   * In an orderly end the lease is released after the work has stopped, unless the drain time has
-   * passed.
+   * Checks that a graceful release happens only after the task has stopped, unless the drain time
+   * has passed.
    */
   private void requireWorkStopped(Report report, EntryKey key) {
     for (SimulatedThread thread : report.owner.threads().running()) {
@@ -183,8 +184,8 @@ final class ReportChecks {
   }
 
   /**
-   * At the end, exactly one end must have been reported for every lease of every client that did
-   * not crash.
+   * Checks, at the end of the schedule, that each client that did not crash has reported exactly
+   * one end for each of its leases.
    */
   void requireAllReported() {
     for (Map.Entry<EntryKey, Report> entry : reports.entrySet()) {

@@ -7,7 +7,8 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * Many schedules of one scenario, one seed after the other. Immutable.
+ * Runs a scenario with many consecutive seeds. Each seed gives one <i>schedule</i>, which is a
+ * simulation run with its own timing and faults. Instances are immutable.
  *
  * <pre>{@code
  * Schedules.of(500).on(StoreProfile.ETCD).run(sim -> …);
@@ -30,15 +31,17 @@ public final class Schedules {
   }
 
   /**
-   * Starts with seed 1, memory, etcd, ZooKeeper and Consul in turn, every kind of fault.
+   * Creates schedules that start with seed 1 and allow every kind of fault. The seeds rotate
+   * through the memory store, etcd, ZooKeeper and Consul.
    *
    * @param count how many schedules
-   * @return these schedules
+   * @return the new schedules
    * @throws IllegalArgumentException if the count is less than 1
    */
   public static Schedules of(int count) {
     if (count < 1) {
-      throw new IllegalArgumentException("at least one schedule is run, but this is " + count);
+      throw new IllegalArgumentException(
+          "the number of schedules must be at least 1, but is " + count);
     }
     return new Schedules(count, 1, StoreProfile.DEFAULTS, setup -> setup);
   }
@@ -46,7 +49,7 @@ public final class Schedules {
   /**
    * Starts with another seed.
    *
-   * @param seed the first one; the others follow it
+   * @param seed the first seed, from which the other seeds count up
    * @return the changed schedules
    */
   public Schedules from(long seed) {
@@ -56,15 +59,15 @@ public final class Schedules {
   /**
    * Selects the stores. The seed and this list determine the store of a schedule.
    *
-   * @param stores at least one, without duplicates
+   * @param stores at least one store, without duplicates
    * @return the changed schedules
-   * @throws IllegalArgumentException if there is none, or a duplicate
+   * @throws IllegalArgumentException if the list is empty or has a duplicate
    */
   public Schedules on(StoreProfile... stores) {
     List<StoreProfile> narrowed = List.of(stores);
     if (narrowed.isEmpty() || narrowed.stream().distinct().count() < narrowed.size()) {
       throw new IllegalArgumentException(
-          "the stores are one or more, none of them twice, but these are " + narrowed);
+          "the list of stores must not be empty or have duplicates, but is " + narrowed);
     }
     return new Schedules(count, firstSeed, narrowed, settings);
   }
@@ -80,10 +83,11 @@ public final class Schedules {
   }
 
   /**
-   * Runs the schedules, and the first one twice, with the same result.
+   * Runs all schedules. Then it runs the first schedule again, to check that the scenario is
+   * deterministic.
    *
-   * @param scenario places the replicas; called once for each schedule
-   * @return the counters of all schedules, by name, sorted
+   * @param scenario starts the replicas, and is called once for each schedule
+   * @return the counters of all schedules, summed and sorted by name
    * @throws SimulationFailure at the first schedule in which a check fails
    * @throws AssertionError if one seed gave two different schedules
    */
@@ -99,7 +103,7 @@ public final class Schedules {
               + firstSeed
               + " gave two different schedules: the scenario depends on something that the"
               + " simulation does not decide, such as a field that outlives a schedule, the time of"
-              + " day, chance of its own, or a thread that the simulation did not start");
+              + " day, its own random numbers, or a thread that the simulation did not start");
     }
     return counts;
   }

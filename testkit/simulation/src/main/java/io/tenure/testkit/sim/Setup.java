@@ -12,13 +12,20 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * The setup that all schedules of a simulation share. Immutable. Obtained from {@link
- * Simulation#on}.
+ * The immutable settings that all schedules of a simulation share. {@link Simulation#on} creates a
+ * setup.
+ *
+ * <pre>{@code
+ * Simulation.on(StoreProfile.ETCD)
+ *     .allowing(Set.of(FaultKind.PAUSE, FaultKind.PARTITION))
+ *     .lasting(Duration.ofSeconds(30))
+ *     .run(42, scenario);
+ * }</pre>
  */
 public final class Setup {
-  private static final int MOST_TRIES = 200;
+  private static final int MAX_SHRINK_TRIES = 200;
   private static final Duration USUAL_TIME = Duration.ofSeconds(60);
-  private static final long MOST_STEPS_PER_MINUTE = 400_000;
+  private static final long MAX_STEPS_PER_MINUTE = 400_000;
 
   private final StoreProfile profile;
   private final Set<FaultKind> allowed;
@@ -51,39 +58,41 @@ public final class Setup {
   }
 
   /**
-   * Allows only these kinds of faults; every kind by default.
+   * Allows only these kinds of faults. By default, every kind is allowed.
    *
-   * @param kinds at least one
+   * @param kinds at least one kind
    * @return the changed setup
-   * @throws IllegalArgumentException if there is none
+   * @throws IllegalArgumentException if the set is empty
    */
   public Setup allowing(Set<FaultKind> kinds) {
     if (kinds.isEmpty()) {
       throw new IllegalArgumentException(
-          "at least one kind of fault is allowed, but this is none; onlyFaults(-1) lets none happen");
+          "the set of fault kinds must not be empty; use onlyFaults(-1) to run without faults");
     }
     return new Setup(profile, kinds, lasting, slots, kept, hooks, recorded);
   }
 
   /**
-   * Sets for how long faults happen; some tens of seconds without faults follow.
+   * Sets for how long faults happen. A recovery phase without faults follows, which lasts several
+   * tens of seconds.
    *
    * @param time simulated time, 60 s by default
    * @return the changed setup
-   * @throws IllegalArgumentException if it is not positive
+   * @throws IllegalArgumentException if the time is not positive
    */
   public Setup lasting(Duration time) {
     if (time.isNegative() || time.isZero()) {
       throw new IllegalArgumentException(
-          "faults happen for more than no time, but this is " + time);
+          "the duration of the fault phase must be positive, but is " + time);
     }
     return new Setup(profile, allowed, time, slots, kept, hooks, recorded);
   }
 
   /**
-   * Restricts the faults of a seed to some, as listed in the message of a failure.
+   * Keeps only some of the faults that a seed generates. The message of a failure lists the indexes
+   * that reproduce it.
    *
-   * @param indexes counted from 0; -1 stands for none
+   * @param indexes the indexes of the faults to keep, counted from 0, or -1 for no faults
    * @return the changed setup
    */
   public Setup onlyFaults(int... indexes) {
@@ -102,7 +111,10 @@ public final class Setup {
     return new Setup(profile, allowed, lasting, slots, kept, hooks, true);
   }
 
-  /** The code that creates this setup, without restrictions of the faults, for a message. */
+  /**
+   * Returns the Java code that creates this setup, without {@link #onlyFaults}, for a failure
+   * message.
+   */
   String code() {
     StringBuilder code = new StringBuilder("Simulation.on(StoreProfile." + profile + ")");
     if (allowed.size() < FaultKind.values().length) {
@@ -128,9 +140,9 @@ public final class Setup {
     return lasting;
   }
 
-  /** How many steps a schedule may take; more indicate a loop. */
-  long mostSteps() {
-    return MOST_STEPS_PER_MINUTE * Math.max(1, lasting.toMinutes());
+  /** Returns the maximum number of steps in a schedule. More steps indicate an endless loop. */
+  long maxSteps() {
+    return MAX_STEPS_PER_MINUTE * Math.max(1, lasting.toMinutes());
   }
 
   int slots() {
@@ -148,8 +160,8 @@ public final class Setup {
   /**
    * Runs one schedule.
    *
-   * @param seed determines everything random
-   * @param scenario places the replicas
+   * @param seed determines every random choice
+   * @param scenario starts the replicas
    * @return the result
    * @throws SimulationFailure if a check failed, with a minimal set of faults
    */
@@ -169,7 +181,7 @@ public final class Setup {
     return world.violation();
   }
 
-  /** Removes faults one by one while the same check fails. */
+  /** Minimizes a failure by removing faults one by one, as long as the same check still fails. */
   private SimulationFailure shrunk(long seed, Consumer<Simulation> scenario, World first) {
     String check = first.violation().orElseThrow().check();
     List<Integer> left =
@@ -177,9 +189,9 @@ public final class Setup {
             ? new ArrayList<>(IntStream.range(0, first.faults().size()).boxed().toList())
             : new ArrayList<>(kept);
     int tries = 0;
-    for (boolean found = true; found && tries < MOST_TRIES; ) {
+    for (boolean found = true; found && tries < MAX_SHRINK_TRIES; ) {
       found = false;
-      for (int i = left.size() - 1; i >= 0 && tries < MOST_TRIES; i--, tries++) {
+      for (int i = left.size() - 1; i >= 0 && tries < MAX_SHRINK_TRIES; i--, tries++) {
         List<Integer> fewer = new ArrayList<>(left);
         fewer.subList(i, i + 1).clear();
         if (fails(seed, scenario, check, fewer.isEmpty() ? List.of(-1) : fewer)) {

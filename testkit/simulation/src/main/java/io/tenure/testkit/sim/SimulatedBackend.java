@@ -14,7 +14,7 @@ final class SimulatedBackend implements Backend {
   /**
    * Creates a backend.
    *
-   * @param timeout its own timeout as a fraction of the client's
+   * @param timeout the backend's own request timeout as a fraction of the client's
    */
   SimulatedBackend(NetworkLink link, StoreProfile profile, double timeout) {
     this.link = link;

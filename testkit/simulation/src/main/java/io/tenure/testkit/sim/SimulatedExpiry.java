@@ -10,14 +10,17 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * The clients that end dead sessions on a store that expires nothing itself. They run the real
- * {@link ExpiryRule}, each with a clock that drifts. Their requests are delayed, they pause, and
- * most of them live for less than a TTL and leave a note for their successors.
+ * Simulates the clients that end dead sessions on a store that does not expire sessions itself. The
+ * clients run the real {@link ExpiryRule}, each with a drifting clock, delayed requests and pauses.
+ * Most of them live for less than a TTL, and record for their successors how long each session has
+ * been silent.
  */
 final class SimulatedExpiry {
   private static final int OBSERVERS = 2;
 
-  /** With the drift of a replica, this stays within the 0.5 % that a deadline allows. */
+  /**
+   * Together with the drift of a replica, this drift stays within the 0.5 % that a deadline allows.
+   */
   private static final int MAX_DRIFT_PPM = 1_000;
 
   private final EventLoop eventLoop;
@@ -43,7 +46,7 @@ final class SimulatedExpiry {
     this.expire = expire;
   }
 
-  /** The store has opened or renewed a session. */
+  /** Records that the store has opened or renewed a session. */
   void renewed(StoredSession session) {
     ttlNanos = session.ttlNanos();
     rows.put(
@@ -54,7 +57,10 @@ final class SimulatedExpiry {
     }
   }
 
-  /** Usually short, but sometimes as long as the pause of a process. */
+  /**
+   * Runs a step after a random delay, which is usually short but sometimes as long as a process
+   * pause.
+   */
   private void afterDelay(Runnable step) {
     long boundNanos = random.nextInt(20) == 0 ? 2 * ttlNanos : ttlNanos / 100;
     eventLoop.after(1 + random.nextLong(boundNanos), step);
@@ -83,7 +89,7 @@ final class SimulatedExpiry {
                 : row);
   }
 
-  /** One client, from its start until it closes. */
+  /** A client that looks for dead sessions, from its start until it closes. */
   private final class Observer {
     private final ExpiryRule<StoredSession> rule =
         new ExpiryRule<>(

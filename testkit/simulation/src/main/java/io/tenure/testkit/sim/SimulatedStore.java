@@ -26,19 +26,22 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * The store as one linearizable machine: each method is one request at the moment of its arrival.
- * Resulting events are sent through the {@link NetworkLink} of their receiver.
+ * Simulates the store as one linearizable state machine. Each method applies a request at the
+ * moment of its arrival. The resulting events travel through the {@link NetworkLink} of their
+ * receiver.
  */
 final class SimulatedStore extends StoreModel {
   /** Receives the events that the checks need. */
   interface Observer {
-    /** An entry was deleted; {@code expired} if its session's time had run out. */
+    /**
+     * Called when an entry was deleted. {@code expired} is true if the entry's session has expired.
+     */
     void departed(StoredEntry entry, boolean expired);
 
-    /** An entry or session of a running client was deleted by another client. */
+    /** Called when another client has deleted an entry or the session of a running client. */
     void deletedExternally(StoredEntry entry);
 
-    /** An operator has asked an entry's owner to give it up. */
+    /** Called when an operator has asked an entry's owner to give up the entry. */
     void revoked(StoredEntry entry);
   }
 
@@ -76,17 +79,23 @@ final class SimulatedStore extends StoreModel {
     return up;
   }
 
-  /** Increases with every restart; requests that were pending then never arrive. */
+  /**
+   * Returns a number that grows with every restart. Requests that were in transit during a restart
+   * never arrive.
+   */
   long epoch() {
     return epoch;
   }
 
-  /** Since when the current first entry of a queue has been the first. */
+  /** Returns the time at which the current first entry of a queue became the first. */
   long headSinceNanos(QueueName queue) {
     return headSince.getOrDefault(queue, 0L);
   }
 
-  /** The entries, existing or deleted, that were created at a revision: one for each name. */
+  /**
+   * Returns the entries that were created at a revision, including deleted entries. A request
+   * creates one entry for each name that it locks.
+   */
   List<StoredEntry> createdAt(long entryRevision) {
     return created.getOrDefault(entryRevision, List.of());
   }
@@ -122,7 +131,10 @@ final class SimulatedStore extends StoreModel {
     return session;
   }
 
-  /** Returns the validity, as a correct backend of this store computes it. */
+  /**
+   * Applies a heartbeat, and returns for how long it proves the session valid, as a correct backend
+   * for this store would compute it.
+   */
   Duration heartbeat(StoredSession session, boolean stale) {
     session.requireOpen();
     boolean known = !unknownToLeader.remove(session);
@@ -194,7 +206,10 @@ final class SimulatedStore extends StoreModel {
     grant(entries(queue));
   }
 
-  /** An entry is granted if it and every entry ahead of it tolerate that many holders. */
+  /**
+   * Marks the entries that hold the lock. An entry holds the lock if the number of entries ahead of
+   * it is below its own holder limit and below the limit of each of those entries.
+   */
   private void grant(Collection<StoredEntry> inOrder) {
     int limit = Integer.MAX_VALUE;
     int ahead = 0;
@@ -209,8 +224,8 @@ final class SimulatedStore extends StoreModel {
   }
 
   /**
-   * How many holders an entry tolerates, itself included. Independent of the core's code, which is
-   * being checked.
+   * Returns how many holders an entry allows, including itself. This method does not use the core's
+   * code, because the simulation checks that code.
    */
   private static int limit(String kind) {
     return switch (kind.charAt(0)) {
@@ -220,7 +235,10 @@ final class SimulatedStore extends StoreModel {
     };
   }
 
-  /** Whether an entry's owner may hold a lease now; called after each step. */
+  /**
+   * Returns whether an entry's owner may hold a lease now. The checks call this method after each
+   * step.
+   */
   boolean isGranted(StoredEntry entry) {
     return granted.contains(entry);
   }
@@ -284,7 +302,7 @@ final class SimulatedStore extends StoreModel {
     }
   }
 
-  /** Deletes the first entry of a random queue, or revokes it: every other time. */
+  /** Deletes or revokes, with equal probability, the first entry of a random queue. */
   void deleteExternally(double which) {
     List<QueueName> names = List.copyOf(queues());
     if (!names.isEmpty()) {

@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * One JUnit test that runs its method once for each of many seeds, as the scenario of a simulation.
+ * Marks a JUnit test whose method is the scenario of a simulation, and runs once for each of many
+ * seeds.
  *
  * <pre>{@code
  * @SimulatedTest(schedules = 500)
@@ -18,9 +19,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }
  * }</pre>
  *
- * <p>The method takes a {@link Simulation}, places replicas and checks, and returns; the schedule
- * runs after that. The state of one schedule belongs in local variables: all schedules share the
- * test's instance and its fields, and methods that run before and after each test run once.
+ * <p>The method takes a {@link Simulation}, registers replicas and checks, and returns. The
+ * schedule, which is the simulation run for one seed, starts after that. Keep the state of a
+ * schedule in local variables, because all schedules share the test instance, and JUnit's before
+ * and after methods run only once for the whole test.
  *
  * <p>The test fails at the first seed in which a check fails. The configuration parameters (or
  * system properties) {@code tenure.sim.schedules} and {@code tenure.sim.seed} override {@link
@@ -41,44 +43,45 @@ public @interface SimulatedTest {
   int schedules() default 500;
 
   /**
-   * The first seed; the others follow it.
+   * The first seed, from which the other seeds count up.
    *
    * @return any number
    */
   long firstSeed() default 1;
 
   /**
-   * The stores, which the seeds take in turn.
+   * The stores through which the seeds rotate.
    *
-   * @return empty for memory, etcd, ZooKeeper and Consul
+   * @return the stores, or an empty array for the memory store, etcd, ZooKeeper and Consul
    */
   StoreProfile[] profiles() default {};
 
   /**
    * The kinds of faults that may happen.
    *
-   * @return empty for all
+   * @return the kinds, or an empty array for all kinds
    */
   FaultKind[] faults() default {};
 
   /**
    * The indexes of the faults that happen, as listed in the message of a failure.
    *
-   * @return counted from 0, or -1 for no fault; empty for all
+   * @return indexes counted from 0, -1 for no faults, or an empty array for all faults
    */
   int[] onlyFaults() default {};
 
   /**
-   * For how long faults happen, in simulated time.
+   * The length of the phase with faults, in simulated seconds.
    *
    * @return more than 0
    */
   long lastingSeconds() default 60;
 
   /**
-   * What has to happen in at least one of the schedules, by the names that {@link
-   * Simulation#sometimes} counts, so that a test fails if it never reaches the case that it is for.
-   * Not checked when a parameter has selected the schedules.
+   * The names of the {@link Simulation#sometimes} counters that at least one schedule must
+   * increment. Use this element to fail a test that never reaches the case that it was written for.
+   * The check is skipped if a configuration parameter overrides the seed or the number of
+   * schedules.
    *
    * @return the names
    */

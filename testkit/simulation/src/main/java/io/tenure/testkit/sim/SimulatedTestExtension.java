@@ -27,7 +27,9 @@ final class SimulatedTestExtension implements InvocationInterceptor, ParameterRe
         && parameter.getDeclaringExecutable().isAnnotationPresent(SimulatedTest.class);
   }
 
-  /** The current schedule; null in JUnit's own call, which is skipped. */
+  /**
+   * Returns the current schedule, or null for JUnit's own invocation, which this extension skips.
+   */
   @Override
   public @Nullable Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
     return store(context).get(Simulation.class);
@@ -46,7 +48,7 @@ final class SimulatedTestExtension implements InvocationInterceptor, ParameterRe
     Method method = called.getExecutable();
     if (!List.of(method.getParameterTypes()).contains(Simulation.class)) {
       throw new ExtensionConfigurationException(
-          "a @SimulatedTest takes a Simulation, but " + method.getName() + " does not");
+          "a @SimulatedTest must take a Simulation, but " + method.getName() + " does not");
     }
     SimulatedTest asked = method.getAnnotation(SimulatedTest.class);
     Optional<Integer> count = parameter(context, SCHEDULES, Integer::valueOf);
@@ -74,7 +76,7 @@ final class SimulatedTestExtension implements InvocationInterceptor, ParameterRe
                 return number.apply(text.strip());
               } catch (NumberFormatException e) {
                 throw new ExtensionConfigurationException(
-                    name + " is a whole number, but this is '" + text + "'", e);
+                    name + " must be a whole number, but is '" + text + "'", e);
               }
             });
   }
@@ -105,7 +107,7 @@ final class SimulatedTestExtension implements InvocationInterceptor, ParameterRe
             context.getExecutableInvoker().invoke(method, context.getRequiredTestInstance());
           });
     } catch (SimulationFailure failure) {
-      throw failure.seenAgainBy(
+      throw failure.withReproduction(
           String.format(
               "-D%s=%d -D%s=1%n     or: @SimulatedTest(firstSeed = %dL, schedules = 1,"
                   + " onlyFaults = {%s}, …)",

@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A thread of a simulated process, for code that blocks. It runs only while the simulation waits
- * for it, so that only one of them runs at any time.
+ * A thread of a simulated process, for code that blocks. The thread runs only while the event loop
+ * waits for it, so only one thread runs at any time.
  */
 class SimulatedThread extends Thread {
   /** Ends a thread whose process has crashed, or whose simulation has ended. */
@@ -20,8 +20,8 @@ class SimulatedThread extends Thread {
     }
   }
 
-  /** Code of the JDK, the core and the simulation. */
-  private static final Pattern OTHERS =
+  /** Matches the classes of the JDK, the core and the simulation, as opposed to the user's code. */
+  private static final Pattern NON_USER_CLASSES =
       Pattern.compile(
           "(java|jdk)\\..*|io\\.tenure\\.([A-Z]|testkit\\.sim\\.(Sim|Repl|Work|Proc)).*");
 
@@ -48,12 +48,15 @@ class SimulatedThread extends Thread {
     }
   }
 
-  /** The simulated thread that runs this code, if any. */
+  /** Returns the simulated thread that runs this code, if any. */
   static @Nullable SimulatedThread current() {
     return Thread.currentThread() instanceof SimulatedThread simulated ? simulated : null;
   }
 
-  /* Not synchronized, since only one thread runs at a time. */
+  /*
+   * Schedules the start of the thread. No synchronization is needed, because only one thread runs
+   * at a time.
+   */
   @Override
   @SuppressWarnings("UnsynchronizedOverridesSynchronized")
   public void start() {
@@ -82,7 +85,7 @@ class SimulatedThread extends Thread {
     }
   }
 
-  /** Called in the last step, after its code has returned. */
+  /** Called in the thread's last step, after its code has returned. */
   void returned() {}
 
   @Override
@@ -100,24 +103,27 @@ class SimulatedThread extends Thread {
       if (Thread.interrupted()) {
         throw new InterruptedException();
       }
-      giveBack();
+      yieldToEventLoop();
     }
   }
 
-  /** Pauses together with its process. */
+  /** Suspends this thread until its process's pause ends. */
   void pause(long untilNanos) {
     eventLoop.after(untilNanos - eventLoop.nowNanos(), replica, this::go);
-    giveBack();
+    yieldToEventLoop();
   }
 
   boolean isOver() {
     return over;
   }
 
-  /** Its position in the user's code, as far as known. */
+  /**
+   * Returns the thread's current file and line in the user's code, or an empty string if they are
+   * unknown.
+   */
   String place() {
     return Stream.of(getStackTrace())
-        .filter(frame -> !OTHERS.matcher(frame.getClassName()).matches())
+        .filter(frame -> !NON_USER_CLASSES.matcher(frame.getClassName()).matches())
         .findFirst()
         .map(frame -> " at " + frame.getFileName() + ":" + frame.getLineNumber())
         .orElse("");
@@ -143,7 +149,7 @@ class SimulatedThread extends Thread {
     }
   }
 
-  private void giveBack() {
+  private void yieldToEventLoop() {
     back.release();
     turn.acquireUninterruptibly();
     if (ending) {
@@ -151,7 +157,10 @@ class SimulatedThread extends Thread {
     }
   }
 
-  /** Ends the thread wherever it waits; called by the simulation when nothing else runs. */
+  /**
+   * Ends the thread wherever it is waiting. The simulation calls this method when nothing else
+   * runs.
+   */
   void end() {
     ending = true;
     for (int i = 0; begun && !over && i < 100; i++) {

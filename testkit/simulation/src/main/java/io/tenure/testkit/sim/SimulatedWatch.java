@@ -14,7 +14,7 @@ final class SimulatedWatch implements Subscription {
   private final Detail detail;
   private final Consumer<QueueView> onView;
   private final Consumer<Throwable> onEnd;
-  private boolean pendingRequests;
+  private boolean eventInTransit;
   private boolean over;
   private long shownVersion = -1;
 
@@ -59,13 +59,16 @@ final class SimulatedWatch implements Subscription {
         });
   }
 
-  /** Called at the store; the event also delivers later changes. */
+  /**
+   * Sends a change event from the store, unless an event is already in transit. That event delivers
+   * the newest state, so it covers later changes too.
+   */
   void changed() {
-    if (!pendingRequests) {
-      pendingRequests = true;
+    if (!eventInTransit) {
+      eventInTransit = true;
       link.event(
           () -> {
-            pendingRequests = false;
+            eventInTransit = false;
             show(link.store().view(queue, detail));
           },
           this::end);

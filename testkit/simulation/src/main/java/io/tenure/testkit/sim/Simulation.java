@@ -5,7 +5,8 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * One schedule of a deterministic simulation, as a scenario sees it.
+ * One run of a deterministic simulation, called a <i>schedule</i>. A <i>scenario</i> is the user's
+ * code that starts replicas and adds checks through this class.
  *
  * <pre>{@code
  * Simulation.run(42, sim -> sim.replicas(3, replica ->
@@ -13,15 +14,24 @@ import java.util.function.Consumer;
  *         replica.after(Duration.ofSeconds(3), lease::releaseAsync))));
  * }</pre>
  *
- * <p>The seed determines the store, the settings, the delays, and the faults: partitions, losses,
- * pauses, crashes, wrong clocks. After each step the simulation checks that at most one lease of a
- * name is held if the assumptions hold, that tokens grow, that callers are served in the order of
- * their arrival, that ends are final and reported once, in order and in time, and that a task has
- * stopped before its lease is released; and at the end that every waiter was served once the faults
- * had ended, that closing returns, and that nothing is left in the store. The scenario checks the
- * user's own data, with {@link #require}.
+ * <p>The seed determines the store, the settings, the delays, and the faults: partitions, lost
+ * messages, pauses, crashes and wrong clocks.
  *
- * <p>Not thread-safe: one step runs at a time.
+ * <p>After each step, the simulation checks that:
+ *
+ * <ul>
+ *   <li>at most one exclusive lease of a name is held, as long as Tenure's assumptions hold;
+ *   <li>tokens grow;
+ *   <li>callers are served in the order of their arrival;
+ *   <li>a lease that has ended stays ended, and its end is reported once, in order and in time;
+ *   <li>a task has stopped before its lease is released.
+ * </ul>
+ *
+ * <p>At the end, the simulation checks that every waiter was served once the faults had ended, that
+ * closing each client returns, and that nothing is left in the store. Use {@link #require} to check
+ * your own data.
+ *
+ * <p>This class is not thread-safe, because only one step runs at a time.
  */
 public final class Simulation {
   private final World world;
@@ -33,8 +43,8 @@ public final class Simulation {
   /**
    * Runs one schedule on the store that the seed selects.
    *
-   * @param seed determines everything random
-   * @param scenario places the replicas
+   * @param seed determines every random choice
+   * @param scenario starts the replicas
    * @return the result
    * @throws SimulationFailure if a check failed, with a minimal set of faults
    */
@@ -54,31 +64,32 @@ public final class Simulation {
   }
 
   /**
-   * Starts processes. One that crashes or stops is replaced by another one with the same program.
+   * Starts processes. A process that crashes or stops is replaced by a new process with the same
+   * program.
    *
-   * @param count how many run at the same time
-   * @param program starts the work of a process; must not block
+   * @param count how many processes run at the same time
+   * @param program starts the work of a process, and must not block
    */
   public void replicas(int count, Consumer<Replica> program) {
-    world.occupy(count, program);
+    world.addReplicas(count, program);
   }
 
   /**
    * Fails the simulation unless a condition holds.
    *
-   * @param check its name, the same in every schedule
+   * @param check the name of the check, which must be the same in every schedule
    * @param holds the condition
-   * @param message what was found instead
+   * @param message describes what was found if the condition is false
    */
   public void require(String check, boolean holds, String message) {
     world.require(check, holds, message);
   }
 
   /**
-   * Counts something that should happen in some of the schedules, so that a test can check that it
-   * did.
+   * Increments a counter for an event that should happen in some schedules, so that a test can
+   * check that the event happened.
    *
-   * @param what its name
+   * @param what the name of the counter
    */
   public void sometimes(String what) {
     world.count(what);
@@ -96,7 +107,7 @@ public final class Simulation {
   /**
    * Runs a check when all clients are closed.
    *
-   * @param check calls {@link #require}
+   * @param check code that calls {@link #require}
    */
   public void atEnd(Runnable check) {
     world.atEnd(check);
@@ -105,19 +116,18 @@ public final class Simulation {
   /**
    * Runs a check after the faults have ended, right before the clients are closed.
    *
-   * @param check calls {@link #require}
+   * @param check code that calls {@link #require}
    */
   public void whenCalm(Runnable check) {
     world.whenCalm(check);
   }
 
   /**
-   * Sets within which time the work of a {@link io.tenure.SingletonTask} must return after its
-   * interrupt, not counting pauses of its process: 20 s by default. The interrupt comes when the
-   * lease is lost, or when a term starts to end in good order, so it should exceed the latch's
-   * drain time.
+   * Sets how soon the work of a {@link io.tenure.SingletonTask} must return after its interrupt,
+   * not counting pauses of its process. The default is 20 s. The work is interrupted when the lease
+   * is lost or a graceful handover begins, so the bound should exceed the latch's drain time.
    *
-   * @param bound simulated time
+   * @param bound the limit, in simulated time
    */
   public void workStopsWithin(Duration bound) {
     world.workStopsWithin(bound);
@@ -137,9 +147,9 @@ public final class Simulation {
   }
 
   /**
-   * Returns the random numbers that belong to no process.
+   * Returns the random number generator for code that belongs to no process.
    *
-   * @return seeded
+   * @return a generator that is derived from the schedule's seed
    */
   public SplittableRandom random() {
     return world.userRandom();

@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 
-/** A failed check; the message names the schedule and how to reproduce it. */
+/**
+ * Thrown when a check of the simulation fails. The message names the schedule and says how to
+ * reproduce it.
+ */
 public final class SimulationFailure extends AssertionError {
   private static final long serialVersionUID = 1L;
   private static final int SHOWN_LINES = 60;
@@ -30,8 +33,8 @@ public final class SimulationFailure extends AssertionError {
     setStackTrace(same.getStackTrace());
   }
 
-  /** The same failure; its message first names another way to reproduce it. */
-  SimulationFailure seenAgainBy(String way) {
+  /** Returns a copy of this failure whose message first names another way to reproduce it. */
+  SimulationFailure withReproduction(String way) {
     String message = String.valueOf(getMessage());
     return new SimulationFailure(
         this, message.replaceFirst(AGAIN, Matcher.quoteReplacement(AGAIN + way + OR)));
@@ -63,7 +66,7 @@ public final class SimulationFailure extends AssertionError {
     return faults.stream().map(String::valueOf).collect(Collectors.joining(", "));
   }
 
-  /** The minimal faults as text. */
+  /** Returns the indexes of the minimal set of faults, separated by commas. */
   String indexes() {
     return indexes(faults);
   }
@@ -71,7 +74,7 @@ public final class SimulationFailure extends AssertionError {
   /**
    * Returns the check that failed.
    *
-   * @return its name
+   * @return the name of the check
    */
   public String check() {
     return check;
@@ -80,16 +83,16 @@ public final class SimulationFailure extends AssertionError {
   /**
    * Returns the seed of the schedule.
    *
-   * @return as it was given to {@link Setup#run}
+   * @return the seed that was given to {@link Setup#run}
    */
   public long seed() {
     return seed;
   }
 
   /**
-   * Returns the minimal set of faults.
+   * Returns the minimal set of faults that reproduces the failure.
    *
-   * @return for {@link Setup#onlyFaults}
+   * @return the indexes to pass to {@link Setup#onlyFaults}
    */
   public List<Integer> faults() {
     return faults;

@@ -7,37 +7,44 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * The behaviour of a real store that the simulation models: how it rounds a TTL, when a session
- * expires, what a heartbeat proves, how late a request may be applied, what its revisions look
- * like, and what a new leader does to the sessions.
+ * Selects the real store whose behaviour the simulation models. A profile defines how the store
+ * rounds a TTL, when a session expires, for how long a heartbeat keeps a session valid, how late a
+ * request may be applied, how revisions grow, and how a new store leader affects the sessions.
  */
 public enum StoreProfile {
-  /** The memory of one process: exact TTLs, requests in order, no leader. */
+  /** The memory store has exact TTLs, applies requests in order, and has no leader. */
   MEMORY(true, InMemoryBackend.create().traits()),
 
-  /** TTLs in whole seconds, at least two; a heartbeat after a new term proves nothing. */
+  /**
+   * etcd grants TTLs in whole seconds, and at least two seconds. The first heartbeat after a leader
+   * change does not extend the client's deadline.
+   */
   ETCD(false, traits("etcd", 2_000, 86_400_000, 1.0, 2_000, 100, "create revision")),
 
   /**
-   * TTLs of at least two ticks of 2 s, requests in order; the leader learns late that a client is
-   * alive, and transaction ids have gaps after each election.
+   * ZooKeeper grants TTLs of at least two ticks of 2 s, and applies requests in order. Its leader
+   * learns late that a client is alive, and its transaction ids jump after each election.
    */
   ZOOKEEPER(true, traits("ZooKeeper", 4_000, 3_600_000, 1.0, 3_000, 64, "czxid")),
 
-  /** TTLs of at least 10 s; sessions expire after up to twice that. */
+  /** Consul grants TTLs of at least 10 s, and expires a session after up to twice its TTL. */
   CONSUL(false, traits("Consul", 10_000, 86_400_000, 2.0, 1_000, 31, "CreateIndex")),
 
-  /** Exact TTLs; other clients end a session, after up to twice its TTL. */
+  /** PostgreSQL has exact TTLs. Other clients end a dead session, after up to twice its TTL. */
   POSTGRESQL(
       false, traits("PostgreSQL", 1_000, 86_400_000, 2.0, 3_000, 128, "sequence tenure_revision")),
 
-  /** TTLs of at least 2 s; other clients end a session, up to a quarter of its TTL late. */
+  /**
+   * Kubernetes has TTLs of at least 2 s. Other clients end a dead session, up to a quarter of its
+   * TTL late.
+   */
   KUBERNETES(
       false,
       traits("Kubernetes", 2_000, 3_600_000, 1.25, 2_000, 64, "number in the Lease's annotation"));
 
   /**
-   * Those that seeds use in rotation. It never grows: a seed that a user has noted keeps its store.
+   * The profiles through which seeds rotate by default. Never extend this list, because a seed that
+   * a user has recorded must keep selecting the same store.
    */
   static final List<StoreProfile> DEFAULTS = List.of(MEMORY, ETCD, ZOOKEEPER, CONSUL);
 
@@ -73,18 +80,21 @@ public enum StoreProfile {
   /**
    * Returns the traits of the simulated backend.
    *
-   * @return those of the real backend; a test of each compares them
+   * @return the same traits as the real backend has, which a test in each backend verifies
    */
   public Traits traits() {
     return traits;
   }
 
-  /** Requests of one client arrive in the order in which they were sent. */
+  /** Returns whether the requests of one client arrive in the order in which they were sent. */
   boolean inOrder() {
     return inOrder;
   }
 
-  /** Whether other clients end dead sessions; see {@link SimulatedExpiry}. */
+  /**
+   * Returns whether other clients, rather than the store, end dead sessions. See {@link
+   * SimulatedExpiry}.
+   */
   boolean isExpiredByClients() {
     return this == POSTGRESQL || this == KUBERNETES;
   }
@@ -93,7 +103,7 @@ public enum StoreProfile {
     return this != MEMORY;
   }
 
-  /** The TTL that the store grants for a requested one. */
+  /** Returns the TTL that the store grants for a requested TTL. */
   long grantNanos(long askedNanos) {
     return switch (this) {
       case MEMORY, CONSUL, POSTGRESQL, KUBERNETES -> askedNanos;
@@ -106,20 +116,25 @@ public enum StoreProfile {
     return (nanos + unit - 1) / unit * unit;
   }
 
-  /** The validity of a session after a heartbeat or its opening, from the time of sending. */
+  /**
+   * Returns for how long a session is valid after a heartbeat or after it is opened, counted from
+   * when the request was sent.
+   */
   long validityNanos(long ttlNanos) {
     return this == ZOOKEEPER ? ttlNanos - ZOOKEEPER_TICK.toNanos() / 2 : ttlNanos;
   }
 
-  /** How much earlier than a heartbeat's arrival the store may renew the session. */
+  /**
+   * Returns a random amount by which the store backdates a renewal from the heartbeat's arrival.
+   */
   long lagNanos(SplittableRandom random) {
     return this == ZOOKEEPER ? random.nextLong(ZOOKEEPER_TICK.toNanos() / 2 + 1) : 0;
   }
 
   /**
-   * How long after its TTL an abandoned session expires: half of the time immediately. Where
-   * clients end sessions, this is the latest moment, which stands for a waiter that is never
-   * paused.
+   * Returns how long after its TTL an abandoned session expires, which is zero in half of the
+   * cases. For stores on which clients end sessions, the result is the latest possible delay, which
+   * models a waiting client that is never paused.
    */
   long lateExpiryNanos(long ttlNanos, SplittableRandom random) {
     if (isExpiredByClients()) {
@@ -132,12 +147,12 @@ public enum StoreProfile {
     return early ? 0 : late + slack;
   }
 
-  /** How long a session lives after a new leader was elected. */
+  /** Returns how long a session lives after a new leader was elected. */
   long afterElectionNanos(long ttlNanos) {
     return (long) ((double) ttlNanos * traits.expiryFactor());
   }
 
-  /** A random TTL that a user of this store might choose. */
+  /** Returns a random TTL that a user of this store might choose. */
   Duration drawTtl(SplittableRandom random) {
     long shortest = Math.max(traits.minTtl().toMillis(), 1_000);
     return Duration.ofMillis(shortest + random.nextLong(10_000));

@@ -3,8 +3,8 @@ package io.tenure.testkit.sim;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The thread of one term of a singleton task. It is interrupted when the term ends, and its work
- * then has to return soon: otherwise it overlaps with the next leader's.
+ * The thread that runs a singleton task for one leadership term. The thread is interrupted when the
+ * term ends. Its work must then return soon, or it overlaps with the work of the next leader.
  */
 final class WorkThread extends SimulatedThread {
   private final Replica replica;
@@ -20,7 +20,9 @@ final class WorkThread extends SimulatedThread {
     this.term = replica.term().orElse(null);
   }
 
-  /** Whether it runs the work of this term, interrupted or not. */
+  /**
+   * Returns whether this thread still runs the work of the given term, even if it was interrupted.
+   */
   boolean isWorkingFor(EntryKey lease) {
     return !isOver() && lease.equals(term);
   }

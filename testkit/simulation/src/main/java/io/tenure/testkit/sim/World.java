@@ -14,17 +14,23 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /*
- * The phases of a schedule
- *   0 --- faults begin and end --- no faults: all recover --- the clients close --- nothing is left
+ * A schedule has these phases:
+ *   1. Faults begin and end.
+ *   2. The clients recover, without further faults.
+ *   3. The clients close.
+ *   4. The simulation checks that nothing is left in the store.
  * Every random stream is split off the seed separately, so that removing a fault changes the rest as
  * little as possible.
  */
 
-/** One running schedule. */
+/** The state of one running schedule: its clock, store, replicas and checks. */
 final class World {
   private static final long RECOVERY_NANOS = 20_000_000_000L;
 
-  /** An unanswered request, a pause and the safety margin, for the longest TTL. */
+  /**
+   * The time that a client may take to close an expired session. It covers an unanswered request, a
+   * backoff pause and the safety margin, at the longest TTL.
+   */
   private static final long CLOSING_FORMER_NANOS = 15_000_000_000L;
 
   private static final long SETTLING_NANOS = 10_000_000_000L;
@@ -66,7 +72,7 @@ final class World {
     this.slotRandom = random.split();
     this.userRandom = random.split();
     this.clientSettings = RandomSettings.draw(setup.profile(), random.split());
-    this.eventLoop = new EventLoop(this::afterStep, setup.mostSteps());
+    this.eventLoop = new EventLoop(this::afterStep, setup.maxSteps());
     this.leaseChecks = new LeaseChecks(this);
     this.store = new SimulatedStore(setup.profile(), eventLoop, storeRandom, leaseChecks);
     List<PlannedFault> drawn =
@@ -101,7 +107,7 @@ final class World {
     return userRandom;
   }
 
-  /** The clients are being closed: no process may start anything new. */
+  /** Returns whether the clients are being closed, in which case no process may start new work. */
   boolean isEnding() {
     return ending;
   }
@@ -118,7 +124,7 @@ final class World {
     return Optional.ofNullable(violation);
   }
 
-  /** The exception of the user's code, if it caused the failure. */
+  /** Returns the exception of the user's code, if it caused the failure. */
   Optional<Throwable> thrown() {
     return Optional.ofNullable(thrown);
   }
@@ -153,7 +159,8 @@ final class World {
   }
 
   /**
-   * The same for a line that is expensive to create; the given value is added to the hash instead.
+   * Adds a trace line that is expensive to create. The given value, rather than the line, is added
+   * to the hash.
    */
   void note(long mixed, Supplier<String> line) {
     eventLoop.mix(mixed);
@@ -195,7 +202,7 @@ final class World {
 
   // ---- The phases
 
-  void occupy(int count, Consumer<Replica> program) {
+  void addReplicas(int count, Consumer<Replica> program) {
     for (int i = 0; i < count; i++) {
       ReplicaSlot slot = new ReplicaSlot(this, slots.size(), program, slotRandom.split());
       slots.add(slot);
@@ -207,14 +214,14 @@ final class World {
     scenario.accept(new Simulation(this));
     if (slots.isEmpty()) {
       throw new IllegalStateException(
-          "a scenario places one replica at least, but this placed none");
+          "a scenario must start at least one replica; call Simulation.replicas");
     }
     faults.forEach(fault -> new FaultAction(this, fault).plan());
     eventLoop.runUntil(setup.lasting().toNanos());
     recover();
     check(whenCalm);
     close();
-    leaveNothing();
+    requireNothingLeft();
     check(atEnd);
     if (eventLoop.isStopped() && violation == null) {
       violation =
@@ -246,18 +253,23 @@ final class World {
     }
   }
 
-  /** The duration of a fault that begins now: it ends with the phase of faults. */
+  /**
+   * Limits the duration of a fault that begins now, so that the fault ends within the fault phase.
+   */
   long untilCalmNanos(long lastsNanos) {
     return Math.min(lastsNanos, Math.max(0, setup.lasting().toNanos() - eventLoop.nowNanos()));
   }
 
-  /** A host's wall clock. It is not random, so that existing schedules stay the same. */
+  /**
+   * Returns a host's wall clock time. The offset is not drawn from the schedule's random streams,
+   * so that existing seeds keep their schedules.
+   */
   Instant wallClock(int host) {
     long offNanos = new SplittableRandom(seed + host).nextLong(-WALL_CLOCK_NANOS, WALL_CLOCK_NANOS);
     return START.plusNanos(eventLoop.nowNanos() + offNanos);
   }
 
-  /** How long a session exists after its last heartbeat has arrived, at most. */
+  /** Returns the maximum time that a session exists after its last heartbeat has arrived. */
   long worstExpiryNanos() {
     return setup.profile().traits().worstExpiry(clientSettings.ttl()).toNanos() + 1_000_000_000L;
   }
@@ -282,8 +294,8 @@ final class World {
   }
 
   /**
-   * A client whose session expired during an outage closes it when the store returns, instead of
-   * waiting behind its own entries until they expire.
+   * Checks that a client whose session expired during an outage closes that session when the store
+   * returns. Otherwise the client would wait behind its own old entries until they expire.
    */
   private void requireFormerSessionsClosed(long calmNanos) {
     for (StoredSession session : store.sessions()) {
@@ -302,7 +314,7 @@ final class World {
     }
   }
 
-  /** When all messages that are delayed now have arrived and been processed. */
+  /** Returns the time by which all messages that are now delayed will have been processed. */
   private long settledNanos() {
     return slots.stream().mapToLong(ReplicaSlot::slowUntilNanos).max().orElse(0) + SETTLING_NANOS;
   }
@@ -316,7 +328,7 @@ final class World {
     }
   }
 
-  private void leaveNothing() {
+  private void requireNothingLeft() {
     eventLoop.runUntil(eventLoop.nowNanos() + worstExpiryNanos() + 1_000_000_000L);
     if (eventLoop.isStopped()) {
       return;
@@ -330,10 +342,10 @@ final class World {
   }
 
   /**
-   * Pauses a process in the middle of its code while the others continue. An earlier paused process
-   * can only continue after this one, so it is paused as long.
+   * Pauses a process in the middle of its code while the other processes continue. The pauses nest
+   * on one call stack, so a process that was paused earlier stays paused until this pause ends.
    */
-  void stand(Replica replica, long untilNanos) {
+  void pauseInCode(Replica replica, long untilNanos) {
     pausedInCode.forEach(other -> other.pauseUntil(untilNanos));
     pausedInCode.add(replica);
     eventLoop.runUntil(untilNanos);

@@ -1,9 +1,9 @@
 /**
- * Deterministic simulation: the real recipes and a user's own code, under a virtual clock, against
- * a simulated store, with random faults.
+ * Runs Tenure's real locks, latches and tasks, together with the user's own code, in a
+ * deterministic simulation with a virtual clock, a simulated store and random faults.
  *
- * <p>Everything runs one step at a time. The same seed gives the same schedule, so a failure can be
- * replayed. Start with {@link io.tenure.testkit.sim.Simulation}.
+ * <p>Everything runs one step at a time. The same seed gives the same sequence of steps, called a
+ * schedule, so a failure can be replayed. Start with {@link io.tenure.testkit.sim.Simulation}.
  */
 @NullMarked
 package io.tenure.testkit.sim;

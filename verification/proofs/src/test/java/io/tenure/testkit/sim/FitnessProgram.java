@@ -95,7 +95,7 @@ final class FitnessProgram implements Consumer<Simulation> {
     /** Blocks its thread, while the rest of the process continues. */
     private void hang(long nanos) {
       Duration since = sim.now();
-      sim.world().stand(replica, since.toNanos() + sim.world().untilCalmNanos(nanos));
+      sim.world().pauseInCode(replica, since.toNanos() + sim.world().untilCalmNanos(nanos));
       Duration bound = ttl.plus(DRAIN).plusSeconds(2);
       Duration awake = sim.now().minusNanos(replica.pausedUntilNanos());
       if (sim.now().minus(since).compareTo(bound) > 0 && awake.compareTo(bound) > 0) {

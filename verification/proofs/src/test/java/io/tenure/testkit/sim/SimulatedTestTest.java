@@ -217,13 +217,15 @@ class SimulatedTestTest {
 
   @Test
   void invalidSettingsAreRefusedWithAMessage() {
-    assertFails("takeNoSimulation", "a @SimulatedTest takes a Simulation, but ");
-    assertFails("placeNoReplica", "a scenario places one replica at least, but this placed none");
-    assertFails("haveNoSchedules", "at least one schedule is run, but this is 0");
-    assertFails("haveNoTime", "faults happen for more than no time, but this is PT0S");
-    assertFails("haveOneStoreTwice", "the stores are one or more, none of them twice, but these ");
-    assertFails("pass", "tenure.sim.seed is a whole number, but this is 'x'", SEED, "x");
-    assertFails("pass", "at least one schedule is run, but this is -1", SCHEDULES, "-1");
+    assertFails("takeNoSimulation", "a @SimulatedTest must take a Simulation, but ");
+    assertFails(
+        "placeNoReplica", "a scenario must start at least one replica; call Simulation.replicas");
+    assertFails("haveNoSchedules", "the number of schedules must be at least 1, but is 0");
+    assertFails("haveNoTime", "the duration of the fault phase must be positive, but is PT0S");
+    assertFails(
+        "haveOneStoreTwice", "the list of stores must not be empty or have duplicates, but is ");
+    assertFails("pass", "tenure.sim.seed must be a whole number, but is 'x'", SEED, "x");
+    assertFails("pass", "the number of schedules must be at least 1, but is -1", SCHEDULES, "-1");
   }
 
   private static void assertFails(String test, String sentence, String... parameters) {

@@ -89,7 +89,7 @@ final class Sweep {
   /** The failure, with the command that reproduces it. */
   static SimulationFailure named(
       Program program, StoreProfile profile, long seed, SimulationFailure failure) {
-    return failure.seenAgainBy(new Rerun(program, profile, seed, failure.faults()).command());
+    return failure.withReproduction(new Rerun(program, profile, seed, failure.faults()).command());
   }
 
   private void one(long seed, Totals totals) {

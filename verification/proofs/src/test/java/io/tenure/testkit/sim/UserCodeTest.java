@@ -177,9 +177,9 @@ class UserCodeTest {
   void aSetupThatCannotBeIsRefused() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> CALM.allowing(Set.of()))
-        .withMessageStartingWith("at least one kind of fault is allowed, but this is none");
+        .withMessageStartingWith("the set of fault kinds must not be empty");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> CALM.lasting(Duration.ofSeconds(-1)))
-        .withMessage("faults happen for more than no time, but this is PT-1S");
+        .withMessage("the duration of the fault phase must be positive, but is PT-1S");
   }
 }
