@@ -4,7 +4,7 @@ import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import java.util.concurrent.CompletableFuture;
 
-/** A lock without a blocked thread. */
+/** Shows how to acquire a lock without blocking a thread. */
 public final class AsyncLockExample {
   private AsyncLockExample() {}
 

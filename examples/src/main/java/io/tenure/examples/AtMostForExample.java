@@ -5,11 +5,11 @@ import io.tenure.Lease;
 import io.tenure.LossPolicy;
 import java.time.Duration;
 
-/** A lease with a time limit: a watchdog ends the work when the limit passes. */
+/** Shows a lease with a time limit. Tenure interrupts the work when the limit has passed. */
 public final class AtMostForExample {
   private AtMostForExample() {}
 
-  /** Does work that takes longer than its lease, and is interrupted by the watchdog. */
+  /** Starts work that takes longer than the limit, and is therefore interrupted. */
   public static void main(String... args) throws InterruptedException {
     try (CoordinationClient client = CoordinationClient.create(Stores.fromArguments(args))) {
       try (Lease lease =

@@ -8,7 +8,10 @@ import io.tenure.CoordinationClient;
 import io.tenure.Expected;
 import io.tenure.Versioned;
 
-/** A versioned cell: written only if it still has the value that was read. */
+/**
+ * Shows a cell, which is a small versioned value in the store. A write succeeds only if the cell
+ * has not changed since it was read.
+ */
 public final class CellExample {
   private CellExample() {}
 

@@ -5,7 +5,10 @@ import io.tenure.LeaderLatch;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A replica that leads only while its database responds, and lets newer versions lead. */
+/**
+ * Shows a replica that leads only while its database responds, and that lets replicas with a newer
+ * build lead.
+ */
 public final class FittestLeaderExample {
   private static final int BUILD = 42;
 
@@ -13,11 +16,11 @@ public final class FittestLeaderExample {
 
   private FittestLeaderExample() {}
 
-  /** Leads until the database fails, and then tells why it does not lead. */
+  /** Leads until the database fails, and then prints why this replica no longer leads. */
   public static void main(String... args) throws InterruptedException {
     try (CoordinationClient client =
         CoordinationClient.builder(Stores.fromArguments(args))
-            .renewEvery(Duration.ofMillis(200)) // the fitness is polled as often
+            .renewEvery(Duration.ofMillis(200)) // also sets how often fitness is polled
             .build()) {
       LeaderLatch latch =
           client.leaderLatch("reports").fitness(() -> databaseResponds() ? BUILD : 0).start();

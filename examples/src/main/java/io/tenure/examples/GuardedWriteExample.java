@@ -12,7 +12,7 @@ import java.sql.Statement;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 
-/** A write of a former holder that the database refuses. */
+/** Shows how a database rejects a write from a former lock holder. */
 public final class GuardedWriteExample {
   private final DataSource dataSource;
   private final JdbcFencingGuard guard = JdbcFencingGuard.onTable("tenure_fence");
@@ -21,7 +21,10 @@ public final class GuardedWriteExample {
     this.dataSource = dataSource;
   }
 
-  /** Debits an account under two leases, and then again with the first one's token. */
+  /**
+   * Debits an account under two successive leases, and then tries again with the first lease's
+   * token.
+   */
   public static void main(String... args) throws InterruptedException, SQLException {
     JdbcDataSource database = new JdbcDataSource();
     database.setURL("jdbc:h2:mem:accounts");
@@ -50,7 +53,7 @@ public final class GuardedWriteExample {
   private void debit(FencingToken token) throws SQLException {
     try (Connection tx = dataSource.getConnection()) {
       tx.setAutoCommit(false);
-      guard.admit(tx, "accounts/42", token); // raises the mark or throws StaleTokenException
+      guard.admit(tx, "accounts/42", token); // throws StaleTokenException for an old token
       debit(tx);
       tx.commit();
     }

@@ -8,13 +8,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 
-/** Observes the leader of an election, without being a candidate and without writing. */
+/**
+ * Shows how to observe the leader of an election. An observer does not have to be a candidate, and
+ * writes nothing to the store.
+ */
 public final class ObserveExample {
   private static final CountDownLatch CHANGES = new CountDownLatch(2);
 
   private ObserveExample() {}
 
-  /** Shows an election without a leader, and then with one. */
+  /** Prints the election's state before and after a leader is elected. */
   public static void main(String... args) throws InterruptedException {
     try (CoordinationClient client =
             CoordinationClient.builder(Stores.fromArguments(args))

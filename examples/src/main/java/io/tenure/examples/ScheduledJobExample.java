@@ -11,13 +11,13 @@ import java.time.ZoneId;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** A job that runs once for each due time, in one of many replicas. */
+/** Shows a job that runs once for each scheduled time, on only one of many replicas. */
 public final class ScheduledJobExample {
   private static final CountDownLatch RUNS = new CountDownLatch(2);
 
   private ScheduledJobExample() {}
 
-  /** Runs the job at two full seconds. */
+  /** Schedules the job for every full second, and exits after two runs. */
   public static void main(String... args) throws InterruptedException {
     try (CoordinationClient client = CoordinationClient.create(Stores.fromArguments(args))) {
       Schedule schedule = Schedule.every(Duration.ofSeconds(1));
@@ -27,7 +27,7 @@ public final class ScheduledJobExample {
     }
   }
 
-  /** The main method of a service that does nothing else. */
+  /** Shows the main method of a service that only runs a scheduled job. */
   static void runUntilStopped(
       CoordinationClient client, Schedule schedule, SingletonTask.DueWork job)
       throws InterruptedException {

@@ -11,7 +11,7 @@ import io.tenure.Versioned;
 import io.tenure.WriteResult;
 import java.util.List;
 
-/** Two cells that are written together or not at all, and only while a lock is held. */
+/** Shows how to write two cells atomically, and only while a lock is held. */
 public final class SeveralCellsExample {
   private SeveralCellsExample() {}
 

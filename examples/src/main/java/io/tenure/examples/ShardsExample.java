@@ -5,13 +5,13 @@ import io.tenure.Lease;
 import io.tenure.SingletonTask;
 import java.util.concurrent.CountDownLatch;
 
-/** Work in four parts, which all replicas divide among them. */
+/** Shows work that is split into four shards, which the replicas divide among themselves. */
 public final class ShardsExample {
   private static final CountDownLatch ALL = new CountDownLatch(4);
 
   private ShardsExample() {}
 
-  /** Processes each shard until all of them have begun. */
+  /** Processes the shards, and exits once all four have started. */
   public static void main(String... args) throws InterruptedException {
     try (CoordinationClient client = CoordinationClient.create(Stores.fromArguments(args))) {
       SingletonTask shards =
@@ -25,7 +25,7 @@ public final class ShardsExample {
   private static void process(Lease lease, int shard) throws InterruptedException {
     System.out.println("processing shard " + shard + " of " + lease.name());
     ALL.countDown();
-    // Until the shard moves, or this replica stops.
+    // This wait is interrupted when the shard moves or this replica stops.
     new CountDownLatch(1).await();
   }
 }

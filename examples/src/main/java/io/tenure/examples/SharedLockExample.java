@@ -5,11 +5,14 @@ import io.tenure.DistributedLock;
 import io.tenure.Lease;
 import java.util.Optional;
 
-/** Locks with several holders: three downloads at once, and readers and writers. */
+/**
+ * Shows locks with several holders: a semaphore that allows three downloads at once, and a
+ * read/write lock.
+ */
 public final class SharedLockExample {
   private SharedLockExample() {}
 
-  /** Acquires permits and both sides of a read/write lock. */
+  /** Acquires a semaphore permit, a read lock and a write lock. */
   public static void main(String... args) throws InterruptedException {
     try (CoordinationClient client = CoordinationClient.create(Stores.fromArguments(args))) {
       limitDownloads(client);
@@ -28,7 +31,7 @@ public final class SharedLockExample {
     DistributedLock catalogue = client.lock("catalogue");
     try (Lease reading = catalogue.shared().acquire()) {
       print(reading);
-      // A writer needs the lock exclusively, so none can acquire it now.
+      // A writer needs the lock exclusively, so no writer can acquire it now.
       Optional<Lease> writing = catalogue.tryAcquire();
       System.out.println("a writer beside a reader: " + writing.isPresent());
     }

@@ -5,7 +5,7 @@ import io.tenure.FencingToken;
 import io.tenure.SingletonTask;
 import java.util.concurrent.CountDownLatch;
 
-/** A task that runs only in the replica that leads. */
+/** Shows a task that runs only on the leading replica. */
 public final class SingletonTaskExample {
   private static final CountDownLatch SHUTDOWN = new CountDownLatch(3);
 

@@ -6,11 +6,14 @@ import io.tenure.Lease;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A lock with a timeout: the result is empty if it is not acquired in time. */
+/**
+ * Shows how to wait for a lock with a timeout. The result is empty if the lock is not acquired in
+ * time.
+ */
 public final class TryLockExample {
   private TryLockExample() {}
 
-  /** Tries to acquire a held lock, and then a free one. */
+  /** Tries to acquire the lock while it is held, and again after it is free. */
   public static void main(String... args) throws InterruptedException {
     try (CoordinationClient client = CoordinationClient.create(Stores.fromArguments(args))) {
       DistributedLock lock = client.lock("accounts/42");

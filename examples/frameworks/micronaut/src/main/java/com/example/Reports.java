@@ -12,7 +12,7 @@ import io.tenure.etcd.EtcdBackend;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 
-/** Runs a job every two seconds, in one of all replicas. */
+/** Runs a job every two seconds, on only one of the application's replicas. */
 @Factory
 public class Reports {
   @Singleton
@@ -30,7 +30,10 @@ public class Reports {
         (lease, due) -> System.out.println("report of " + due + ", token " + lease.token()));
   }
 
-  /** Without a web server, nothing else keeps the JVM alive or stops the context. */
+  /**
+   * Starts the application and blocks, because without a web server nothing else keeps the JVM
+   * alive or stops the context.
+   */
   public static void main(String[] args) throws InterruptedException {
     var context = Micronaut.run(Reports.class, args);
     Runtime.getRuntime().addShutdownHook(new Thread(context::close));

@@ -12,7 +12,7 @@ import jakarta.inject.Singleton;
 import java.time.Duration;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
-/** Runs a job every two seconds, in one of all replicas. */
+/** Runs a job every two seconds, on only one of the application's replicas. */
 @Singleton
 class Reports {
   @Produces

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * What every backend keeps, whatever the store: extend this class, give it the store, and run it.
+ * The tests that every backend must pass. To test a backend, extend this class and provide a
+ * fixture for its store.
  *
  * <pre>{@code
  * class InMemoryContractTest extends BackendContract {
@@ -28,14 +29,15 @@ import org.junit.jupiter.api.TestInstance;
  * }
  * }</pre>
  *
- * <p>The groups below run the real core on the real store; nothing is mocked and nothing is
- * skipped. Where a store cannot do something, its fixture declares that as a fact and the test
- * asserts the fact. After each test, whatever became of it, the clients are closed and no key,
- * session, watch or thread may be left.
+ * <p>The nested test groups run the real core on the real store, and nothing is mocked or skipped.
+ * If a store lacks a capability, its fixture declares the limitation, and the test asserts the
+ * declared behaviour. After each test, whether it passed or failed, the clients are closed, and no
+ * key, session, watch or thread may be left.
  *
- * <p>The groups that test the core more than the store have the JUnit tag {@code core}, and their
- * tests that every store runs also in a short run have {@code every-store}. Those on which mutual
- * exclusion depends have {@code safety}, as {@link FencingScenarioContract} has.
+ * <p>Groups that mainly test the core have the JUnit tag {@code core}. Within those groups, the tag
+ * {@code every-store} marks the tests that run on every store even in the quick suite. Groups on
+ * which mutual exclusion depends have the tag {@code safety}, as does {@link
+ * FencingScenarioContract}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class BackendContract {
@@ -43,7 +45,7 @@ public abstract class BackendContract {
   private Traits traits;
   private StoreConnection probe;
 
-  /** For subclasses. */
+  /** Creates the contract for a subclass. */
   protected BackendContract() {}
 
   /**
@@ -60,7 +62,10 @@ public abstract class BackendContract {
     openProbe();
   }
 
-  /** Opens the probe; a previous one has to be closed. */
+  /**
+   * Opens the probe, which is the connection that inspects the store. The caller must close any
+   * previous probe.
+   */
   final void openProbe() {
     Backend backend = fixture.newProbe();
     traits = backend.traits();
@@ -69,7 +74,8 @@ public abstract class BackendContract {
     probe =
         backend.open(
             new ClientSpec("probe", ttl, renewEvery, fixture.safetyMargin(), Eventually.BOUND));
-    // Connects now, so that no test counts it. A store that was restarted may fail at first.
+    // The probe connects now, so that no test counts its connection. A restarted store may fail at
+    // first.
     QueueName queue = new QueueName("contract/probe");
     Eventually.eventually(
         () -> assertThat(probe.read(queue, Detail.NAMES)).succeedsWithin(Eventually.BOUND));
@@ -89,7 +95,7 @@ public abstract class BackendContract {
     return traits;
   }
 
-  /** A connection that no client uses, to inspect the store. */
+  /** Returns the connection with which tests inspect the store. No client uses this connection. */
   final StoreConnection probe() {
     return probe;
   }

@@ -6,12 +6,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * One running store under test, with what the contract needs to change and inspect it independently
- * of the clients.
+ * Runs the store for {@link BackendContract}, and lets the tests change and inspect the store
+ * without going through a client.
  *
  * <p>The contract creates one fixture per test class and gives each test its own namespace. All
- * counts concern the fixture's own backends, so the store must not be used by others at the same
- * time.
+ * counts assume that only the fixture's own backends use the store, so nothing else may use the
+ * store at the same time.
  */
 public interface BackendFixture extends AutoCloseable {
   /**
@@ -31,7 +31,8 @@ public interface BackendFixture extends AutoCloseable {
   /**
    * Creates the backend that inspects the store during all tests.
    *
-   * @return the backend, whose threads are not named like those of a client, if they come and go
+   * @return the backend. If it starts threads later on, their names must differ from the names of a
+   *     client's threads, or the tests report them as leaks
    */
   default Backend newProbe() {
     return newBackend();
@@ -47,7 +48,7 @@ public interface BackendFixture extends AutoCloseable {
   /**
    * Returns the TTL for tests that wait for an expiry.
    *
-   * @return the shortest that works on a busy machine
+   * @return the shortest TTL that works on a busy machine
    */
   Duration ttl();
 
@@ -66,33 +67,35 @@ public interface BackendFixture extends AutoCloseable {
   Duration safetyMargin();
 
   /**
-   * Counts the writes that the store has committed, by the store's own counter, without {@link
-   * #heartbeatWrites()}.
+   * Counts the writes that the store has committed, according to the store's own counter, excluding
+   * {@link #heartbeatWrites()}.
    *
-   * @return a number of which only differences matter
+   * @return a counter with an arbitrary starting value
    */
   long writes();
 
   /**
    * Counts the writes of heartbeats on a store where a heartbeat is a write.
    *
-   * @return a number of which only differences matter; by default, heartbeats write nothing
+   * @return a counter with an arbitrary starting value, or by default 0, because heartbeats usually
+   *     write nothing
    */
   default long heartbeatWrites() {
     return 0;
   }
 
   /**
-   * Ends a session in the store immediately, as an operator can; its client is not notified.
+   * Ends a session in the store immediately, as an operator can. The session's client is not
+   * notified.
    *
-   * @param sessionId as {@link io.tenure.spi.StoreSession#id()} gave it
+   * @param sessionId the value of {@link io.tenure.spi.StoreSession#id()}
    */
   void expireSession(String sessionId);
 
   /**
    * Returns how much the store can hold.
    *
-   * @return the bytes of all cells together; by default more than any test writes
+   * @return the maximum total size of all cells in bytes, by default more than any test writes
    */
   default int capacity() {
     return Integer.MAX_VALUE;
@@ -101,15 +104,15 @@ public interface BackendFixture extends AutoCloseable {
   /**
    * Returns how many clients may wait for one lock in a test.
    *
-   * @return as many as the store serves within their timeouts on a busy machine; by default, any
-   *     number
+   * @return the number of waiters that the store can serve within their timeouts on a busy machine,
+   *     by default unlimited
    */
   default int mostWaiters() {
     return Integer.MAX_VALUE;
   }
 
   /**
-   * Lists the keys below a path: entries, cells, and foreign keys.
+   * Lists the keys below a path: entries, cells, and keys that Tenure did not write.
    *
    * @param path escaped segments, as in {@link QueueName}
    * @return the keys, without directories that the store itself deletes
@@ -117,16 +120,16 @@ public interface BackendFixture extends AutoCloseable {
   List<String> keys(String path);
 
   /**
-   * Creates a foreign key in a queue, which is no entry.
+   * Creates a key in a queue that is not a valid entry, as another program might.
    *
    * @param queue the queue
-   * @param name its name there
-   * @param bytes its content
+   * @param name the key's name within the queue
+   * @param bytes the key's content
    */
   void plantForeign(QueueName queue, String name, byte[] bytes);
 
   /**
-   * Deletes an entry externally; its client is not notified.
+   * Deletes an entry directly in the store. The entry's client is not notified.
    *
    * @param queue the queue
    * @param entryId the entry's id
@@ -156,18 +159,19 @@ public interface BackendFixture extends AutoCloseable {
   int watches();
 
   /**
-   * Identifies the threads of the store's client.
+   * Returns whether a thread belongs to the store's client library.
    *
    * @param thread a live thread
-   * @return true if it belongs to a backend of this fixture, and so has to end with it
+   * @return true if the thread belongs to a backend of this fixture, and so has to end when that
+   *     backend is closed
    */
   boolean isClientThread(Thread thread);
 
   /**
-   * Restarts the store on its data, without notifying its clients.
+   * Restarts the store with its existing data, without notifying its clients.
    *
-   * @return true; or false, without a restart, if the store ends with this process, so that no
-   *     client can outlive it
+   * @return true after a restart, or false if the store lives only in this process, in which case
+   *     no client can outlive the store and nothing is restarted
    */
   boolean restart();
 

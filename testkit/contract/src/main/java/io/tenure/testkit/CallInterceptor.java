@@ -17,8 +17,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles every call of one {@link FaultyBackend}: counts it, then applies a scripted fault, or
- * drops it while the client is cut off. Runs no call and completes no stage under its lock.
+ * Handles every call of one {@link FaultyBackend}. The interceptor counts the call and applies a
+ * scripted fault, or drops the call while the client is cut off. It never makes a call or completes
+ * a stage while it holds its lock.
  */
 final class CallInterceptor {
   private final Map<StoreCall, Long> counts = new EnumMap<>(StoreCall.class);
@@ -42,7 +43,7 @@ final class CallInterceptor {
     each.clear();
   }
 
-  /** The number of scripted faults that have not happened yet. */
+  /** Returns the number of scripted faults that have not happened yet. */
   synchronized int pending(StoreCall call) {
     return next.getOrDefault(call, new ArrayDeque<>()).size();
   }
@@ -79,7 +80,9 @@ final class CallInterceptor {
     return cut;
   }
 
-  /** Fails every dropped call and every watch as unknown. */
+  /**
+   * Restores the connection, and fails every dropped call and every watch with an unknown outcome.
+   */
   void heal() {
     List<Consumer<StoreException>> victims;
     synchronized (this) {
@@ -130,13 +133,12 @@ final class CallInterceptor {
 
   private synchronized Fault begin(StoreCall call) {
     counts.merge(call, 1L, Long::sum);
-    // While the client is cut off the call is dropped anyway, so the scripted fault waits for the
-    // next one.
+    // A cut-off client's call is dropped anyway, so the scripted fault is kept for a later call.
     Fault scripted = cut ? null : next.getOrDefault(call, new ArrayDeque<>()).poll();
     return scripted != null ? scripted : each.getOrDefault(call, new Fault.None());
   }
 
-  /** Drops an answer or event if the client is cut off. */
+  /** Drops a call, answer or event if the client is cut off, and returns whether it was dropped. */
   synchronized boolean drop(Consumer<StoreException> whenHealed) {
     if (cut) {
       dropped.add(whenHealed);

@@ -4,7 +4,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A blocking call in its own thread, which a test can interrupt.
+ * Runs a blocking call in its own thread, so that a test can interrupt the call.
  *
  * @param <T> the type of its result
  */
@@ -43,12 +43,12 @@ final class Caller<T> {
     return result.isDone();
   }
 
-  /** The result or exception of the call, as a future. */
+  /** Returns the result or exception of the call, as a future. */
   CompletableFuture<T> result() {
     return result;
   }
 
-  /** Whether the thread's interrupt flag was set when the call had returned. */
+  /** Returns whether the thread's interrupt flag was set when the call had returned. */
   boolean endedInterrupted() {
     return Eventually.answer(flagged);
   }

@@ -18,11 +18,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Cancelled acquires, at every stage of an acquire and by every means: the caller gets an answer,
- * the entry is removed, and the lock is not granted to it later.
+ * Tests the cancellation of an acquire, at every stage and by every means. The caller must get an
+ * answer, its entry must be removed, and it must not be granted the lock later.
  */
 abstract class CancelContract extends ContractGroup {
-  /** Unlike the delay of any other timer. */
+  /**
+   * This value differs from every other timer's delay, so that {@link HeldTimers} can recognize it.
+   */
   private static final Duration TIMEOUT = Duration.ofMillis(401);
 
   private static final int ROUNDS = 10;
@@ -69,8 +71,8 @@ abstract class CancelContract extends ContractGroup {
 
     void assertGivenUp() {
       switch (means) {
-        // Empty even without an answer from the store: the timeout is shorter than a request may
-        // take.
+        // The result is empty even if the store has not answered, because the timeout is shorter
+        // than the request timeout.
         case TIME_OUT -> assertThat(answer(result)).isEmpty();
         case CANCELLED_FUTURE -> assertFailedWith(CancellationException.class);
         case INTERRUPT -> assertFailedWith(InterruptedException.class);
@@ -83,7 +85,10 @@ abstract class CancelContract extends ContractGroup {
     }
   }
 
-  /** The call that gave up blocks no other, and was blocked by none. */
+  /**
+   * Checks that the cancelled call has left no entry and no lease, so that another client gets the
+   * lock.
+   */
   private void assertLeft(TestClient gaveUp) throws InterruptedException {
     awaitEntries(lockQueue("x"), 0);
     assertThat(clients.join("next").lock("x").tryAcquire(Eventually.BOUND)).isPresent();

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What a candidate can say about itself: its metadata, and where it stands. */
+/** Tests what a candidate reports about itself: its metadata and its standing in the election. */
 abstract class CandidateContract extends ContractGroup {
   CandidateContract(BackendContract contract) {
     super(contract);

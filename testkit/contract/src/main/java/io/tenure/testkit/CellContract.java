@@ -20,7 +20,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Versioned cells: three distinct outcomes, versions that never repeat, and guarded writes. */
+/**
+ * Tests versioned cells: the three outcomes of a write, versions that never repeat, and guarded
+ * writes.
+ */
 abstract class CellContract extends ContractGroup {
   CellContract(BackendContract contract) {
     super(contract);
@@ -248,7 +251,7 @@ abstract class CellContract extends ContractGroup {
     fixture.expireSession(a.session());
 
     eventually(() -> assertThat(b.cells().get("k")).isEmpty());
-    // Either the end of the session or that of its entry is detected first.
+    // The client may first detect either the end of the session or the deletion of its entry.
     assertThat(answer(lease.lost())).isIn(LossReason.SESSION_LOST, LossReason.REVOKED);
   }
 

@@ -10,7 +10,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * Creates the clients of one test, each with faults, a link and a recorder, and closes them all.
+ * Creates the clients of one test, and closes them all at the end. Each client has scriptable
+ * faults, a connection that can be cut, and a recorder for its events.
+ *
+ * <pre>{@code
+ * try (Clients clients = new Clients(fixture, "my-test")) {
+ *   TestClient a = clients.joinShortLived("a");
+ *   Lease lease = a.lock("x").acquire();
+ *   a.cutOff();
+ *   assertThat(Eventually.answer(lease.lost())).isEqualTo(LossReason.EXPIRED);
+ * }
+ * }</pre>
  */
 public final class Clients implements AutoCloseable {
   private static final Duration LONG_TTL = Duration.ofMinutes(2);
@@ -38,8 +48,8 @@ public final class Clients implements AutoCloseable {
   }
 
   /**
-   * Creates the factory of the contracts. Its clients have {@link #longTtl} in place of the store's
-   * default TTL, but renew their sessions as often as by default.
+   * Creates the factory that the contracts use. Its clients have {@link #longTtl} in place of the
+   * store's default TTL, but renew their sessions as often as by default.
    */
   static Clients longLived(BackendFixture fixture, String namespace, Traits traits) {
     Duration renewEvery = traits.defaultTtl().dividedBy(DEFAULT_RENEWALS_PER_TTL);
@@ -56,7 +66,7 @@ public final class Clients implements AutoCloseable {
    * Creates a client that is not meant to expire. It has the store's default TTL, or a TTL of
    * minutes in the contracts.
    *
-   * @param candidate its id
+   * @param candidate the client's candidate id
    * @return the client
    */
   public TestClient join(String candidate) {
@@ -66,7 +76,7 @@ public final class Clients implements AutoCloseable {
   /**
    * Creates a client like {@link #join(String)}, with its own settings.
    *
-   * @param candidate its id
+   * @param candidate the client's candidate id
    * @param settings changes any setting
    * @return the client
    */
@@ -78,7 +88,7 @@ public final class Clients implements AutoCloseable {
         CoordinationClient.builder(faults)
             .namespace(namespace)
             .candidate(candidate)
-            // The default is a part of the TTL, for which some tests would wait.
+            // The default margin grows with the TTL, so some tests would wait too long.
             .safetyMargin(fixture.safetyMargin())
             .onEvent(events);
     timing.andThen(settings).accept(builder);
@@ -91,7 +101,7 @@ public final class Clients implements AutoCloseable {
    * Creates a client like {@link #join(String)} that renews its session often, so that it soon
    * detects external changes.
    *
-   * @param candidate its id
+   * @param candidate the client's candidate id
    * @return the client
    */
   public TestClient joinWithFrequentRenewals(String candidate) {
@@ -105,7 +115,7 @@ public final class Clients implements AutoCloseable {
   /**
    * Creates a client with the fixture's short TTL, for a test that waits for its expiry.
    *
-   * @param candidate its id
+   * @param candidate the client's candidate id
    * @return the client
    */
   public TestClient joinShortLived(String candidate) {
@@ -115,7 +125,7 @@ public final class Clients implements AutoCloseable {
   /**
    * Creates a client with the fixture's short TTL and its own settings.
    *
-   * @param candidate its id
+   * @param candidate the client's candidate id
    * @param settings changes any setting
    * @return the client
    */
@@ -128,7 +138,10 @@ public final class Clients implements AutoCloseable {
         });
   }
 
-  /** Restores every connection and closes all clients concurrently. Idempotent. */
+  /**
+   * Restores every connection and closes all clients concurrently. Calling this method again has no
+   * effect.
+   */
   @Override
   public void close() {
     List<Caller<TestClient>> closing =

@@ -32,12 +32,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The contract of a backend when members of its store's cluster fail: extend this class, start
- * three real members, or a primary and its {@linkplain ClusterFixture#standby() standby}, and run
- * it beside {@link BackendContract}.
+ * Tests a backend while members of its store's cluster fail. Extend this class in addition to
+ * {@link BackendContract}. The fixture starts either three real members, or a primary and its
+ * {@linkplain ClusterFixture#standby() standby}.
  *
- * <p>All times are from this JVM's monotonic clock, so that "A lost its lease before B acquired" is
- * checked exactly. One lock is used throughout, and its tokens grow across all tests.
+ * <p>All times come from this JVM's monotonic clock, so the tests can check exactly that A lost its
+ * lease before B acquired the lock. All tests use the same lock, whose tokens must grow across the
+ * tests.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(ClusterContract.TIMEOUT_SECONDS)
@@ -45,7 +46,7 @@ import org.slf4j.LoggerFactory;
 public abstract class ClusterContract {
   private static final Logger log = LoggerFactory.getLogger(ClusterContract.class);
 
-  /** Longer than elections, or a session's TTL, on a busy machine. */
+  /** A timeout that is longer than a leader election or a session's TTL, even on a busy machine. */
   private static final Duration BOUND = Duration.ofSeconds(100);
 
   static final int TIMEOUT_SECONDS = 1_800;
@@ -56,7 +57,7 @@ public abstract class ClusterContract {
   private StoreCluster cluster;
   private Optional<FencingToken> newest = Optional.empty();
 
-  /** For subclasses. */
+  /** Creates the contract for a subclass. */
   protected ClusterContract() {}
 
   /**
@@ -83,7 +84,10 @@ public abstract class ClusterContract {
     fixture.close();
   }
 
-  /** In this order: a client cannot close its session while the store is unavailable. */
+  /**
+   * Repairs the cluster before it closes the clients, because a client cannot close its session
+   * while the store is unavailable.
+   */
   @AfterEach
   @Timeout(TIMEOUT_SECONDS)
   final void repairCluster() {
@@ -101,7 +105,9 @@ public abstract class ClusterContract {
     clients.clear();
   }
 
-  /** The members, followers first: some clients use only the first. */
+  /**
+   * Returns the members with the followers first, because some clients use only the first member.
+   */
   private List<StoreServer> followersFirst() {
     List<StoreServer> members = new ArrayList<>(cluster.followers());
     cluster.nodes().stream().filter(node -> !members.contains(node)).forEach(members::add);
@@ -143,7 +149,7 @@ public abstract class ClusterContract {
     return client.lock("x").acquireAsync();
   }
 
-  /** Records a new lease, and checks that its token is greater than all before. */
+  /** Records a new lease, and checks that its token is greater than all earlier tokens. */
   private Lease granted(Lease lease) {
     FencingToken token = lease.token();
     assertThat(newest.map(token::isNewerThan).orElse(true))
@@ -161,7 +167,7 @@ public abstract class ClusterContract {
   @Test
   void theHolderKeepsItsLeaseWhenTheLeaderIsKilledUnlessAStandbyIsPromoted() {
     if (!hasQuorum()) {
-      // Here it is the standby that can be spared.
+      // Without a quorum, only the standby can fail without ending the lease.
       assertKeptThroughout(cluster.followers().get(0)::kill);
       repairCluster();
       assertFailOver(StoreServer::kill);
@@ -182,7 +188,7 @@ public abstract class ClusterContract {
     CompletableFuture<Lease> waiting = acquire(join("b", members, new Recorder<>()));
     try (LeaseProbe probe = LeaseProbe.in(lease)) {
       failure.run();
-      // Twice, since the answer to the first may have been pending.
+      // The test waits for two renewals, because the first may have been sent before the failure.
       probe.awaitRenewal(BOUND);
       probe.awaitRenewal(BOUND);
 
@@ -208,8 +214,8 @@ public abstract class ClusterContract {
       waiting.thenAccept(second);
       probe.awaitRenewal(BOUND);
       victims.forEach(StoreServer::kill);
-      // Until it notices, a leader may confirm renewals for a moment longer; the margin covers
-      // that.
+      // The store's leader may confirm renewals until it notices the failure. The safety margin
+      // covers that moment.
       long endedNanos = System.nanoTime();
 
       Moment<LossReason> reported = probe.reported().await("the loss", reason -> true);
@@ -267,7 +273,8 @@ public abstract class ClusterContract {
   void theClientOfAPausedFollowerLosesItsLeaseBeforeAnotherClientAcquires() {
     StoreServer victim = cluster.followers().get(0);
     if (!hasQuorum()) {
-      // A standby grants nothing that could be lost, and the others do without it.
+      // A standby server grants no lease that could be lost, and the primary works without the
+      // standby.
       Recorder<CoordinationEvent> events = new Recorder<>();
       CompletableFuture<Lease> never = acquire(join("c", List.of(victim), events));
       events.await("a retry", CoordinationEvent.Retrying.class::isInstance);
@@ -279,13 +286,14 @@ public abstract class ClusterContract {
   }
 
   /**
-   * Checks that a client of one failing member loses its lease before a client of the others
-   * acquires it, and continues as a standby when the member has recovered. For subclasses whose
-   * store has other failures.
+   * Checks that a client that is connected only to a failing member loses its lease before a client
+   * of the other members acquires the lock. After the member has recovered, the first client must
+   * be able to acquire the lock again. Subclasses can call this method to test further kinds of
+   * failure.
    *
    * @param victim the member that fails
-   * @param failure makes it fail
-   * @param repair lets it recover
+   * @param failure makes the member fail
+   * @param repair makes the member recover
    */
   protected final void assertLosesLeaseBeforeTheNextHolder(
       StoreServer victim, Consumer<StoreServer> failure, Consumer<StoreServer> repair) {
@@ -310,7 +318,10 @@ public abstract class ClusterContract {
     }
   }
 
-  /** Checks that the primary's client loses its lease before one of the promoted standby holds. */
+  /**
+   * Checks that the primary's client loses its lease before a client of the promoted standby gets
+   * the lock.
+   */
   private void assertFailOver(Consumer<StoreServer> failure) {
     Standby standby = fixture.standby().orElseThrow();
     StoreServer primary = cluster.leader();
@@ -329,7 +340,7 @@ public abstract class ClusterContract {
     }
   }
 
-  /** Checks that the first lease ended before the next one was held. */
+  /** Checks that the first lease ended before the next lease was held. */
   private static void assertStoppedBefore(LeaseProbe probe, Recorder<Lease> next) {
     long acquiredAtNanos = next.await("the next holder", lease -> true).nanos();
     eventually(() -> assertThat(probe.hasEnded()).isTrue());

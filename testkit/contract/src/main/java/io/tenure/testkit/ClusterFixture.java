@@ -9,21 +9,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A running cluster under test. The contract creates one for all its tests, and repairs the members
- * after each.
+ * Runs the cluster for {@link ClusterContract}. The contract creates one fixture for all its tests,
+ * and repairs the members after each test.
  */
 public interface ClusterFixture extends AutoCloseable {
   /**
    * Returns the cluster, with three members, or with two if there is a {@link #standby()}.
    *
-   * @return always the same one
+   * @return the same cluster on every call
    */
   StoreCluster cluster();
 
   /**
    * Creates a backend that connects only to some of the members.
    *
-   * @param members at least one; a store whose clients connect to a single one uses the first
+   * @param members at least one member. If the store's client library connects to a single member,
+   *     the backend uses the first
    * @return the backend
    */
   Backend newBackend(List<StoreServer> members);
@@ -31,16 +32,18 @@ public interface ClusterFixture extends AutoCloseable {
   /**
    * Returns the TTL for tests that wait for an expiry.
    *
-   * @return the shortest that works on a busy machine, by default 5 s
+   * @return the shortest TTL that works on a busy machine, by default 5 s
    */
   default Duration ttl() {
     return Duration.ofSeconds(5);
   }
 
   /**
-   * Returns the TTL for tests in which a member restarts or a leader is elected before an expiry.
+   * Returns the TTL for tests in which a session must survive a member's restart or a leader
+   * election.
    *
-   * @return longer than either takes on a busy machine, by default 30 s
+   * @return a TTL longer than a restart or an election takes on a busy machine, by default 3
+   *     minutes
    */
   default Duration patientTtl() {
     return Duration.ofMinutes(3);
@@ -69,7 +72,8 @@ public interface ClusterFixture extends AutoCloseable {
    * Declares that the store has no quorum, but a primary and a standby that an operator promotes.
    * The contract then asserts that the primary alone serves, and that a promotion ends all leases.
    *
-   * @return the operator's means; by default empty, for members that elect their leader
+   * @return the controls of the standby, or by default empty, for a cluster that elects its own
+   *     leader
    */
   default Optional<Standby> standby() {
     return Optional.empty();

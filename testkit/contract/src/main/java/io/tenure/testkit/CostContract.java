@@ -13,7 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The cost of coordination, by the store's own counters and by the number of calls. */
+/**
+ * Tests the cost of each operation, as measured by the store's own counters and by the number of
+ * calls.
+ */
 abstract class CostContract extends ContractGroup {
   private static final int WAITERS = 50;
   private static final int LOCKS = 1_000;
@@ -22,8 +25,8 @@ abstract class CostContract extends ContractGroup {
     super(contract);
   }
 
-  /** A client whose session is open and that has used the name before. */
-  private TestClient settled(String candidate) throws InterruptedException {
+  /** Creates a client that has already opened its session and used the lock once. */
+  private TestClient joinWarmedUp(String candidate) throws InterruptedException {
     TestClient member = clients.join(candidate);
     member.lock("x").acquire().close();
     return member;
@@ -42,7 +45,7 @@ abstract class CostContract extends ContractGroup {
   @Test
   @Tag("every-store")
   void anUncontendedAcquireIsOneCallAndOneWriteAndSoIsItsRelease() throws InterruptedException {
-    TestClient a = settled("a");
+    TestClient a = joinWarmedUp("a");
     long writes = fixture.writes();
     Map<StoreCall, Long> calls = calls(a);
     Lease lease = a.lock("x").acquire();
@@ -61,7 +64,7 @@ abstract class CostContract extends ContractGroup {
   void waitingWritesNothingBeyondTheWaitersEntry() throws InterruptedException {
     TestClient b = clients.joinWithFrequentRenewals("b");
     b.lock("x").acquire().close();
-    TestClient a = settled("a");
+    TestClient a = joinWarmedUp("a");
     a.lock("x").acquire();
     long writes = fixture.writes();
     b.lock("x").acquireAsync();
@@ -86,7 +89,7 @@ abstract class CostContract extends ContractGroup {
     eventually(() -> assertThat(a.faults().calls(StoreCall.HEARTBEAT)).isGreaterThan(beats + 5));
 
     assertThat(fixture.writes()).isEqualTo(writes);
-    // Of all calls, since an earlier one may have been written only now.
+    // The bound counts all heartbeats, because an earlier heartbeat may have been written only now.
     assertThat(fixture.heartbeatWrites() - beatWrites)
         .isLessThanOrEqualTo(a.faults().calls(StoreCall.HEARTBEAT));
     assertThat(lease.isHeld()).isTrue();
@@ -94,8 +97,8 @@ abstract class CostContract extends ContractGroup {
 
   @Test
   void aHandoverToTheOnlyWaiterTakesNoFurtherCall() throws InterruptedException {
-    TestClient b = settled("b");
-    Lease first = settled("a").lock("x").acquire();
+    TestClient b = joinWarmedUp("b");
+    Lease first = joinWarmedUp("a").lock("x").acquire();
     CompletableFuture<Lease> second = b.lock("x").acquireAsync();
     awaitEntries(lockQueue("x"), 2);
     eventually(() -> assertThat(b.faults().openWatches()).isEqualTo(2));
@@ -110,8 +113,8 @@ abstract class CostContract extends ContractGroup {
 
   @Test
   void tryAcquireOnAHeldLockCreatesAndRemovesAnEntry() throws InterruptedException {
-    TestClient b = settled("b");
-    settled("a").lock("x").acquire();
+    TestClient b = joinWarmedUp("b");
+    joinWarmedUp("a").lock("x").acquire();
     long writes = fixture.writes();
     assertThat(b.lock("x").tryAcquire()).isEmpty();
     awaitEntries(lockQueue("x"), 1);
@@ -132,7 +135,7 @@ abstract class CostContract extends ContractGroup {
       waiting.add(waiter.lock("x").acquireAsync());
       awaitEntries(lockQueue("x"), i + 1);
     }
-    // The first one may be granted after the holder's departure alone, so it also watches its own
+    // The first waiter gets the lock as soon as the holder leaves, so it also watches its own
     // entry.
     eventually(() -> assertThat(waiters.get(0).faults().openWatches()).isEqualTo(2));
     waiters.stream()
@@ -143,7 +146,7 @@ abstract class CostContract extends ContractGroup {
       long before = wakeUps(waiters);
       holder.close();
       holder = answer(waiting.get(i));
-      // None if the waiter's periodic read has come first.
+      // There is no wake-up if the waiter's periodic read notices the release first.
       assertThat(wakeUps(waiters) - before).isLessThanOrEqualTo(1);
     }
     assertThat(wakeUps(waiters)).isGreaterThan(waiters.size() / 2);

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A client with a crash directory removes the entries of a crashed client, and no others.
+ * Tests that a client with a crash directory removes the entries of a crashed client, and no other
+ * entries.
  *
  * <p>These tests start no process. They imitate a crash with a real socket that no longer listens,
  * and with a client whose entries carry the tag of that socket. The directory needs Linux.
@@ -143,7 +144,8 @@ abstract class CrashContract extends ContractGroup {
       TestClient owner = joinWithDirectory("owner of the socket");
       assertThat(directory.files()).as("%s", owner.client().health().problems()).hasSize(1);
       Path socket = directory.files().get(0);
-      // The link keeps the inode, and therefore the seal, after the owner has deleted its file.
+      // The socket's name contains a checksum of its inode. The hard link keeps that inode after
+      // the owner deletes its file.
       deadSocket = Files.createLink(elsewhere.path().resolve(socket.getFileName()), socket);
       owner.close();
       client = clients.join("victim", settings -> settings.scheduler(new Tagging(tag(socket))));

@@ -11,7 +11,14 @@ import java.util.function.BooleanSupplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 
-/** Waits for expected events, with a limit that only a defect exceeds. */
+/**
+ * Waits for expected events in tests, with a time limit that only a defect exceeds.
+ *
+ * <pre>{@code
+ * Eventually.eventually(() -> assertThat(latch.isLeader()).isTrue());
+ * Lease lease = Eventually.answer(lock.acquireAsync());
+ * }</pre>
+ */
 public final class Eventually {
   /** The limit for everything that does not depend on a TTL. */
   public static final Duration BOUND = Duration.ofSeconds(60);
@@ -25,7 +32,7 @@ public final class Eventually {
    * Waits until an assertion holds, within {@link #BOUND}.
    *
    * @param assertion repeated until it holds
-   * @throws AssertionError that of the last attempt
+   * @throws AssertionError the failure of the last attempt, if the time runs out
    */
   public static void eventually(ThrowingCallable assertion) {
     eventually(BOUND, assertion);
@@ -36,7 +43,7 @@ public final class Eventually {
    *
    * @param bound the time limit
    * @param assertion repeated until it holds
-   * @throws AssertionError that of the last attempt
+   * @throws AssertionError the failure of the last attempt, if the time runs out
    */
   public static void eventually(Duration bound, ThrowingCallable assertion) {
     long start = System.nanoTime();
@@ -73,11 +80,11 @@ public final class Eventually {
   }
 
   /**
-   * Asserts that something holds now and for a while. This cannot prove that nothing happens later;
-   * it detects what a defect would do soon.
+   * Asserts that something holds now and for a while. This check cannot prove that nothing happens
+   * later, but it detects a defect that shows quickly.
    *
    * @param span the time to check
-   * @param assertion repeated
+   * @param assertion checked repeatedly
    * @throws AssertionError as soon as the assertion fails
    */
   public static void throughout(Duration span, ThrowingCallable assertion) {
@@ -94,8 +101,8 @@ public final class Eventually {
    * @param stage completes with the result
    * @param <T> its type
    * @return the result
-   * @throws AssertionError if there is none in time
-   * @throws RuntimeException the stage's failure, if it is one
+   * @throws AssertionError if there is no result in time
+   * @throws RuntimeException if the stage has failed with this exception
    */
   public static <T extends @Nullable Object> T answer(CompletionStage<T> stage) {
     try {
@@ -117,15 +124,15 @@ public final class Eventually {
    * Waits for a failure, within {@link #BOUND}.
    *
    * @param stage expected to fail
-   * @return its exception
-   * @throws AssertionError if it succeeded, or did not complete
+   * @return the stage's exception
+   * @throws AssertionError if the stage succeeded, or did not complete
    */
   public static Throwable failure(CompletionStage<?> stage) {
     return answer(
         stage.handle(
             (value, error) -> {
               if (error == null) {
-                throw new AssertionError("it should have failed, but was answered " + value);
+                throw new AssertionError("expected a failure, but the result was " + value);
               }
               return error instanceof CompletionException && error.getCause() != null
                   ? error.getCause()

@@ -18,7 +18,10 @@ import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Users' callbacks: on users' threads, in order, and without effect on the library. */
+/**
+ * Tests that user callbacks run on the user's executor, run in order, and cannot disturb the
+ * library.
+ */
 abstract class ExecutorContract extends ContractGroup {
   ExecutorContract(BackendContract contract) {
     super(contract);

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The handling of one call: whether it reaches the store, and what its caller receives. */
+/** Decides whether a call reaches the store, and what its caller receives. */
 interface Fault {
   /**
    * Makes the call or drops it.
@@ -17,7 +17,7 @@ interface Fault {
   <T extends @Nullable Object> CompletionStage<T> apply(
       StoreCall call, Supplier<CompletionStage<T>> request);
 
-  /** No fault: the call is made and answered. */
+  /** Makes the call and passes on its answer, without any fault. */
   record None() implements Fault {
     @Override
     public <T extends @Nullable Object> CompletionStage<T> apply(
@@ -26,7 +26,7 @@ interface Fault {
     }
   }
 
-  /** The call is made, and its answer is lost: it fails as unknown. */
+  /** Makes the call but loses its answer, so that the call fails with an unknown outcome. */
   record AnswerLost() implements Fault {
     @Override
     public <T extends @Nullable Object> CompletionStage<T> apply(
@@ -42,19 +42,19 @@ interface Fault {
     }
   }
 
-  /** The call is made, and never completes. */
+  /** Makes the call but never completes it. */
   record NeverAnswered() implements Fault {
     @Override
     public <T extends @Nullable Object> CompletionStage<T> apply(
         StoreCall call, Supplier<CompletionStage<T>> request) {
       CompletableFuture<T> never = new CompletableFuture<>();
-      // The result is never read: the caller's stage stays incomplete.
+      // The store's answer is ignored, so the caller's stage stays incomplete.
       CompletionStage<T> answer = request.get();
       return answer.handle((value, error) -> never).thenCompose(open -> open);
     }
   }
 
-  /** The call is not made, and fails with any outcome, true or not. */
+  /** Skips the call and fails it with the given outcome, even if that outcome is untrue. */
   record Failing(Outcome outcome) implements Fault {
     @Override
     public <T extends @Nullable Object> CompletionStage<T> apply(

@@ -25,13 +25,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Failures of the store, at every call and of every kind: calls are retried, and no entry is
- * orphaned.
+ * Tests every kind of failure at every call to the store. Calls must be retried, and no entry may
+ * be orphaned.
  */
 abstract class FaultContract extends ContractGroup {
   private static final Duration REQUEST_TIMEOUT = Duration.ofMillis(250);
 
-  /** For tests that fail if a request times out only because the machine is busy. */
+  /** The timeout for tests that would fail if a busy machine made a request time out. */
   private static final Duration LONG_REQUEST_TIMEOUT = Duration.ofSeconds(3);
 
   /** The calls whose failure reaches the user. */
@@ -42,19 +42,22 @@ abstract class FaultContract extends ContractGroup {
     super(contract);
   }
 
-  /** A client with a short request timeout that renews often. */
+  /** Creates a client that has a short request timeout and renews its session often. */
   private TestClient withShortTimeout(String candidate) {
     return clients.join(
         candidate,
         settings -> settings.requestTimeout(REQUEST_TIMEOUT).renewEvery(fixture.renewEvery()));
   }
 
-  /** An opening may take a whole TTL, and so does the expiry of an unanswered one. */
+  /**
+   * Creates the client that suffers the fault. A fault in opening a session needs a short TTL,
+   * because both the attempt and the expiry of an unanswered session can take a whole TTL.
+   */
   private TestClient victim(StoreCall call) {
     if (call == StoreCall.OPEN_SESSION) {
       return clients.joinShortLived("a");
     }
-    // An entry whose enqueue has timed out is withdrawn, and not removed.
+    // REMOVE needs the long timeout, because an entry whose enqueue timed out is withdrawn instead.
     return NOT_RETRIED.contains(call) || call == StoreCall.REMOVE
         ? clients.joinWithFrequentRenewals("a", it -> it.requestTimeout(LONG_REQUEST_TIMEOUT))
         : withShortTimeout("a");
@@ -96,7 +99,7 @@ abstract class FaultContract extends ContractGroup {
     assertThat(a.faults().pending(call)).as("the fault took place").isZero();
   }
 
-  /** A withdrawal follows an enqueue without an answer. */
+  /** Provokes a withdrawal if the test needs one, by leaving an enqueue unanswered. */
   private static void prepare(TestClient a, StoreCall call) {
     if (call == StoreCall.WITHDRAW) {
       a.faults().next(StoreCall.ENQUEUE).neverAnswer();
@@ -127,7 +130,7 @@ abstract class FaultContract extends ContractGroup {
     }
     blocker.close();
     if (faulty == StoreCall.WATCH_ENTRY) {
-      a.faults().disruptWatches(); // Or only the periodic read detects the departure.
+      a.faults().disruptWatches(); // Otherwise only the periodic read would notice.
     }
     Lease lease = answer(waiting);
     assertThat(lease.isHeld()).isTrue();
@@ -139,7 +142,7 @@ abstract class FaultContract extends ContractGroup {
     a.election("e").observe(seen);
     eventually(() -> assertThat(a.faults().calls(StoreCall.WATCH)).isPositive());
     if (faulty == StoreCall.WATCH) {
-      a.faults().disruptWatches(); // A watch that never starts looks like one without events.
+      a.faults().disruptWatches(); // A watch that never starts would just stay silent.
     }
     eventually(() -> assertThat(seen.all()).isNotEmpty());
 

@@ -6,16 +6,16 @@ import io.tenure.spi.StoreConnection;
 import io.tenure.spi.Traits;
 
 /**
- * Any backend, with faults that a test has scripted, and counts of what was asked of it.
+ * Wraps any backend, injects the faults that a test has scripted, and counts the calls.
  *
  * <pre>{@code
  * var faulty = FaultyBackend.around(backend);
  * faulty.next(StoreCall.ENQUEUE).loseAnswer();
  * }</pre>
  *
- * <p>{@link #cutOff} takes the client's own calls away from the store. A store client that keeps
- * its session alive by itself, as ZooKeeper's does, has to be cut off at its socket: see {@link
- * Link}. Thread-safe.
+ * <p>{@link #cutOff} drops only the calls that Tenure makes. A client library that keeps its
+ * session alive by itself, as ZooKeeper's does, has to be cut off at its socket: see {@link Link}.
+ * This class is thread-safe.
  */
 public final class FaultyBackend implements Backend {
   private final Backend real;
@@ -36,20 +36,21 @@ public final class FaultyBackend implements Backend {
   }
 
   /**
-   * Scripts the next call of a kind that has no fault yet: two faults in a row affect two calls.
+   * Scripts a fault for the next call of a kind. If you script two faults in a row, they affect two
+   * successive calls.
    *
-   * @param call the kind
-   * @return sets the fault
+   * @param call the kind of call
+   * @return an object that selects the fault
    */
   public NextCall next(StoreCall call) {
     return new NextCall(fault -> interceptor.next(call, fault));
   }
 
   /**
-   * Scripts every call of a kind from now on, after those with {@link #next}.
+   * Scripts a fault for every call of a kind from now on. Faults from {@link #next} happen first.
    *
-   * @param call the kind
-   * @return sets the fault
+   * @param call the kind of call
+   * @return an object that selects the fault
    */
   public NextCall each(StoreCall call) {
     return new NextCall(fault -> interceptor.each(call, fault));
@@ -64,24 +65,24 @@ public final class FaultyBackend implements Backend {
    * Returns how many faults from {@link #next} have not happened yet, so that a test can check that
    * its fault took place.
    *
-   * @param call the kind
-   * @return zero if all of them have
+   * @param call the kind of call
+   * @return zero if all faults have happened
    */
   public int pending(StoreCall call) {
     return interceptor.pending(call);
   }
 
   /**
-   * Cuts the client off: its calls no longer reach the store, and no answer, departure or view
-   * reaches it.
+   * Cuts the client off. Its calls no longer reach the store, and it receives no answers or watch
+   * events.
    */
   public void cutOff() {
     interceptor.cut();
   }
 
   /**
-   * Ends {@link #cutOff}: dropped calls fail as unknown, and every open watch as disrupted. Does
-   * nothing if the client is not cut off.
+   * Ends {@link #cutOff}. Dropped calls then fail with an unknown outcome, and every open watch
+   * fails. Does nothing if the client is not cut off.
    */
   public void heal() {
     interceptor.heal();
@@ -103,7 +104,7 @@ public final class FaultyBackend implements Backend {
   }
 
   /**
-   * Counts the departures that were reported to the client.
+   * Counts the deletions of watched entries that were reported to the client.
    *
    * @return the number since the beginning
    */

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch on a queue with scripted faults. A fault affects its start: until that is answered the
- * latest view is held.
+ * A watch on a queue with scripted faults. A fault affects only the start of the watch. The newest
+ * view is held back until the start has been answered.
  */
 final class FaultyWatch implements Subscription {
   private final CallInterceptor interceptor;
@@ -67,7 +67,8 @@ final class FaultyWatch implements Subscription {
   }
 
   private synchronized void view(QueueView view) {
-    // While it is cut off it shows nothing, and then it ends, so nothing is shown late either.
+    // Views are dropped while the client is cut off. The watch fails afterwards, so no view arrives
+    // late.
     if (!over && !interceptor.isCut()) {
       waiting = view;
       deliver();
@@ -75,8 +76,8 @@ final class FaultyWatch implements Subscription {
   }
 
   /**
-   * Under this watch's own lock, so that views are delivered one at a time: the core does not
-   * block.
+   * Delivers the waiting view under this watch's lock, so that views arrive one at a time. This is
+   * safe because the core's listener never blocks.
    */
   private void deliver() {
     QueueView view = waiting;

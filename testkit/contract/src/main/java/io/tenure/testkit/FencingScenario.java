@@ -15,13 +15,16 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 
-/** The common part of {@link FencingScenarioContract}'s scenarios: their clients and requests. */
+/**
+ * The base class of the scenarios in {@link FencingScenarioContract}, which provides their clients
+ * and requests.
+ */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 abstract class FencingScenario {
-  /** The election, the lock and the resource that it guards. */
+  /** The name of the election, of the lock and of the guarded resource. */
   static final String NAME = "account";
 
-  /** Longer than any store keeps a session that is not renewed, on a busy machine. */
+  /** A timeout that is longer than any store keeps an unrenewed session, even on a busy machine. */
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   final FencingScenarioContract contract;
@@ -40,7 +43,7 @@ abstract class FencingScenario {
     clients.close();
   }
 
-  /** Leads as soon as the entries ahead have been removed or expired. */
+  /** Makes the client a candidate, and waits until it leads. */
   final Lease lead(TestClient member) {
     CompletableFuture<Lease> leading = member.latch(NAME).start().awaitAsync();
     eventually(TIMEOUT, () -> assertThat(leading).isDone());

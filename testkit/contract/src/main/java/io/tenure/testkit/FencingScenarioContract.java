@@ -11,17 +11,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * Demonstrates fencing with a real store, real connections and real tokens: late, paused and
- * repeated requests of former leaders. Beside each scenario is one in which a resource that checks
- * nothing, or the wrong thing, loses data. Extend this class and run it beside {@link
- * BackendContract}.
+ * Tests fencing with a real store, real connections and real tokens. The scenarios cover late and
+ * repeated requests, and paused leaders. Each scenario has a counterpart in which the resource
+ * checks nothing, or checks the wrong thing, and therefore loses data. Extend this class in
+ * addition to {@link BackendContract}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("safety")
 public abstract class FencingScenarioContract {
   private BackendFixture fixture;
 
-  /** For subclasses. */
+  /** Creates the contract for a subclass. */
   protected FencingScenarioContract() {}
 
   /**
@@ -35,17 +35,17 @@ public abstract class FencingScenarioContract {
    * Starts a program that connects to the store and passes its backend and these arguments to
    * {@link LateLeader#main}.
    *
-   * @param arguments for the program
-   * @return the program; empty if the store exists only in this process, so that a thread is used
-   *     instead
+   * @param arguments the program's arguments
+   * @return the program, or empty if the store exists only in this process, in which case the test
+   *     uses a thread
    */
   protected abstract Optional<ChildProgram> startLeader(List<String> arguments);
 
   /**
-   * Holds everything that a client sends from now on before it reaches the store.
+   * Delays everything that a client sends to the store from now on.
    *
    * @param client the client, connected through {@link BackendFixture#newLink()}
-   * @return delivers it
+   * @return an action that delivers the delayed requests
    */
   protected Runnable delay(TestClient client) {
     client.cutOff();

@@ -13,7 +13,7 @@ import java.util.function.IntSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three replicas, of which the fittest leads. */
+/** Tests that the fittest of three replicas leads. */
 abstract class FitnessContract extends ContractGroup {
   private static final IntSupplier SAME = () -> 1;
 
@@ -21,7 +21,7 @@ abstract class FitnessContract extends ContractGroup {
     super(contract);
   }
 
-  /** A replica that polls its fitness often; returns when it is in the queue. */
+  /** Starts a replica that polls its fitness often, and waits until the replica is in the queue. */
   private LeaderLatch join(String replica, IntSupplier fitness) {
     return start(clients.joinWithFrequentRenewals(replica), fitness);
   }
@@ -203,7 +203,8 @@ abstract class FitnessContract extends ContractGroup {
     fitness.set(2);
     awaitPlace(c, 2);
 
-    // It asks, the other one leaves and enters again, and it asks no longer.
+    // The four writes are: c asks to move ahead, b leaves, b enqueues again, and c clears its
+    // request.
     eventually(() -> assertThat(fixture.writes()).isEqualTo(writes + 4));
     throughout(aWhile(), () -> assertThat(fixture.writes()).isEqualTo(writes + 4));
     assertThat(first.faults().calls(StoreCall.READ)).isZero();

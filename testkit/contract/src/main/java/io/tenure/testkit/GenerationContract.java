@@ -26,7 +26,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** An operator raises the generation, and tokens grow even if the store's revisions do not. */
+/**
+ * Tests that an operator can raise the generation, which makes tokens grow even if the store's
+ * revisions do not.
+ */
 abstract class GenerationContract extends ContractGroup {
   private final FaultyBackend backend;
   private final Operator operator;
@@ -52,11 +55,11 @@ abstract class GenerationContract extends ContractGroup {
   @Test
   @Tag("every-store")
   void everyRaiseMakesGreaterTokens() throws InterruptedException {
-    FencingToken first = once("a");
+    FencingToken first = acquireOnce("a");
     assertThat(operator.raiseGeneration()).isEqualTo(new Raised(0, 1));
-    FencingToken second = once("b");
+    FencingToken second = acquireOnce("b");
     assertThat(operator.raiseGeneration()).isEqualTo(new Raised(1, 2));
-    FencingToken third = once("c");
+    FencingToken third = acquireOnce("c");
 
     assertThat(List.of(first, second, third)).isSorted();
     assertThat(third.generation()).isEqualTo(2);
@@ -83,7 +86,7 @@ abstract class GenerationContract extends ContractGroup {
         .withMessageContaining(namespace)
         .withMessageContaining("cannot be raised");
     assertThat(operator.generation()).isEqualTo(FencingToken.MAX_GENERATION);
-    assertThat(once("a").generation()).isEqualTo(FencingToken.MAX_GENERATION);
+    assertThat(acquireOnce("a").generation()).isEqualTo(FencingToken.MAX_GENERATION);
   }
 
   @Test
@@ -106,7 +109,7 @@ abstract class GenerationContract extends ContractGroup {
 
     assertThat(operator.generation()).isEqualTo(4);
     assertThat(operator.raiseGeneration()).isEqualTo(new Raised(4, 5));
-    assertThat(once("a").generation()).isEqualTo(5);
+    assertThat(acquireOnce("a").generation()).isEqualTo(5);
   }
 
   @Test
@@ -145,7 +148,8 @@ abstract class GenerationContract extends ContractGroup {
 
   @Test
   void aRaiseWhoseOutcomeCannotBeReadIsUnknown() throws InterruptedException {
-    // Two reads precede the write: the current value, and whether it still has to be raised.
+    // Two reads precede the write. The first gets the current value, and the second checks whether
+    // a raise is still needed.
     HeldAnswer first = backend.next(StoreCall.GET).holdAnswer();
     HeldAnswer second = backend.next(StoreCall.GET).holdAnswer();
     backend.next(StoreCall.GET).fail(Outcome.NOT_DONE);
@@ -204,7 +208,7 @@ abstract class GenerationContract extends ContractGroup {
     assertThat(cell().orElseThrow().text()).isEqualTo("9");
   }
 
-  /** This is why clients must be stopped before a raise. */
+  /** This behaviour is the reason why clients must be stopped before the generation is raised. */
   @Test
   void aSessionKeepsTheGenerationThatItWasOpenedWith() throws InterruptedException {
     TestClient a = clients.join("a");
@@ -214,10 +218,10 @@ abstract class GenerationContract extends ContractGroup {
 
     assertThat(before.token().generation()).isZero();
     assertThat(after.token().generation()).isZero();
-    assertThat(once("b").generation()).isOne();
+    assertThat(acquireOnce("b").generation()).isOne();
   }
 
-  private FencingToken once(String candidate) throws InterruptedException {
+  private FencingToken acquireOnce(String candidate) throws InterruptedException {
     try (Lease lease = clients.join(candidate).lock("once").acquire()) {
       return lease.token();
     }

@@ -28,7 +28,10 @@ public final class HeldAnswer {
     Eventually.answer(answered);
   }
 
-  /** Delivers the answer, in this thread if the store has already given it. Idempotent. */
+  /**
+   * Delivers the answer, in this thread if the store has already given it. Calling this method
+   * again has no effect.
+   */
   public void deliver() {
     delivered.complete(null);
   }

@@ -22,7 +22,10 @@ public final class HeldCall {
     Eventually.answer(asked);
   }
 
-  /** Delivers the call, in this thread if the client has already made it. Idempotent. */
+  /**
+   * Delivers the call, in this thread if the client has already made it. Calling this method again
+   * has no effect.
+   */
   public void deliver() {
     delivered.complete(null);
   }

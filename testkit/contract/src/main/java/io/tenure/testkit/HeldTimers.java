@@ -5,8 +5,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A scheduler whose timers of one delay fire when the test says so, and all others when they are
- * due. A test then decides at which step a timeout happens, however slow the machine is.
+ * A scheduler that holds back the timers with one particular delay until the test fires them. All
+ * other timers fire normally. A test can therefore decide at which step a timeout happens, however
+ * slow the machine is.
  */
 final class HeldTimers implements Scheduler {
   private final TestScheduler timers = TestScheduler.create();
@@ -17,7 +18,7 @@ final class HeldTimers implements Scheduler {
     this.heldNanos = delay.toNanos();
   }
 
-  /** Fires the timers that were held, and later ones of that delay at once. */
+  /** Fires the held timers. From now on, new timers with that delay fire immediately. */
   void fire() {
     fired.complete(null);
   }

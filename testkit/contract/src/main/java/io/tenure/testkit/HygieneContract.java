@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
-/** Nothing is left behind: neither while a client is open, nor after it was closed. */
+/** Tests that a client leaks nothing, either while it is open or after it is closed. */
 abstract class HygieneContract extends ContractGroup {
   private static final int CYCLES = 100;
 

@@ -21,7 +21,10 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Candidacies: one leader, the others on standby, and no failback. */
+/**
+ * Tests leader latches: one candidate leads, the other candidates wait, and a former leader does
+ * not take the leadership back.
+ */
 abstract class LatchContract extends ContractGroup {
   LatchContract(BackendContract contract) {
     super(contract);
@@ -102,7 +105,7 @@ abstract class LatchContract extends ContractGroup {
     latchEvents.reported().await("the second election", ("elected " + second.token())::equals);
     List<String> all = latchEvents.reported().all();
     assertThat(all).hasSize(3).startsWith("elected " + first.token());
-    // The end of the entry may be seen before that of the session.
+    // The client may see the deletion of the entry before the end of the session.
     assertThat(all.get(1))
         .isIn("lost " + first.token() + " SESSION_LOST", "lost " + first.token() + " REVOKED");
     assertThat(all.get(2)).isEqualTo("elected " + second.token());

@@ -14,8 +14,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A leader that checks its lease, and writes on a signal without another check: in between it can
- * be paused for any length of time.
+ * A leader that checks its lease, waits for a signal, and then writes without checking again. A
+ * test can pause the leader between the check and the write for any length of time.
  */
 public final class LateLeader {
   static final String CANDIDATE = "late";
@@ -23,7 +23,7 @@ public final class LateLeader {
 
   private LateLeader() {}
 
-  /** Its input and output. */
+  /** The channel through which the leader reports to the test and receives the signal. */
   interface Control {
     void report(String line);
 
@@ -31,10 +31,10 @@ public final class LateLeader {
   }
 
   /**
-   * The registers that it writes to.
+   * The leader's settings, including the ports of the two registers that it writes to.
    *
-   * @param guardedPort the port of the one that checks claims
-   * @param openPort the port of the one that does not
+   * @param guardedPort the port of the register that checks claims
+   * @param openPort the port of the register that checks nothing
    */
   record Settings(
       String namespace,
@@ -69,11 +69,11 @@ public final class LateLeader {
   }
 
   /**
-   * Leads in its own process, controlled through the standard streams: the main method of the
-   * program that a subclass of {@link FencingScenarioContract} starts.
+   * Runs the leader, controlled through standard input and output. The program that a subclass of
+   * {@link FencingScenarioContract} starts calls this method.
    *
    * @param backend the store
-   * @param arguments those of {@link FencingScenarioContract#startLeader}
+   * @param arguments the arguments that were passed to {@link FencingScenarioContract#startLeader}
    * @throws IOException if the registers cannot be reached
    * @throws InterruptedException if the thread is interrupted
    */
@@ -123,7 +123,8 @@ public final class LateLeader {
   }
 
   /**
-   * On a busy machine the lease may have expired before the check; then the latch is elected again.
+   * Waits for a lease that is still held. On a busy machine a lease may expire before the check,
+   * and the latch is then elected again.
    */
   private static Lease checked(LeaderLatch latch) throws InterruptedException {
     Lease lease = latch.await();

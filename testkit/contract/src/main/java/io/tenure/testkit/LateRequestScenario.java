@@ -10,7 +10,10 @@ import io.tenure.testkit.SentRequest.Answer;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** A leads and sends R1, which is delayed; B leads and sends R2; A leads again; R1 arrives. */
+/**
+ * Tests a late request. A leads and sends request R1, which is delayed. B takes over and sends R2.
+ * Then A leads again, and only then does R1 arrive.
+ */
 abstract class LateRequestScenario extends FencingScenario {
   LateRequestScenario(FencingScenarioContract contract) {
     super(contract);
@@ -23,7 +26,7 @@ abstract class LateRequestScenario extends FencingScenario {
   void aRequestOfAnEarlierTermIsRefusedAlthoughItsSenderLeadsAgain() throws IOException {
     TestClient a = clients.joinWithFrequentRenewals("a");
     try (Register register = Register.guarded(NAME)) {
-      Result result = tell(register, a);
+      Result result = runScenario(register, a);
 
       assertThat(result.r1().status()).isEqualTo(409);
       assertThat(result.r1().body())
@@ -38,14 +41,14 @@ abstract class LateRequestScenario extends FencingScenario {
     TestClient a = clients.joinWithFrequentRenewals("a");
     try (Register register =
         Register.checkingOnlyTheOwner(clients.join("register").election(NAME))) {
-      Result result = tell(register, a);
+      Result result = runScenario(register, a);
 
       assertThat(result.r1().status()).isEqualTo(200);
       assertThat(register.number()).as("set to 2 by R2, and then to 1 by R1").isEqualTo(1);
     }
   }
 
-  private Result tell(Register register, TestClient a) throws IOException {
+  private Result runScenario(Register register, TestClient a) throws IOException {
     TestClient b = clients.joinWithFrequentRenewals("b");
     LeaderLatch latchOfA = a.latch(NAME).start();
     Lease first = answer(latchOfA.awaitAsync());

@@ -23,8 +23,9 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
- * The same with cells of the store itself: R1 is delayed on its way to the store. The cell then has
- * the value that R1 expects, so only the guard can refuse it.
+ * Repeats {@link LateRequestScenario} with the store's own cells: the write R1 is delayed on its
+ * way to the store. When R1 arrives, the cell again has the value that R1 expects, so only the
+ * guard can reject R1.
  */
 abstract class LateWriteScenario extends FencingScenario {
   private static final Pattern ENTRY_ID = Pattern.compile("[0-9a-f]{32}");
@@ -36,20 +37,20 @@ abstract class LateWriteScenario extends FencingScenario {
   @Test
   void aGuardedSwapOfAnEarlierTermIsRefusedByTheStoreAlthoughItsSenderLeadsAgain()
       throws InterruptedException {
-    assertRefused(tell((cells, lease) -> takeJob(cells.guardedBy(lease))));
+    assertRefused(runScenario((cells, lease) -> takeJob(cells.guardedBy(lease))));
     assertThat(cell("job")).isEmpty();
   }
 
   @Test
   void aGuardedWriteOfSeveralCellsIsRefusedAsAWhole() throws InterruptedException {
-    assertRefused(tell((cells, lease) -> takeJobAndLogIt(cells.guardedBy(lease))));
+    assertRefused(runScenario((cells, lease) -> takeJobAndLogIt(cells.guardedBy(lease))));
     assertThat(cell("job")).isEmpty();
     assertThat(cell("log")).isEmpty();
   }
 
   @Test
   void anUnguardedSwapOfAnEarlierTermIsAppliedHoweverLateItIs() throws InterruptedException {
-    assertThat(answer(tell((cells, lease) -> takeJob(cells))).swapped()).isTrue();
+    assertThat(answer(runScenario((cells, lease) -> takeJob(cells))).swapped()).isTrue();
     assertThat(cell("job").map(Versioned::text)).contains("R1");
   }
 
@@ -106,8 +107,10 @@ abstract class LateWriteScenario extends FencingScenario {
     CompletableFuture<T> send(Cells cells, Lease lease);
   }
 
-  /** Both clients are enqueued before R1 is sent, to keep its delay short. */
-  private <T> CompletableFuture<T> tell(Write<T> r1) throws InterruptedException {
+  /**
+   * Runs the scenario. The other clients enqueue before R1 is sent, so that R1's delay stays short.
+   */
+  private <T> CompletableFuture<T> runScenario(Write<T> r1) throws InterruptedException {
     TestClient a = joinWithLongTimeouts("a");
     TestClient b = joinWithLongTimeouts("b");
     Lease first = a.lock(NAME).acquire();
@@ -115,7 +118,8 @@ abstract class LateWriteScenario extends FencingScenario {
     String entry = onlyEntry(queue);
     CompletableFuture<Lease> waiting = b.lock(NAME).acquireAsync();
     eventually(() -> assertThat(fixture.keys(queue.path())).hasSize(2));
-    // Another process of the same name, since the first one is cut off.
+    // A second client with the same candidate id takes A's role, because the first client is cut
+    // off.
     CompletableFuture<Lease> again = joinWithLongTimeouts("a").lock(NAME).acquireAsync();
     eventually(() -> assertThat(fixture.keys(queue.path())).hasSize(3));
 
@@ -133,7 +137,7 @@ abstract class LateWriteScenario extends FencingScenario {
     return late;
   }
 
-  /** A client whose requests and session do not time out during the delay. */
+  /** Creates a client whose requests and session do not time out during the delay. */
   private TestClient joinWithLongTimeouts(String candidate) {
     return clients.join(
         candidate,

@@ -20,7 +20,10 @@ final class LeaseProbe implements AutoCloseable {
   private final Thread thread;
   private volatile long heldAtNanos = System.nanoTime();
 
-  /** The latest deadline seen, too early by at most the duration of a check. */
+  /**
+   * The latest deadline that the probe has seen. It is too early by at most the duration of one
+   * check.
+   */
   private volatile long deadlineNanos = heldAtNanos;
 
   private volatile boolean ended;
@@ -42,7 +45,8 @@ final class LeaseProbe implements AutoCloseable {
 
   private void watch() {
     while (!closed) {
-      // Read first: the lease was held at some moment after this one.
+      // The clock is read first, so a successful check proves that the lease was held after this
+      // time.
       long now = System.nanoTime();
       long deadline = now + lease.remaining().toNanos();
       if (lease.isHeld()) {
@@ -58,7 +62,7 @@ final class LeaseProbe implements AutoCloseable {
     }
   }
 
-  /** The last moment after which the lease was still held. */
+  /** Returns the latest time at which the lease is known to have been held. */
   long heldAtNanos() {
     return heldAtNanos;
   }
@@ -66,22 +70,22 @@ final class LeaseProbe implements AutoCloseable {
   /** Waits until a renewal has moved the deadline. */
   void awaitRenewal(Duration bound) {
     Duration remaining = lease.remaining();
-    // No earlier than the current deadline, so that only a later one can exceed it.
+    // This time is not before the current deadline, so only a renewed deadline can exceed it.
     long latestNanos = System.nanoTime() + remaining.toNanos();
     eventually(bound, () -> assertThat(deadlineNanos - latestNanos).isPositive());
   }
 
-  /** Whether it was ever not held. */
+  /** Returns whether any check has found that the lease is not held. */
   boolean hasEnded() {
     return ended;
   }
 
-  /** Whether it was held again after it had not been. */
+  /** Returns whether the lease was held again after it had ended. */
   boolean wasRevived() {
     return revived;
   }
 
-  /** The reported losses, with their times. */
+  /** Returns the reported losses, with their times. */
   Recorder<LossReason> reported() {
     return reported;
   }

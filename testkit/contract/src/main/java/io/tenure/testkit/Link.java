@@ -7,7 +7,7 @@ public interface Link extends AutoCloseable {
   /**
    * Returns the backend at the client's end.
    *
-   * @return always the same one
+   * @return the same backend on every call
    */
   Backend backend();
 

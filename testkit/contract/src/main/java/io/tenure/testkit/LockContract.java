@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * One holder at a time, in the order of arrival, and a release that affects only the caller's own
- * lease.
+ * Tests that a lock has one holder at a time, that waiters are served in order of arrival, and that
+ * a release affects only the caller's own lease.
  */
 abstract class LockContract extends ContractGroup {
   LockContract(BackendContract contract) {
@@ -113,7 +113,7 @@ abstract class LockContract extends ContractGroup {
     List<CompletableFuture<Lease>> waiting = new ArrayList<>();
     for (int i = 1; i <= 3; i++) {
       int place = i;
-      // The event is recorded before the result is returned.
+      // thenApply records the grant before the future completes for the test.
       waiting.add(
           a.lock("x")
               .acquireAsync()

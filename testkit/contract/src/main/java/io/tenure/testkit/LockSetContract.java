@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Several locks that are acquired together: all of them or none. */
+/** Tests locks that are acquired together, where the caller gets all of them or none. */
 abstract class LockSetContract extends ContractGroup {
   private static final List<String> BOTH = List.of("x", "y");
 
@@ -121,7 +121,7 @@ abstract class LockSetContract extends ContractGroup {
     revoke(lockQueue("y"));
 
     assertThat(answer(lease.lost())).isEqualTo(LossReason.REVOKED);
-    // Listeners get it independently of the future.
+    // The event reaches the listeners independently of the future, so it may come later.
     a.events().await(CoordinationEvent.Lost.class);
     awaitEntriesInBoth(0);
     assertThat(lease.isHeld()).isFalse();
@@ -235,7 +235,10 @@ abstract class LockSetContract extends ContractGroup {
     assertThat(lease.isHeld()).isTrue();
   }
 
-  /** Otherwise a stale write would be compared only with those of leases on the same names. */
+  /**
+   * A guard that accepted the combined name would compare a stale write only with writes under
+   * exactly the same set of names.
+   */
   @Test
   @Tag("core")
   void aGuardRefusesAllNamesTogetherAsOne() throws InterruptedException {

@@ -15,11 +15,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What a waiter reads after its predecessor has departed. In a long queue a backend may answer
- * without reading all of it, but must never hide an entry that is ahead.
+ * Tests what a waiter reads after its predecessor has left the queue. A backend may answer without
+ * reading all of a long queue, but must never hide an entry that is ahead of the waiter.
  */
 abstract class LongQueueContract extends SpiGroup {
-  /** More than the length up to which backends read the whole queue. */
+  /** A queue length above the limit up to which backends read the whole queue. */
   private static final int LENGTH = 40;
 
   private final QueueName other = lockQueue("y");
@@ -44,7 +44,10 @@ abstract class LongQueueContract extends SpiGroup {
         .toList();
   }
 
-  /** Returns what is ahead of a waiter, and the waiter itself if it is still there. */
+  /**
+   * Returns the ids of the entries ahead of a waiter, followed by the waiter's own id if its entry
+   * still exists.
+   */
   private List<String> read(Enqueued waiter) {
     Entry predecessor = waiter.ahead().get(waiter.ahead().size() - 1);
     return answer(waiters.readAgain(waiter.self(), predecessor, connection)).entries().stream()

@@ -22,7 +22,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Losses: detected in time, reported once and in order, and followed by a new attempt. */
+/**
+ * Tests that a lost lease is detected in time, is reported once and in order, and can be acquired
+ * again.
+ */
 abstract class LossContract extends ContractGroup {
   LossContract(BackendContract contract) {
     super(contract);
@@ -111,7 +114,8 @@ abstract class LossContract extends ContractGroup {
   void aLeaseIsNotHeldAfterItsDeadlineAlthoughNoTimerRuns() throws InterruptedException {
     TestScheduler scheduler = TestScheduler.create();
     TestClient a = clients.joinShortLived("a", settings -> settings.scheduler(scheduler));
-    // Before the first renewal, which starts a watch that would detect the deletion.
+    // The timers stop before the first renewal, which would start a watch that detects the
+    // deletion.
     scheduler.stall();
     Lease lease = a.lock("x").acquire();
     try {
@@ -147,7 +151,7 @@ abstract class LossContract extends ContractGroup {
     Lease lease = a.lock("x").acquire();
     HeldAnswer renewed = a.faults().each(StoreCall.HEARTBEAT).holdAnswer();
     renewed.awaitAnswer();
-    timers.stall(); // So that only a check detects the deadline.
+    timers.stall(); // Only isHeld() may detect the deadline.
     try {
       eventually(() -> assertThat(lease.isHeld()).isFalse());
       renewed.deliver();
@@ -178,7 +182,7 @@ abstract class LossContract extends ContractGroup {
     Lease y = a.lock("y").acquire();
     fixture.expireSession(a.session());
 
-    // The end of an entry may be seen before that of the session.
+    // The client may see the deletion of an entry before the end of the session.
     assertThat(answer(x.lost())).isIn(LossReason.SESSION_LOST, LossReason.REVOKED);
     assertThat(answer(y.lost())).isIn(LossReason.SESSION_LOST, LossReason.REVOKED);
     assertThat(x.isHeld()).isFalse();
@@ -305,7 +309,7 @@ abstract class LossContract extends ContractGroup {
         Caller.start(
             () -> {
               a.lock("x").onLoss(LossPolicy.interruptScope()).acquire().close();
-              a.lock("y").acquire(); // Lost under the client's own policy, which only reports.
+              a.lock("y").acquire(); // The default loss policy does not interrupt.
               expired.await();
               return Thread.interrupted();
             });
@@ -317,17 +321,18 @@ abstract class LossContract extends ContractGroup {
     assertThat(answer(working.result())).isFalse();
   }
 
-  /** A node that fails takes several replicas with it. */
+  /** Several replicas die together when the machine that hosts them fails. */
   @Test
   @Tag("full")
   void clientsThatDieTogetherDelayTheFailoverNoMoreThanOneClient() throws InterruptedException {
     List<TestClient> dying =
         IntStream.range(0, 6).mapToObj(i -> clients.joinShortLived("dying-" + i)).toList();
-    // On Kubernetes, a waiter reads all sessions only as long as there are few.
+    // The bystanders matter on Kubernetes, where a waiter reads all sessions only if there are few.
     for (int i = 0; i < 6; i++) {
       clients.joinWithFrequentRenewals("bystander-" + i).lock("y" + i).acquire();
     }
-    // Unlike the holder of a lock, a candidate comes back if a busy machine costs it its session.
+    // The test uses latches, because a candidate enqueues again if a busy machine makes its session
+    // expire.
     dying.forEach(client -> client.latch("e").start());
     awaitEntries(electionQueue("e"), dying.size());
     Recorder<Lease> granted = new Recorder<>();
@@ -337,7 +342,8 @@ abstract class LossContract extends ContractGroup {
     dying.forEach(TestClient::cutOff);
 
     long grantedNanos = granted.await("the survivor's lease", lease -> true).nanos();
-    // One after the other, they would take six TTLs. The rest is room for a busy machine.
+    // Expiring the six sessions one by one would take six TTLs. The bound leaves room for a busy
+    // machine.
     assertThat(Duration.ofNanos(grantedNanos - diedNanos))
         .isLessThan(
             traits.worstExpiry(fixture.ttl()).plus(fixture.ttl().multipliedBy(2)).plusSeconds(3));

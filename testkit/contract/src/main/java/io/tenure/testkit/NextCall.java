@@ -3,7 +3,7 @@ package io.tenure.testkit;
 import io.tenure.spi.StoreException.Outcome;
 import java.util.function.Consumer;
 
-/** Scripts a future call of a client; see {@link FaultyBackend#next}. */
+/** Selects the fault for a future call of a client. See {@link FaultyBackend#next}. */
 public final class NextCall {
   private final Consumer<Fault> script;
 
@@ -16,7 +16,7 @@ public final class NextCall {
     script.accept(new Fault.AnswerLost());
   }
 
-  /** Makes the call, and never completes it; for a watch, its event is lost. */
+  /** Makes the call, and never completes it. For a watch, the event is lost. */
   public void neverAnswer() {
     script.accept(new Fault.NeverAnswered());
   }

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** An operator sees who holds and who waits, and takes leases away without two holders. */
+/**
+ * Tests that an operator can see holders and waiters, and can revoke a lease without causing two
+ * holders.
+ */
 abstract class OperatorContract extends ContractGroup {
   private final Operator operator;
 

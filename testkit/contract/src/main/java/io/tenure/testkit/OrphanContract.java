@@ -16,8 +16,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /**
- * Known problems of other libraries with entries that are no longer wanted, each with the report
- * that describes it.
+ * Tests for known bugs of other libraries that leave orphaned queue entries. The tests cite the bug
+ * reports.
  */
 abstract class OrphanContract extends ContractGroup {
   OrphanContract(BackendContract contract) {
@@ -39,7 +39,10 @@ abstract class OrphanContract extends ContractGroup {
     assertThat(clients.join("b").lock("x").tryAcquire()).get().matches(Lease::isHeld);
   }
 
-  /** The first attempt may still be on its way, and would create a removed entry again. */
+  /**
+   * The first enqueue request may still be in transit, and would recreate the entry after a plain
+   * removal.
+   */
   @Test
   void anEntryWhoseEnqueueWasRepeatedIsWithdrawnAtItsRelease() throws InterruptedException {
     TestClient a = clients.join("a");

@@ -10,19 +10,19 @@ import java.util.concurrent.TimeUnit;
 
 /** A {@link LateLeader} that a test pauses between the check of its lease and its write. */
 interface PausedLeader extends AutoCloseable {
-  /** Waits for the next line that it prints. */
+  /** Waits for the next line that the leader prints. */
   String line() throws InterruptedException;
 
-  /** Pauses it completely. */
+  /** Pauses the leader completely. */
   void pause();
 
-  /** Resumes it; it continues with its write. */
+  /** Resumes the leader, which then performs its write. */
   void resume();
 
   @Override
   void close();
 
-  /** A paused process. */
+  /** Controls a leader in another process, which is paused by a signal. */
   static PausedLeader of(ChildProgram process) {
     return new PausedLeader() {
       @Override
@@ -37,7 +37,7 @@ interface PausedLeader extends AutoCloseable {
 
       @Override
       public void resume() {
-        // It finds the line in its input when it resumes.
+        // The process finds this line in its input when it resumes.
         process.writeLine("go");
         process.resume();
       }
@@ -49,7 +49,9 @@ interface PausedLeader extends AutoCloseable {
     };
   }
 
-  /** A blocked thread, and a client that is cut off meanwhile. */
+  /**
+   * Runs the leader in a thread. To imitate a pause, the thread blocks and its client is cut off.
+   */
   static PausedLeader of(TestClient member, Settings settings) {
     BlockingQueue<String> lines = new LinkedBlockingQueue<>();
     CompletableFuture<Void> signal = new CompletableFuture<>();

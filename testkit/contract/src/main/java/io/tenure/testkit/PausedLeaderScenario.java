@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A checks its lease, is paused for longer than the lease lasts, and writes. */
+/** Tests a leader that checks its lease, is paused until the lease has expired, and then writes. */
 abstract class PausedLeaderScenario extends FencingScenario {
   PausedLeaderScenario(FencingScenarioContract contract) {
     super(contract);
@@ -20,7 +20,7 @@ abstract class PausedLeaderScenario extends FencingScenario {
       throws IOException, InterruptedException {
     try (Register guarded = Register.guarded(NAME);
         Register open = Register.unguarded();
-        PausedLeader a = late(guarded, open)) {
+        PausedLeader a = startLeader(guarded, open)) {
       FencingToken first = token(a.line());
       a.pause();
       TestClient b = clients.join("b");
@@ -39,7 +39,7 @@ abstract class PausedLeaderScenario extends FencingScenario {
     }
   }
 
-  private PausedLeader late(Register guarded, Register open) {
+  private PausedLeader startLeader(Register guarded, Register open) {
     Settings settings =
         new Settings(
             namespace,

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Records events in order, with the time of each; used as a listener. Thread-safe.
+ * A thread-safe listener that records events in order, with the time of each event.
  *
  * @param <T> the type of the events
  */
@@ -46,7 +46,7 @@ public final class Recorder<T> implements Consumer<T> {
    *
    * @param kind the type
    * @param <K> the type
-   * @return in order
+   * @return the matching events, in order
    */
   public <K extends T> List<K> all(Class<K> kind) {
     return all().stream().filter(kind::isInstance).map(kind::cast).toList();
@@ -57,7 +57,7 @@ public final class Recorder<T> implements Consumer<T> {
    *
    * @param kind the type
    * @param <K> the type
-   * @return the first one
+   * @return the first matching event
    */
   public <K extends T> K await(Class<K> kind) {
     return kind.cast(await(kind.getSimpleName(), kind::isInstance).what());
@@ -67,8 +67,8 @@ public final class Recorder<T> implements Consumer<T> {
    * Waits, within {@link Eventually#BOUND}, for an event.
    *
    * @param name the expected event, for the message
-   * @param wanted recognises it
-   * @return the first one, with its time
+   * @param wanted recognises the event
+   * @return the first matching event, with its time
    */
   public Moment<T> await(String name, Predicate<? super T> wanted) {
     Eventually.eventually(() -> assertThat(all()).as("waiting for %s", name).anyMatch(wanted));

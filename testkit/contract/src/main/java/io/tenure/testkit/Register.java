@@ -53,8 +53,8 @@ final class Register implements AutoCloseable {
   }
 
   /**
-   * Admits requests of the current leader, without checking the token: a mistake that looks like a
-   * guard.
+   * Admits every request that names the current leader, without checking the token. This is a
+   * common mistake that only looks like a guard.
    */
   static Register checkingOnlyTheOwner(LeaderElection election) throws IOException {
     return new Register(Optional.of(new LeadersOnly(election)));
@@ -73,7 +73,7 @@ final class Register implements AutoCloseable {
     return number;
   }
 
-  /** The number of applied requests that change the number. */
+  /** Returns the number of applied requests that change the number. */
   synchronized int orders() {
     return orders;
   }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Problems of users of other libraries, each with the report that describes it. */
+/** Tests for bugs that users of other libraries have reported. The tests cite the bug reports. */
 abstract class RegressionContract extends ContractGroup {
   RegressionContract(BackendContract contract) {
     super(contract);
@@ -74,7 +74,7 @@ abstract class RegressionContract extends ContractGroup {
     AtomicLong nowNanos = new AtomicLong();
     Lease holder = clients.join("a").lock("x").acquire();
     TestClient b = clients.join("b", settings -> settings.scheduler(timers).ticker(nowNanos::get));
-    // No timer notices the deadline, and no renewal's answer.
+    // Neither a timer nor the answer to a renewal may notice the deadline.
     b.faults().each(StoreCall.HEARTBEAT).neverAnswer();
     HeldAnswer departure = b.faults().each(StoreCall.WATCH_ENTRY).holdAnswer();
     CompletableFuture<Lease> waiting = b.lock("x").acquireAsync();
@@ -84,7 +84,7 @@ abstract class RegressionContract extends ContractGroup {
     holder.close();
     departure.awaitAnswer();
 
-    timers.stall(); // The process is paused before it receives the departure.
+    timers.stall(); // The process pauses before the event arrives.
     try {
       nowNanos.set(Duration.ofHours(1).toNanos());
       departure.deliver();
@@ -284,7 +284,7 @@ abstract class RegressionContract extends ContractGroup {
   @Test
   @DisplayName("Tokens do not restart when the queue is emptied, deleted and created again")
   void tokensDoNotRestart() throws InterruptedException {
-    // ZooKeeper's sequence suffix and Consul's LockIndex do.
+    // ZooKeeper's sequence suffix and Consul's LockIndex do restart in this situation.
     List<FencingToken> tokens = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       TestClient member = clients.join("m" + i);

@@ -10,7 +10,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A's request is applied, the answer arrives after A's timeout, and A repeats the request. */
+/**
+ * Tests a repeated request. A's request is applied, but its answer arrives after A's timeout, so A
+ * sends the request again.
+ */
 abstract class RepeatedRequestScenario extends FencingScenario {
   private static final String DEBIT = "add -30";
 
@@ -22,7 +25,7 @@ abstract class RepeatedRequestScenario extends FencingScenario {
   void aRequestThatIsRepeatedAfterATimeoutIsAppliedOnceIfItIsNumbered() throws IOException {
     TestClient a = clients.join("a");
     try (Register register = Register.guarded(NAME)) {
-      Answer again = tell(register, claim(a, lead(a)).withSequence(1));
+      Answer again = runScenario(register, claim(a, lead(a)).withSequence(1));
 
       assertThat(again.status()).isEqualTo(409);
       assertThat(again.body()).contains("urn:tenure:claim:repeated");
@@ -34,14 +37,14 @@ abstract class RepeatedRequestScenario extends FencingScenario {
   void aTokenAloneDoesNotDistinguishARepeatedRequestFromASecondOne() throws IOException {
     TestClient a = clients.join("a");
     try (Register register = Register.guarded(NAME)) {
-      Answer again = tell(register, claim(a, lead(a)));
+      Answer again = runScenario(register, claim(a, lead(a)));
 
       assertThat(again.status()).isEqualTo(200);
       assertThat(register.number()).as("debited twice").isEqualTo(Register.INITIAL - 60);
     }
   }
 
-  private static Answer tell(Register register, FencingClaim claim) throws IOException {
+  private static Answer runScenario(Register register, FencingClaim claim) throws IOException {
     try (TcpProxy proxy = TcpProxy.to("127.0.0.1", register.port())) {
       CompletableFuture<Void> answers = register.holdAnswers();
       SentRequest once = send(proxy, claim, DEBIT);

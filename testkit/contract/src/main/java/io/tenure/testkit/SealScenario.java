@@ -8,7 +8,11 @@ import io.tenure.testkit.SentRequest.Answer;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** A's credit of 50 is late, and arrives after B has read and before it writes. */
+/**
+ * Tests that a new leader must present its token before it reads, which seals the resource against
+ * older leaders. Former leader A's credit of 50 is delayed, and arrives between new leader B's read
+ * and write.
+ */
 abstract class SealScenario extends FencingScenario {
   SealScenario(FencingScenarioContract contract) {
     super(contract);
@@ -17,7 +21,7 @@ abstract class SealScenario extends FencingScenario {
   @Test
   void readingBeforeSealingLosesAnAcknowledgedUpdate() throws IOException {
     try (Register register = Register.guarded(NAME)) {
-      Answer credit = tell(register, Register.OPEN_PATH);
+      Answer credit = runScenario(register, Register.OPEN_PATH);
 
       assertThat(credit.status()).isEqualTo(200);
       assertThat(register.number()).as("credited, and lost").isEqualTo(Register.INITIAL - 30);
@@ -27,7 +31,7 @@ abstract class SealScenario extends FencingScenario {
   @Test
   void sealingBeforeReadingLosesNoUpdate() throws IOException {
     try (Register register = Register.guarded(NAME)) {
-      Answer credit = tell(register, Register.GUARDED_PATH);
+      Answer credit = runScenario(register, Register.GUARDED_PATH);
 
       assertThat(credit.status()).as("not credited, and A knows").isEqualTo(409);
       assertThat(register.number()).isEqualTo(Register.INITIAL - 30);
@@ -37,10 +41,11 @@ abstract class SealScenario extends FencingScenario {
   /**
    * Runs the scenario.
    *
-   * @param path where B reads; on the guarded path its claim is checked, which seals the register
+   * @param path the path on which B reads. The guarded path records B's claim, so the register then
+   *     rejects A
    * @return the answer to A's credit
    */
-  private Answer tell(Register register, String path) throws IOException {
+  private Answer runScenario(Register register, String path) throws IOException {
     TestClient a = clients.join("a");
     TestClient b = clients.join("b");
     Lease first = lead(a);

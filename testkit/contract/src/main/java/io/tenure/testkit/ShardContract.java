@@ -13,11 +13,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
-/** Work that is divided among replicas, each part of which runs in one of them. */
+/** Tests work that is split into shards, each of which runs on one replica. */
 abstract class ShardContract extends ContractGroup {
   private static final int SHARDS = 7;
 
-  /** Who works on which shard; two at once are recorded as an error. */
+  /**
+   * The member that currently works on each shard. A second member is recorded in {@code overlaps}.
+   */
   private final Map<Integer, String> owners = new ConcurrentHashMap<>();
 
   private final Set<String> overlaps = ConcurrentHashMap.newKeySet();
@@ -45,7 +47,7 @@ abstract class ShardContract extends ContractGroup {
     }
   }
 
-  /** Waits until every shard has an owner and these members have as many each. */
+  /** Waits until each member owns the given number of shards. */
   private Map<String, Set<Integer>> awaitShares(Map<String, Integer> sizes) {
     eventually(
         () -> {
@@ -88,7 +90,7 @@ abstract class ShardContract extends ContractGroup {
     awaitShares(Map.of("a", 7));
     start(clients.join("b"));
     awaitShares(Map.of("a", 4, "b", 3));
-    // The first one has written the table.
+    // Client a leads, so it has written the table that assigns the shards.
     fixture.expireSession(first.session());
     awaitShares(Map.of("a", 3, "b", 4));
     awaitEntries(electionQueue("e%2F" + SHARDS), 2);

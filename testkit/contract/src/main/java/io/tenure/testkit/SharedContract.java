@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Locks with several holders: permits, readers and writers. */
+/** Tests locks with several holders: semaphores and read/write locks. */
 abstract class SharedContract extends ContractGroup {
   private static final int PERMITS = 3;
   private static final int WAITERS = 100;
@@ -37,7 +37,7 @@ abstract class SharedContract extends ContractGroup {
     CompletableFuture<Lease> next = permit("waiter").acquireAsync();
     throughout(aWhile(), () -> assertThat(next).isNotDone());
 
-    // Any of them makes room, not only the first.
+    // The release of any holder makes room, not only the release of the first holder.
     held.get(1).close();
 
     assertThat(answer(next).isHeld()).isTrue();

@@ -21,7 +21,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 
-/** The common part of the groups that test the backend itself: sessions without a client. */
+/**
+ * The base class of the groups that test the backend directly, through sessions without a client.
+ */
 abstract class SpiGroup extends ContractGroup {
   final QueueName queue = lockQueue("x");
   private final List<StoreConnection> connections = new ArrayList<>();
@@ -38,7 +40,7 @@ abstract class SpiGroup extends ContractGroup {
     links.forEach(Link::close);
   }
 
-  /** A session with the store's default TTL. */
+  /** Opens a session with a TTL that is long enough not to expire during the test. */
   final StoreSession session() {
     return session(fixture.newBackend(), Clients.longTtl(traits));
   }
@@ -49,7 +51,7 @@ abstract class SpiGroup extends ContractGroup {
     return link;
   }
 
-  /** A session with the fixture's short TTL, on a link that can be cut. */
+  /** Opens a session with the fixture's short TTL, on a link that can be cut. */
   final StoreSession session(Link link) {
     return session(link.backend(), fixture.ttl());
   }
@@ -58,7 +60,7 @@ abstract class SpiGroup extends ContractGroup {
     return answer(open(backend, ttl).openSession());
   }
 
-  /** A connection that is closed after the test. */
+  /** Opens a connection that is closed after the test. */
   final StoreConnection open(Backend backend, Duration ttl) {
     StoreConnection connection =
         backend.open(

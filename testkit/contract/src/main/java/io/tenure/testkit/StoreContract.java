@@ -20,9 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/**
- * The store operations that the core relies on: sessions and entries, tested on the backend itself.
- */
+/** Tests, directly on the backend, the session and entry operations that the core relies on. */
 abstract class StoreContract extends SpiGroup {
   StoreContract(BackendContract contract) {
     super(contract);
@@ -152,7 +150,7 @@ abstract class StoreContract extends SpiGroup {
     assertThat(answer(session.withdraw(queue, spec.id()))).isTrue();
     assertThat(entries(otherQueue)).extracting(Entry::id).containsExactly(spec.id());
 
-    // The withdrawal does not concern this queue.
+    // The withdrawal from the first queue must not block the same id in this queue.
     answer(session.remove(other));
     assertThat(entries(otherQueue)).isEmpty();
     assertThat(answer(session.enqueue(otherQueue, spec)).self().order())

@@ -20,13 +20,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** A task that runs only where its latch leads. */
+/** Tests that a singleton task runs only while its latch leads. */
 abstract class TaskContract extends ContractGroup {
   TaskContract(BackendContract contract) {
     super(contract);
   }
 
-  /** Work that continues until it is interrupted. */
   private static void workUntilInterrupted() throws InterruptedException {
     new CountDownLatch(1).await();
   }
@@ -125,7 +124,6 @@ abstract class TaskContract extends ContractGroup {
     end.countDown();
   }
 
-  /** Ignores interrupts on purpose. */
   private static void awaitIgnoringInterrupts(CountDownLatch latch) {
     boolean interrupted = false;
     while (latch.getCount() > 0) {

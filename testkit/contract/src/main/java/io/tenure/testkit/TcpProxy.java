@@ -14,11 +14,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A proxy between a client and a server that a test can cut: meanwhile bytes and new connections of
- * both directions are held, and neither end is notified. When it is restored they arrive late, as
- * after a partition.
+ * A TCP proxy with which a test can cut the connection between a client and a server. While the
+ * proxy is cut, it holds back new connections and the bytes in both directions, and notifies
+ * neither end. After {@link #heal()}, the bytes arrive late, as they do after a network partition.
  *
- * <p>Listens on the loopback interface. Its threads are daemons and end with {@link #close()}.
+ * <pre>{@code
+ * try (TcpProxy proxy = TcpProxy.to("127.0.0.1", serverPort)) {
+ *   // Connect the client to proxy.address().
+ *   proxy.cut();
+ *   // Check how the client behaves during the partition.
+ *   proxy.heal();
+ * }
+ * }</pre>
+ *
+ * <p>The proxy listens on the loopback interface. Its threads are daemons and end with {@link
+ * #close()}.
  */
 public final class TcpProxy implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(TcpProxy.class);
@@ -28,7 +38,7 @@ public final class TcpProxy implements AutoCloseable {
   private final ServerSocket listener;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final Set<Socket> dead = ConcurrentHashMap.newKeySet();
-  private volatile CompletableFuture<Void> whole = CompletableFuture.completedFuture(null);
+  private volatile CompletableFuture<Void> healed = CompletableFuture.completedFuture(null);
   private volatile boolean closed;
 
   private TcpProxy(InetSocketAddress server, ServerSocket listener) {
@@ -69,21 +79,21 @@ public final class TcpProxy implements AutoCloseable {
     return listener.getLocalPort();
   }
 
-  /** Holds all bytes from now on. Idempotent. */
+  /** Holds back all bytes from now on. Does nothing if the proxy is already cut. */
   public synchronized void cut() {
-    if (whole.isDone()) {
-      whole = new CompletableFuture<>();
+    if (healed.isDone()) {
+      healed = new CompletableFuture<>();
     }
   }
 
-  /** Delivers the held bytes and all later ones. Idempotent. */
+  /** Delivers the held bytes, and forwards normally again. Does nothing if the proxy is not cut. */
   public synchronized void heal() {
-    whole.complete(null);
+    healed.complete(null);
   }
 
   /**
-   * Loses what is sent on the connections that are open now, as a firewall does that has forgotten
-   * them. Neither end is notified. Later connections work.
+   * Discards everything that is sent on the currently open connections, like a firewall that has
+   * forgotten them. Neither end is notified. New connections work normally.
    */
   public void forgetConnections() {
     dead.addAll(sockets);
@@ -99,7 +109,7 @@ public final class TcpProxy implements AutoCloseable {
   }
 
   private void connect(Socket client) throws IOException {
-    whole.join();
+    healed.join();
     Socket upstream = new Socket();
     sockets.add(upstream);
     try {
@@ -119,13 +129,13 @@ public final class TcpProxy implements AutoCloseable {
       InputStream in = from.getInputStream();
       OutputStream out = to.getOutputStream();
       for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-        whole.join();
+        healed.join();
         if (!dead.contains(from)) {
           out.write(buffer, 0, read);
         }
       }
     } finally {
-      whole.join();
+      healed.join();
       if (!dead.contains(from)) {
         close(from, to);
       }
@@ -141,7 +151,7 @@ public final class TcpProxy implements AutoCloseable {
     }
   }
 
-  /** Ends every connection and stops listening. Idempotent. */
+  /** Ends every connection and stops listening. Calling this method again has no effect. */
   @Override
   public void close() {
     closed = true;
@@ -163,7 +173,7 @@ public final class TcpProxy implements AutoCloseable {
               try {
                 body.run();
               } catch (IOException e) {
-                // The normal end of a connection, from either side.
+                // This is how a connection normally ends when either side closes it.
                 log.trace("{} ended", job, e);
               }
             },

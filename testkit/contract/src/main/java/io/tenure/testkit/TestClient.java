@@ -46,7 +46,7 @@ public final class TestClient implements AutoCloseable {
   /**
    * Returns the client's events.
    *
-   * @return past and future ones
+   * @return a recorder that has the past events and keeps recording
    */
   public Recorder<CoordinationEvent> events() {
     return events;
@@ -111,7 +111,7 @@ public final class TestClient implements AutoCloseable {
     return client.cells();
   }
 
-  /** Restores the connection, and closes the client. Idempotent. */
+  /** Restores the connection, and closes the client. Calling this method again has no effect. */
   @Override
   public void close() {
     faults.clear();

@@ -12,20 +12,17 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A client's scheduler in real time whose timers a test can stop, and whose long delays it can
- * shorten.
- */
+/** A real-time scheduler for a client, which lets a test stop all timers or shorten long delays. */
 public final class TestScheduler implements Scheduler {
   private static final Logger log = LoggerFactory.getLogger(TestScheduler.class);
 
   private final ScheduledThreadPoolExecutor timer;
   private final List<Runnable> late = new ArrayList<>();
-  private final long longestNanos;
+  private final long maxDelayNanos;
   private boolean stalled;
 
-  private TestScheduler(long longestNanos) {
-    this.longestNanos = longestNanos;
+  private TestScheduler(long maxDelayNanos) {
+    this.maxDelayNanos = maxDelayNanos;
     timer = new ScheduledThreadPoolExecutor(1, TestScheduler::thread);
     timer.setRemoveOnCancelPolicy(true);
     timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -61,7 +58,7 @@ public final class TestScheduler implements Scheduler {
     try {
       Future<?> future =
           timer.schedule(
-              () -> fire(task), Math.min(delayNanos, longestNanos), TimeUnit.NANOSECONDS);
+              () -> fire(task), Math.min(delayNanos, maxDelayNanos), TimeUnit.NANOSECONDS);
       return () -> future.cancel(false);
     } catch (RejectedExecutionException e) {
       log.debug("not scheduled, the client is closed", e);
@@ -94,7 +91,7 @@ public final class TestScheduler implements Scheduler {
     }
   }
 
-  /** Runs tasks again, the late ones first, in this thread. */
+  /** Runs the overdue tasks in the calling thread, and lets timers fire again. */
   public void resume() {
     List<Runnable> due;
     synchronized (late) {

@@ -26,14 +26,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Fencing tokens: each greater than every earlier one of its name, even if the queue was deleted.
+ * Tests that each fencing token is greater than all earlier tokens of its name, even if the queue
+ * was deleted.
  */
 abstract class TokenContract extends ContractGroup {
   TokenContract(BackendContract contract) {
     super(contract);
   }
 
-  private static FencingToken once(TestClient member) throws InterruptedException {
+  private static FencingToken acquireOnce(TestClient member) throws InterruptedException {
     try (Lease lease = member.lock("x").acquire()) {
       return lease.token();
     }
@@ -43,7 +44,8 @@ abstract class TokenContract extends ContractGroup {
   void tokensGrowFromAcquisitionToAcquisitionAndFromClientToClient() throws InterruptedException {
     TestClient a = clients.join("a");
     TestClient b = clients.join("b");
-    assertThat(List.of(once(a), once(a), once(b), once(a), once(b)))
+    assertThat(
+            List.of(acquireOnce(a), acquireOnce(a), acquireOnce(b), acquireOnce(a), acquireOnce(b)))
         .isSorted()
         .doesNotHaveDuplicates();
   }
@@ -52,14 +54,14 @@ abstract class TokenContract extends ContractGroup {
   @Tag("every-store")
   void tokensGrowThoughTheQueueIsDeletedAndCreatedAgain() throws InterruptedException {
     TestClient a = clients.join("a");
-    once(a);
-    once(a);
-    FencingToken before = once(a);
+    acquireOnce(a);
+    acquireOnce(a);
+    FencingToken before = acquireOnce(a);
     fixture.deleteQueue(lockQueue("x"));
-    FencingToken after = once(a);
+    FencingToken after = acquireOnce(a);
 
     assertThat(after.isNewerThan(before)).isTrue();
-    assertThat(once(clients.join("b")).isNewerThan(after)).isTrue();
+    assertThat(acquireOnce(clients.join("b")).isNewerThan(after)).isTrue();
   }
 
   @Test
@@ -68,15 +70,15 @@ abstract class TokenContract extends ContractGroup {
     Lease lease = a.lock("x").acquire();
     fixture.deleteQueue(lockQueue("x"));
     answer(lease.lost());
-    assertThat(once(a).isNewerThan(lease.token())).isTrue();
+    assertThat(acquireOnce(a).isNewerThan(lease.token())).isTrue();
   }
 
   @Test
   void tokensGrowAlthoughEveryClientWasClosed() throws InterruptedException {
-    FencingToken before = once(clients.join("a"));
+    FencingToken before = acquireOnce(clients.join("a"));
     clients.close();
     fixture.deleteQueue(lockQueue("x"));
-    assertThat(once(clients.join("b")).isNewerThan(before)).isTrue();
+    assertThat(acquireOnce(clients.join("b")).isNewerThan(before)).isTrue();
   }
 
   /**
@@ -85,7 +87,7 @@ abstract class TokenContract extends ContractGroup {
    */
   @Test
   void tokensGrowAcrossARestartOfTheStore() throws InterruptedException {
-    FencingToken before = once(clients.join("a"));
+    FencingToken before = acquireOnce(clients.join("a"));
     clients.close();
     long writes = fixture.writes();
     boolean restarted = restartStore();
@@ -94,7 +96,7 @@ abstract class TokenContract extends ContractGroup {
         .as("%s declares that its tokens end with its process", fixture.store())
         .isNotEqualTo(restarted);
     assertThat(fixture.writes()).isGreaterThanOrEqualTo(writes);
-    assertThat(once(clients.join("b")).isNewerThan(before)).isTrue();
+    assertThat(acquireOnce(clients.join("b")).isNewerThan(before)).isTrue();
   }
 
   @Test
@@ -127,9 +129,9 @@ abstract class TokenContract extends ContractGroup {
 
   @Test
   void theGenerationIsTheHighPartOfTheToken() throws InterruptedException {
-    FencingToken before = once(clients.join("a"));
+    FencingToken before = acquireOnce(clients.join("a"));
     generation(Expected.absent(), "3");
-    FencingToken after = once(clients.join("b"));
+    FencingToken after = acquireOnce(clients.join("b"));
 
     assertThat(before.generation()).isZero();
     assertThat(after.generation()).isEqualTo(3);
@@ -224,14 +226,16 @@ abstract class TokenContract extends ContractGroup {
   }
 
   /**
-   * Returns a lease that was released, after which a backup has brought its entry back. The owner
-   * is cut off until the writes of other clients hide that the store's revision has gone back.
+   * Acquires and releases a lease, and then restores a backup that brings the lease's entry back.
+   * The owner stays cut off until other clients have written enough to hide that the store's
+   * revision went backwards.
    */
   private Lease releasedAndRestored(TestClient owner) throws InterruptedException {
     Lease lease = owner.lock("x").acquire();
     Runnable backup = backUpStore();
     answer(lease.releaseAsync());
-    // A backup is older than the last renewal. The first of the two may have been in flight.
+    // The backup must be older than the last renewal. Two renewals ensure that, because the first
+    // may have been in flight.
     int renewals = owner.events().all(CoordinationEvent.Renewed.class).size();
     eventually(
         () ->
@@ -255,7 +259,10 @@ abstract class TokenContract extends ContractGroup {
     assertThat(answer(a.lock("x").acquireAsync()).token()).isNotEqualTo(released.token());
   }
 
-  /** Its owner stays alive and idle, so the entry would stay for as long as the owner's session. */
+  /**
+   * The entry's owner stays alive and idle, so without a cleanup the entry would last as long as
+   * the owner's session.
+   */
   @Test
   @Tag("full")
   void aReleasedEntryThatComesBackBlocksItsNameNoLongerThanACrash() throws InterruptedException {
@@ -267,7 +274,9 @@ abstract class TokenContract extends ContractGroup {
     assertThat(answer(next).isHeld()).isTrue();
   }
 
-  /** A TTL that usually outlasts the restore, although the tests also pass if it does not. */
+  /**
+   * Returns a TTL that usually outlasts the restore. The tests also pass if the session expires.
+   */
   private Duration patientTtl() {
     return fixture.ttl().multipliedBy(4);
   }

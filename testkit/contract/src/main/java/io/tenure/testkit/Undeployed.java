@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An application that was stopped and removed from its application server: its class loader must be
- * collected, so nothing of it may be left in the JVM, neither a thread nor a registration.
+ * Checks that an application can be undeployed from an application server. Its class loader must
+ * become collectable, so the application must leave no thread or registration in the JVM.
  */
 public final class Undeployed {
   private Undeployed() {}
@@ -30,9 +30,10 @@ public final class Undeployed {
   /**
    * Runs an application and checks that it leaves nothing behind.
    *
-   * @param application closes what it opens. It is loaded again, with all that it uses, by a class
-   *     loader of its own, so it shares no state with the test. Public, with a public constructor
-   * @param argument what it takes, such as the address of a store
+   * @param application a public class with a public constructor, which closes everything that it
+   *     opens. A separate class loader loads the class and its dependencies again, so it shares no
+   *     state with the test
+   * @param argument the application's input, such as the address of a store
    * @throws Exception if the application fails
    */
   public static void assertLeavesNothing(
@@ -48,14 +49,15 @@ public final class Undeployed {
     eventually(
         () -> {
           System.gc();
-          // A failed assertion about the class loader itself would keep it.
+          // An assertion on the class loader itself would keep the loader reachable if it failed.
           assertThat(loader.refersTo(null)).isTrue();
         });
   }
 
   /**
-   * Links the methods of a record that has a class loader of its own. The JDK keeps the types of
-   * the newest such record, and with them their class loader, until memory is short.
+   * Makes the JDK drop its reference to the application's class loader. The JDK caches the types of
+   * the record whose methods it linked last, until memory is short. This method replaces that cache
+   * entry by linking a record in another class loader.
    */
   private static void forgetRecords() throws Exception {
     try (URLClassLoader another =

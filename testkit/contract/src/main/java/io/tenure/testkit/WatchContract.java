@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The store operations that the core relies on: watches, tested on the backend itself. */
+/** Tests, directly on the backend, the watches that the core relies on. */
 abstract class WatchContract extends SpiGroup {
   WatchContract(BackendContract contract) {
     super(contract);
@@ -45,7 +45,7 @@ abstract class WatchContract extends SpiGroup {
     assertThat(mine.deleted()).isNotDone();
   }
 
-  /** A backend may keep its watch for some seconds, for the next watch. */
+  /** A backend may keep a closed watch for some seconds, in order to reuse it. */
   @Test
   @Tag("full")
   void aClosedWatchEndsInTheStore() {

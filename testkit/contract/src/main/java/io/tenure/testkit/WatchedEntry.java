@@ -7,7 +7,7 @@ import io.tenure.spi.StoreSession;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A watch on one entry whose events are futures, for tests of backends. */
+/** Exposes the events of a watch on one entry as futures, for tests of backends. */
 public final class WatchedEntry implements Subscription {
   private final CompletableFuture<@Nullable Void> deleted = new CompletableFuture<>();
   private final CompletableFuture<@Nullable Void> revoked = new CompletableFuture<>();
@@ -67,24 +67,24 @@ public final class WatchedEntry implements Subscription {
   }
 
   /**
-   * Returns the deletion of the entry.
+   * Returns a future that completes when the entry is deleted.
    *
-   * @return fails if the watch has failed; never completes after {@link #close()}
+   * @return a future that fails if the watch fails, and that never completes after {@link #close()}
    */
   public CompletableFuture<@Nullable Void> deleted() {
     return deleted;
   }
 
   /**
-   * Returns the revocation of the session's own entry.
+   * Returns a future that completes when the session's own entry is revoked.
    *
-   * @return never fails
+   * @return a future that never fails
    */
   public CompletableFuture<@Nullable Void> revoked() {
     return revoked;
   }
 
-  /** Returns the mark of the latest wake-up, or 0. */
+  /** Returns the number that the latest wake-up carried, or 0 if there was no wake-up. */
   long wakeMark() {
     return wakeMark;
   }

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Several cells at once: all or none, with distinct outcomes, up to the store's limit. */
+/** Tests atomic writes of several cells, including each outcome and the store's limits. */
 abstract class WriteAllContract extends ContractGroup {
   private static final int MAX_VALUE_BYTES = 64 * 1024;
 
@@ -35,7 +35,10 @@ abstract class WriteAllContract extends ContractGroup {
     super(contract);
   }
 
-  /** Cells outlive a test unless they were bound, but the next check expects an empty store. */
+  /**
+   * Deletes the test's cells. Unbound cells outlive the clients, but the check after each test
+   * expects an empty namespace.
+   */
   @AfterEach
   void deleteTheCells() throws InterruptedException {
     Cells cells = clients.join("cleaner").cells();
@@ -65,8 +68,8 @@ abstract class WriteAllContract extends ContractGroup {
     return (WriteResult.Applied) cells.writeAll(List.of(writes));
   }
 
-  /** Writes "one" to the cell "a", of which others expect another value. */
-  private static Versioned occupied(Cells cells) throws InterruptedException {
+  /** Creates the cell "a" with the value "one", and returns the cell. */
+  private static Versioned createCellA(Cells cells) throws InterruptedException {
     write(cells, put("a", Expected.absent(), "one"));
     return cells.get("a").orElseThrow();
   }
@@ -98,7 +101,7 @@ abstract class WriteAllContract extends ContractGroup {
   @Test
   void noCellIsWrittenIfOneDiffersAndThatOneIsReturned() throws InterruptedException {
     Cells cells = clients.join("a").cells();
-    Versioned one = occupied(cells);
+    Versioned one = createCellA(cells);
     WriteResult.Differs differs = new WriteResult.Differs("a", one);
 
     for (Expected other :
@@ -129,7 +132,7 @@ abstract class WriteAllContract extends ContractGroup {
   @Test
   void noCellIsWrittenIfAnExpectedOneIsEmptyAndThatOneIsNamed() throws InterruptedException {
     Cells cells = clients.join("a").cells();
-    Versioned one = occupied(cells);
+    Versioned one = createCellA(cells);
     List<CellWrite> writes =
         List.of(put("a", Expected.version(one.version()), "x"), put("b", Expected.version(7), "y"));
     assertThatExceptionOfType(EmptyCellException.class)
@@ -162,20 +165,20 @@ abstract class WriteAllContract extends ContractGroup {
       throws InterruptedException {
     TestClient a = clients.join("a");
     Expected compared = Expected.value(new byte[1]);
-    int mostBytes = probe.maxBytesAtOnce();
+    int maxBytes = probe.maxBytesAtOnce();
     List<CellWrite> most =
         Stream.of("a", "b", "c", "d")
-            .map(key -> CellWrite.put(key, Expected.absent(), new byte[mostBytes / 4]))
+            .map(key -> CellWrite.put(key, Expected.absent(), new byte[maxBytes / 4]))
             .toList();
     assertThat(a.cells().writeAll(most).applied()).isTrue();
-    assertThat(a.cells().get("d").orElseThrow().value()).hasSize(mostBytes / 4);
+    assertThat(a.cells().get("d").orElseThrow().value()).hasSize(maxBytes / 4);
 
     List<CellWrite> more =
         Stream.concat(most.stream(), Stream.of(CellWrite.delete("e", compared))).toList();
     assertThatIllegalArgumentException()
         .isThrownBy(() -> a.cells().writeAll(more))
-        .withMessageContaining("at most " + mostBytes + " bytes")
-        .withMessageContaining("these are " + (mostBytes + 1));
+        .withMessageContaining("at most " + maxBytes + " bytes")
+        .withMessageContaining("these are " + (maxBytes + 1));
     assertThat(a.faults().calls(StoreCall.WRITE)).isOne();
   }
 
@@ -266,7 +269,7 @@ abstract class WriteAllContract extends ContractGroup {
   @Test
   void cellsThatWereCreatedBoundAreGoneWhenTheLeaseIsReleased() throws InterruptedException {
     TestClient a = clients.join("a");
-    Versioned one = occupied(a.cells());
+    Versioned one = createCellA(a.cells());
     Lease lease = a.lock("x").acquire();
     write(
         a.cells().boundTo(lease),

@@ -18,10 +18,7 @@ import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/**
- * The store operations that the core relies on: atomic writes of several cells, tested on the
- * backend itself.
- */
+/** Tests, directly on the backend, the atomic writes of several cells that the core relies on. */
 abstract class WriteContract extends SpiGroup {
   WriteContract(BackendContract contract) {
     super(contract);

@@ -1,6 +1,6 @@
 /**
- * Tests for backends: {@link io.tenure.testkit.BackendContract}, which every backend passes on a
- * real store, with its faults, recorders and waits.
+ * Tests for backends. Every backend must pass {@link io.tenure.testkit.BackendContract} on a real
+ * store. The package also has helpers that inject faults, record events and wait for conditions.
  */
 @NullMarked
 package io.tenure.testkit;

@@ -1,4 +1,7 @@
-/** A Spring Boot application with a nightly job, whose former runners cannot write any more. */
+/**
+ * A Spring Boot application with a nightly job. Fencing keeps a replica from writing after another
+ * replica has taken over the job.
+ */
 @NullMarked
 package io.tenure.examples.reports;
 

@@ -24,7 +24,7 @@ public final class Certificates {
 
   private final Path directory;
 
-  /** Starts without certificates; {@link #generate} adds them. */
+  /** Creates an empty set of certificates, to which {@link #generate} adds. */
   public Certificates(Path directory) {
     this.directory = directory;
   }
@@ -92,7 +92,10 @@ public final class Certificates {
         certificate("authority"), certificate("server"), key("server"), clientsMustAuthenticate);
   }
 
-  /** Returns the context for a client that trusts "authority", and may present "client". */
+  /**
+   * Returns an SSL context for a client that trusts "authority", and optionally presents the
+   * certificate "client".
+   */
   public SSLContext context(boolean presentsCertificate)
       throws IOException, GeneralSecurityException {
     TrustManagerFactory trust =

@@ -13,7 +13,10 @@ import java.util.stream.Stream;
  * @param path the directory
  */
 public record CrashDirectory(Path path) implements AutoCloseable {
-  /** In a container, /tmp is usually on an overlay file system, which Tenure does not accept. */
+  /**
+   * The preferred parent directory. In a container, /tmp is usually on an overlay file system,
+   * which Tenure does not accept.
+   */
   private static final Path SHARED_MEMORY = Path.of("/dev/shm");
 
   /**

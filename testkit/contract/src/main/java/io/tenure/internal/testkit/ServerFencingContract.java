@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 
 /**
- * The fencing scenarios on a store that runs as a server, with the paused leader in a process of
- * its own. A subclass needs a constructor without parameters, which that process calls too.
+ * Runs the fencing scenarios on a store that runs as a server, with the paused leader in a process
+ * of its own. A subclass needs a constructor without parameters, because that process also creates
+ * an instance.
  *
  * @param <F> the store's fixture
  */
@@ -59,7 +60,10 @@ public abstract class ServerFencingContract<F extends BackendFixture>
     return Optional.of(ChildProgram.start(Leader.class, all));
   }
 
-  /** The leader's process. Its first arguments are the test's class and the store's address. */
+  /**
+   * The main class of the leader's process. Its first arguments are the name of the test class and
+   * the store's address.
+   */
   static final class Leader {
     private Leader() {}
 

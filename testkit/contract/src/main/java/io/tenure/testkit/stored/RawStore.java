@@ -3,7 +3,7 @@ package io.tenure.testkit.stored;
 import io.tenure.spi.Backend;
 import java.util.List;
 
-/** A real store whose keys a test reads and writes as they are, without a client of Tenure. */
+/** Lets a test read and write the raw keys of a real store, without a Tenure client. */
 public interface RawStore extends AutoCloseable {
   /**
    * Creates a backend for one more client.
@@ -29,7 +29,7 @@ public interface RawStore extends AutoCloseable {
   /**
    * Writes a key.
    *
-   * @param key its revisions are not used
+   * @param key the key to write, whose revisions are ignored
    */
   void write(StoredKey key);
 

@@ -27,8 +27,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 
 /**
- * Stores something of every kind through the public API, and holds what it has locked until it is
- * closed. Each name has a client of its own, so that a test can end the sessions one by one.
+ * Stores every kind of data through the public API, and holds its locks until it is closed. Each
+ * name has its own client, so that a test can end the sessions one by one.
  */
 final class SampleData implements AutoCloseable {
   static final String NAMESPACE = "stored";
@@ -43,7 +43,7 @@ final class SampleData implements AutoCloseable {
   private static final String ODD_KEY = "bücher/a b%2F~1.c";
   private static final String ODD_VALUE = "ünïcode\n\0 and a \\";
 
-  /** The cells that no schedule writes. */
+  /** The expected cells, apart from the cells that schedules write. */
   static final Map<String, String> CELLS =
       Map.of(
           "once",
@@ -137,7 +137,10 @@ final class SampleData implements AutoCloseable {
     return ((CasResult.Swapped) cells.compareAndSwap(key, expected, bytes(value))).version();
   }
 
-  /** One schedule that has only begun, one with a finished run, and one whose run goes on. */
+  /**
+   * Writes three schedules: the first has not run yet, the second has a finished run, and the third
+   * has a run in progress.
+   */
   private void writeSchedules() {
     Instant before = NOON.minusSeconds(1);
     Instant after = NOON.plusSeconds(1);

@@ -45,16 +45,17 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /**
- * What an earlier version has stored opens whole: every value, version, position and token, and
- * what it holds stays held until its session ends.
+ * Tests that data from an earlier version of Tenure stays readable, with every value, version,
+ * queue position and token. A lock that the earlier version holds must stay held until its session
+ * ends.
  *
- * <p>A subclass names a file that {@link SampleData} has once filled, and loads it into a real
- * store. {@code docs/stored-layout.md} says how to record the next one.
+ * <p>A subclass names a file with keys that {@link SampleData} once wrote, and the contract loads
+ * that file into a real store. {@code docs/stored-layout.md} explains how to record a new file.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 public abstract class StoredDataContract {
-  /** How long a lock that must not be granted is waited for. */
+  /** How long a test waits for a lock that must not be granted. */
   private static final Duration A_WHILE = Duration.ofMillis(500);
 
   private static final Pattern ID = Pattern.compile("[0-9a-f][0-9a-f-]{12,}|(?<=flags=)\\d+");
@@ -67,7 +68,7 @@ public abstract class StoredDataContract {
   private CoordinationClient client;
 
   /**
-   * For subclasses.
+   * Creates the contract for a subclass.
    *
    * @param file the resource with the recorded data
    */
@@ -150,7 +151,7 @@ public abstract class StoredDataContract {
     eventually(() -> assertThat(client.cells().get("bound")).isEmpty());
   }
 
-  /** First, since the other tests end the sessions. */
+  /** This test runs first, because the other tests end the sessions. */
   @Test
   @Order(1)
   void anOperatorSeesEachContender() throws InterruptedException {
@@ -182,13 +183,13 @@ public abstract class StoredDataContract {
 
   @Test
   void aHeldLockBlocksAndItsTokensContinue() throws InterruptedException {
-    staysHeld("exclusive", client.lock("exclusive"));
+    assertStaysHeld("exclusive", client.lock("exclusive"));
   }
 
   @Test
   void aSetOfLocksBlocksEachOfThem() throws InterruptedException {
     assertThat(client.lock("left").tryAcquire(A_WHILE)).isEmpty();
-    staysHeld("right", client.lockAll(List.of("free", "right")));
+    assertStaysHeld("right", client.lockAll(List.of("free", "right")));
   }
 
   @Test
@@ -197,17 +198,17 @@ public abstract class StoredDataContract {
     try (Lease second = permits.acquire();
         CoordinationClient other = SampleData.client(store.newBackend(), "other", NOON)) {
       assertThat(second.token().isShared()).isTrue();
-      staysHeld("permits", other.lock("permits").sharedBy(2));
+      assertStaysHeld("permits", other.lock("permits").sharedBy(2));
     }
   }
 
   @Test
   void aReaderAdmitsReadersOnly() throws InterruptedException {
     client.lock("read").shared().acquire().close();
-    staysHeld("read", client.lock("read"));
+    assertStaysHeld("read", client.lock("read"));
   }
 
-  private void staysHeld(String name, DistributedLock lock) throws InterruptedException {
+  private void assertStaysHeld(String name, DistributedLock lock) throws InterruptedException {
     FencingToken newest = tokens("/lock/" + name).get(at("/lock/" + name).size() - 1);
     assertThat(lock.tryAcquire(A_WHILE)).isEmpty();
     end("/lock/" + name);
@@ -281,8 +282,9 @@ public abstract class StoredDataContract {
   }
 
   /**
-   * An earlier client finds what this one stores. The data are kept, to be recorded. Last, since a
-   * store that the environment names is emptied.
+   * Checks that this version writes the keys that an earlier client looks for, and saves the data
+   * so that it can be recorded. This test runs last, because it empties a store that an environment
+   * variable names.
    */
   @Test
   @Order(Integer.MAX_VALUE)

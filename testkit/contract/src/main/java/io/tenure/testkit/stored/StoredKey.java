@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * A key as a store keeps it.
  *
  * @param key its name in the store
- * @param session the id of the session that it ends with
+ * @param session the id of the session that owns the key, if any
  * @param value its content
  * @param created the store's revision of its creation
  * @param written the store's revision of its last write
@@ -21,7 +21,7 @@ public record StoredKey(
   private static final String NO_SESSION = "-";
   private static final Pattern HOST = Pattern.compile("\\\\nhost=.*?\\\\npid=.*?\\\\n");
 
-  /** Reads a line of a file, whose revisions are not known. */
+  /** Parses a line of a recorded file. The file has no revisions, so both revisions are 0. */
   static StoredKey parse(String line) {
     String[] parts = line.split(" ", 3);
     return new StoredKey(
@@ -32,7 +32,10 @@ public record StoredKey(
         0);
   }
 
-  /** The key, its session and its value, of no certain host; the bytes beyond ASCII are octal. */
+  /**
+   * Formats the key, its session and its value as one line. The host name and process id are
+   * replaced by fixed values, and bytes outside printable ASCII become octal escapes.
+   */
   String line() {
     StringBuilder line = new StringBuilder(key + " " + session.orElse(NO_SESSION) + " \"");
     for (byte b : value) {
@@ -49,12 +52,15 @@ public record StoredKey(
     return HOST.matcher(line).replaceFirst("\\\\nhost=host\\\\npid=1\\\\n");
   }
 
-  /** The same in another session, whose id may be a part of the key. */
+  /**
+   * Returns a copy that belongs to another session. The session id is also replaced where it is
+   * part of the key.
+   */
   StoredKey in(String former, String next) {
     return new StoredKey(key.replace(former, next), Optional.of(next), value, created, written);
   }
 
-  /** Tells whether it is at a path of unescaped names, or below it. */
+  /** Returns whether this key is at or below a path of unescaped names. */
   boolean isAt(String path) {
     String name = "/" + URLDecoder.decode(key.split("\\?", 2)[0], UTF_8);
     return name.endsWith("/" + path) || name.contains("/" + path + "/");

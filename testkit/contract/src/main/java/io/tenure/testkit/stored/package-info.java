@@ -1,6 +1,6 @@
 /**
- * Opens with today's code what an earlier version has stored. The data are files of keys and
- * values, loaded into a real store.
+ * Checks that the current code can read what an earlier version has stored. The data comes from
+ * files of keys and values, which the tests load into a real store.
  */
 @NullMarked
 package io.tenure.testkit.stored;
