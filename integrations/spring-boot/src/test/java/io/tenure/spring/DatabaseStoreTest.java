@@ -204,6 +204,6 @@ class DatabaseStoreTest {
                         assertThat(context)
                             .getFailure()
                             .rootCause()
-                            .hasMessageStartingWith("tenure.store is etcd://host:port")));
+                            .hasMessageStartingWith("tenure.store is not set")));
   }
 }

@@ -164,7 +164,7 @@ class TenureAutoConfigurationTest {
                 assertThat(context)
                     .getFailure()
                     .rootCause()
-                    .hasMessageContaining("tenure.store is etcd://host:port"));
+                    .hasMessageContaining("tenure.store is not set"));
   }
 
   @Test

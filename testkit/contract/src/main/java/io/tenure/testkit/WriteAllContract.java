@@ -152,7 +152,7 @@ abstract class WriteAllContract extends ContractGroup {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> guarded.writeAll(creations(most + 1)))
         .withMessageContaining("1 to " + most + " cells at once")
-        .withMessageContaining("these are " + (most + 1));
+        .withMessageContaining("this write has " + (most + 1));
     assertThat(a.faults().calls(StoreCall.WRITE)).isZero();
 
     WriteResult written = guarded.writeAll(creations(most));
@@ -178,7 +178,7 @@ abstract class WriteAllContract extends ContractGroup {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> a.cells().writeAll(more))
         .withMessageContaining("at most " + maxBytes + " bytes")
-        .withMessageContaining("these are " + (maxBytes + 1));
+        .withMessageContaining("they have " + (maxBytes + 1));
     assertThat(a.faults().calls(StoreCall.WRITE)).isOne();
   }
 
