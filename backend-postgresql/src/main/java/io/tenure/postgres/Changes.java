@@ -84,8 +84,8 @@ final class Changes {
       throws SQLException {
     try {
       return group.get(0).removed.isPresent()
-          ? remove(db.impatient(), key, answer, group)
-          : add(db.impatient(), key, answer, group);
+          ? remove(db.withShortLockTimeout(), key, answer, group)
+          : add(db.withShortLockTimeout(), key, answer, group);
     } catch (SQLException e) {
       if (!Failures.isLockTimeout(e)) {
         throw e;

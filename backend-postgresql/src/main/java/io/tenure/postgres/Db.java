@@ -33,7 +33,7 @@ record Db(
    * Returns a copy with a tenth of the lock timeout, for requests that would hold up other
    * requests.
    */
-  Db impatient() {
+  Db withShortLockTimeout() {
     return new Db(connection, tag, lockTimeout.dividedBy(10), schema, session);
   }
 

@@ -176,7 +176,7 @@ final class Expiry {
 
   private boolean expire(Db db, SessionRow dead) throws SQLException {
     return tables.ifPresent(
-        db.impatient(),
+        db.withShortLockTimeout(),
         true,
         inSchema -> {
           boolean gone = ExpiryQueries.expire(inSchema, dead);
@@ -227,7 +227,7 @@ final class Expiry {
     // This runs on the keeper's thread, so the rows and the rule cannot change concurrently.
     return keeper.ask(
         (Requests.IdempotentWork<Boolean>)
-            db -> tables.ifPresent(db.impatient(), false, this::noteSilence));
+            db -> tables.ifPresent(db.withShortLockTimeout(), false, this::noteSilence));
   }
 
   private boolean noteSilence(Db db) throws SQLException {

@@ -177,7 +177,7 @@ final class Watches {
    * a renewal.
    */
   private boolean step(Db patient) throws SQLException {
-    Db db = patient.impatient();
+    Db db = patient.withShortLockTimeout();
     long nowNanos = System.nanoTime();
     if (hasWatches()) {
       usedAtNanos = nowNanos;

@@ -174,7 +174,7 @@ class LentConnectionsTest extends WithDatabase {
     AtomicBoolean exhausted = new AtomicBoolean();
     try (HikariDataSource pool = pool(2);
         CoordinationClient client =
-            patient.client(PostgresBackend.using(impatient(pool, exhausted)))) {
+            patient.client(PostgresBackend.using(withShortLockTimeout(pool, exhausted)))) {
       Lease held = client.lock("x").acquire();
       try (Connection transaction = pool.getConnection()) {
         assertThat(transaction.getAutoCommit()).isFalse();
@@ -211,7 +211,7 @@ class LentConnectionsTest extends WithDatabase {
   }
 
   /** The pool's own timeout, which is short only while the test has its last connection. */
-  private static DataSource impatient(HikariDataSource pool, AtomicBoolean exhausted) {
+  private static DataSource withShortLockTimeout(HikariDataSource pool, AtomicBoolean exhausted) {
     HikariPool connections = (HikariPool) pool.getHikariPoolMXBean();
     return proxy(
         DataSource.class,
