@@ -90,8 +90,8 @@ public final class JdbcFencingGuard {
   /**
    * Returns the statement that creates the table, for a schema migration.
    *
-   * @return one statement for PostgreSQL and H2, without a semicolon; for MySQL and MariaDB replace
-   *     {@code VARCHAR} by {@code VARBINARY}
+   * @return one statement for PostgreSQL, SQLite and H2, without a semicolon; for MySQL and MariaDB
+   *     replace {@code VARCHAR} by {@code VARBINARY}
    */
   public String createTableSql() {
     return table.createSql();

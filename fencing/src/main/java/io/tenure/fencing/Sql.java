@@ -18,6 +18,9 @@ final class Sql {
   /** MariaDB's error codes for "record has changed since last read" and "lock wait timeout". */
   private static final Set<Integer> RETRYABLE_ERROR_CODES = Set.of(1020, 1205);
 
+  /** SQLite: another connection has the write lock, or has written since the snapshot was taken. */
+  private static final int SQLITE_BUSY = 5;
+
   private static final String NAME = "[A-Za-z_][A-Za-z0-9_]*";
   private static final Pattern COLUMN = Pattern.compile(NAME);
   private static final Pattern TABLE = Pattern.compile("(" + NAME + "\\.)?" + NAME);
@@ -97,10 +100,13 @@ final class Sql {
 
   /**
    * Converts a retryable MariaDB error to a serialization failure. MariaDB reports snapshot
-   * conflicts and lock timeouts with the generic SQLState HY000, which a caller would not retry.
+   * conflicts and lock timeouts with the generic SQLState HY000, and SQLite without a state. A
+   * caller would not retry either.
    */
   private static SQLException withRetryableState(SQLException e) {
-    return RETRYABLE_ERROR_CODES.contains(e.getErrorCode()) && "HY000".equals(e.getSQLState())
+    boolean isBusy = e.getErrorCode() == SQLITE_BUSY && e.getSQLState() == null;
+    return isBusy
+            || (RETRYABLE_ERROR_CODES.contains(e.getErrorCode()) && "HY000".equals(e.getSQLState()))
         ? new SQLTransactionRollbackException(
             e.getMessage(), SERIALIZATION_FAILURE, e.getErrorCode(), e)
         : e;
