@@ -69,6 +69,8 @@ public final class ChaosRun {
       case ZOOKEEPER -> Servers.zookeeper().apart();
       case POSTGRESQL -> Servers.postgresql().processes();
       case REDIS -> Servers.redis().apart();
+      case MARIADB -> Servers.mariadb().processes();
+      case MYSQL -> Servers.mysql().processes();
     };
   }
 
@@ -76,6 +78,7 @@ public final class ChaosRun {
     return switch (store) {
       case POSTGRESQL -> PostgresTestbed.start();
       case REDIS -> new RedisTestbed(network);
+      case MARIADB, MYSQL -> MySqlTestbed.start(store);
       default -> new QuorumTestbed(store, servers(store).startCluster(NODES), network);
     };
   }

@@ -2,6 +2,7 @@ package io.tenure.testkit.chaos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tenure.internal.testkit.MySqlCommands;
 import io.tenure.internal.testkit.RedisCommands;
 import io.tenure.testkit.server.Store;
 import java.io.IOException;
@@ -49,6 +50,12 @@ interface PlainClient extends AutoCloseable {
       case POSTGRESQL -> () -> commit(address);
       case REDIS ->
           () -> RedisCommands.send(address, Duration.ofMillis(TIMEOUT_MILLIS), "SET", "probe", "x");
+      case MARIADB, MYSQL ->
+          () ->
+              MySqlCommands.run(
+                  MySqlCommands.url(store, address, "tenure"),
+                  Duration.ofMillis(TIMEOUT_MILLIS),
+                  "UPDATE probe SET writes = writes + 1");
     };
   }
 

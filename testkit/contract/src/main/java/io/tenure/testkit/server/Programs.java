@@ -71,6 +71,9 @@ final class Programs {
 
   private static Program find(Store store, String version) {
     try {
+      if (store == Store.MARIADB || store == Store.MYSQL) {
+        return MySqlPrograms.find(store);
+      }
       return version.equals(Versions.ANY) ? installed(store) : exactly(store, version);
     } catch (IOException e) {
       throw new IllegalStateException(
@@ -105,6 +108,7 @@ final class Programs {
     return switch (store) {
       case POSTGRESQL -> PostgresType.PROGRAM;
       case REDIS -> RedisType.PROGRAM;
+      case MARIADB, MYSQL -> MySqlPrograms.programName(store);
       default -> store.id();
     };
   }

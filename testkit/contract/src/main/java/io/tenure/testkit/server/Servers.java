@@ -74,4 +74,25 @@ public final class Servers {
   public static ServerSetup redis() {
     return new ServerSetup(new RedisType());
   }
+
+  /**
+   * Begins to set up a MariaDB server, from the {@code PATH} or from Debian's package. The tests'
+   * class path needs MariaDB's JDBC driver.
+   *
+   * @return the defaults: plain text, a user {@code root} without a password, and an empty database
+   *     {@code tenure}
+   */
+  public static ServerSetup mariadb() {
+    return new ServerSetup(new MySqlType(Store.MARIADB));
+  }
+
+  /**
+   * Begins to set up a MySQL server, whose {@code mysqld} must be on the {@code PATH}. The tests'
+   * class path needs MySQL's JDBC driver.
+   *
+   * @return the same defaults as for {@link #mariadb}
+   */
+  public static ServerSetup mysql() {
+    return new ServerSetup(new MySqlType(Store.MYSQL));
+  }
 }

@@ -14,7 +14,11 @@ public enum Store {
   /** PostgreSQL, one server without standbys. */
   POSTGRESQL("PostgreSQL"),
   /** Redis, or Valkey if the program {@code redis-server} on the {@code PATH} is Valkey. */
-  REDIS("Redis");
+  REDIS("Redis"),
+  /** MariaDB, one server without replicas. */
+  MARIADB("MariaDB"),
+  /** MySQL, one server without replicas. */
+  MYSQL("MySQL");
 
   private final String title;
 
@@ -52,7 +56,8 @@ public enum Store {
   /**
    * Returns the versions that Tenure is tested on.
    *
-   * @return the last one of each line, oldest first, for example "3.6.17"
+   * @return the last one of each line, oldest first, for example "3.6.17"; empty if the tests use
+   *     the version that the machine has
    */
   public List<String> testedVersions() {
     return Versions.tested(this);

@@ -30,7 +30,18 @@ public final class Stores {
   private static final Logger log = LoggerFactory.getLogger(Stores.class);
   private static final String PROPERTY = "tenure.stores";
   private static final List<String> KNOWN =
-      List.of("memory", "etcd", "consul", "zookeeper", "postgresql", "redis", KubernetesServer.ID);
+      List.of(
+          "memory",
+          "etcd",
+          "consul",
+          "zookeeper",
+          "postgresql",
+          "redis",
+          "mariadb",
+          "mysql",
+          "sqlite",
+          "h2",
+          KubernetesServer.ID);
 
   private static final Report report = new Report();
 
@@ -42,7 +53,8 @@ public final class Stores {
    * reports. This project's build sets it from {@code -Dstores=memory,etcd}.
    *
    * @param store {@code memory}, {@code etcd}, {@code consul}, {@code zookeeper}, {@code
-   *     postgresql}, {@code redis} or {@code kubernetes}
+   *     postgresql}, {@code redis}, {@code mariadb}, {@code mysql}, {@code sqlite}, {@code h2} or
+   *     {@code kubernetes}
    * @return false if the property is set and does not name the store
    * @throws IllegalArgumentException if there is no such store, or the property names an unknown
    *     one

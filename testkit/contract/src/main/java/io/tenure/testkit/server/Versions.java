@@ -27,7 +27,8 @@ final class Versions {
     } catch (IOException e) {
       throw new UncheckedIOException("the versions to test cannot be read", e);
     }
-    return List.of(versions.getProperty(store.id()).split(", "));
+    String listed = versions.getProperty(store.id());
+    return listed == null ? List.of() : List.of(listed.split(", "));
   }
 
   /** The version for tests that ask for none: any, unless the build sets the property. */
@@ -49,6 +50,10 @@ final class Versions {
    */
   static String resolve(Store store, String asked) {
     List<String> tested = tested(store);
+    if (tested.isEmpty()) {
+      // A distribution's package changes with each security update, so the machine decides.
+      return ANY;
+    }
     return switch (asked) {
       case ANY -> ANY;
       case "oldest" -> tested.get(0);

@@ -19,7 +19,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("release")
 class ClusterLauncherTest {
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"MARIADB", "MYSQL"})
   void aClusterWhosePortWasTakenStartsWithOthers(Store store) throws Exception {
     StoreType type = Setups.own(store).type();
     AtomicInteger given = new AtomicInteger();

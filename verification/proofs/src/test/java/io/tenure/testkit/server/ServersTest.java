@@ -21,7 +21,9 @@ class ServersTest {
   private static final Duration TICK = Duration.ofMillis(200);
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"MARIADB", "MYSQL"})
   void aRestartedNodeHasItsAddressAndItsAcknowledgedWrites(Store store) throws Exception {
     Client client = Client.of(store);
     try (StoreServer node = setup(store).start()) {
@@ -40,7 +42,9 @@ class ServersTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"MARIADB", "MYSQL"})
   void aPausedNodeDoesNotAnswerUntilItIsResumed(Store store) throws Exception {
     Client client = Client.of(store);
     try (StoreServer node = setup(store).start()) {
@@ -59,7 +63,9 @@ class ServersTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"MARIADB", "MYSQL"})
   void aPausedNodeCanBeStoppedKilledAndClosedAndLeavesItsLogOnly(Store store) {
     StoreServer node = setup(store).start();
     List<Consumer<StoreServer>> ends =
@@ -115,7 +121,9 @@ class ServersTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"MARIADB", "MYSQL"})
   void aNodeThatDoesNotStartSaysWhyAndIsRemoved(Store store) {
     ServerSetup setup = setup(store).arguments("--no-such-flag");
 

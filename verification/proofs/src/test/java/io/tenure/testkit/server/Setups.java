@@ -14,6 +14,8 @@ final class Setups {
       case ZOOKEEPER -> Servers.zookeeper().own();
       case POSTGRESQL -> Servers.postgresql().own();
       case REDIS -> Servers.redis().own();
+      case MARIADB -> Servers.mariadb().own();
+      case MYSQL -> Servers.mysql().own();
     };
   }
 }

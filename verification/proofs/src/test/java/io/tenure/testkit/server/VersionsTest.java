@@ -13,7 +13,9 @@ class VersionsTest {
   /** The other versions are for the backends' tests: building them all would delay these. */
   @Tag("full")
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"MARIADB", "MYSQL"})
   void aServerHasTheVersionThatWasAskedFor(Store store) throws Exception {
     String oldest = store.testedVersions().get(0);
     try (StoreServer node = Setups.own(store).version(oldest).start()) {
@@ -40,7 +42,9 @@ class VersionsTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"MARIADB", "MYSQL"})
   void aVersionIsNamedByItsPlaceItsBeginningOrInFull(Store store) {
     List<String> tested = store.testedVersions();
     String newest = tested.get(tested.size() - 1);

@@ -1,0 +1,99 @@
+package io.tenure.testkit.server;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Finds the servers of MariaDB and MySQL. Each program is a script that takes the data directory
+ * and the server's options, and creates the data before the first start.
+ */
+final class MySqlPrograms {
+  private static final Pattern VERSION = Pattern.compile(" Ver (\\d+\\.\\d+\\.\\d+)");
+
+  /** Debian's program needs the libraries that were unpacked with it. */
+  private static final String USE_UNPACKED_LIBRARIES =
+      """
+      export LD_LIBRARY_PATH="$(echo "${0%/*}"/../lib/*-linux-*)"
+      """;
+
+  /** The system tables are sufficient, and take a fraction of the time of mariadb-install-db. */
+  private static final String START_MARIADB =
+      """
+      data=$1 base=${0%/*/*}
+      shift
+      tables=$(find "$base"/share -maxdepth 2 -name 'm*_system_tables.sql' | head -n 1)
+      set -- --no-defaults --basedir="$base" --lc-messages-dir="${tables%/*}" --datadir="$data" "$@"
+      if [ ! -d "$data" ]; then
+        mkdir -p "$data/mysql"
+        { echo 'USE mysql;'; echo 'SET @auth_root_socket = NULL;'; cat "$tables"; } |
+          "$0" "$@" --bootstrap --skip-log-bin --init-file=/dev/null
+      fi
+      exec "$0" "$@"
+      """;
+
+  private static final String START_MYSQL =
+      """
+      data=$1
+      shift
+      set -- --no-defaults --datadir="$data" --mysqlx=OFF "$@"
+      [ -d "$data" ] || "$0" "$@" --initialize-insecure --skip-read-only --init-file=/dev/null
+      exec "$0" "$@"
+      """;
+
+  private MySqlPrograms() {}
+
+  static Program find(Store store) throws IOException {
+    boolean isMariaDb = store == Store.MARIADB;
+    Optional<Path> onPath = Programs.onPath(programName(store));
+    if (onPath.isPresent()) {
+      Path server = onPath.get().toRealPath();
+      String answer = Command.run(server.toString(), "--version");
+      // MariaDB also installs itself under the name mysqld.
+      if (answer.contains("MariaDB") == isMariaDb) {
+        return program(
+            isMariaDb ? START_MARIADB : START_MYSQL, server, version(answer), "on the PATH");
+      }
+    }
+    if (!isMariaDb) {
+      throw new IOException("Debian has no package of MySQL, but conda-forge has mysql-server");
+    }
+    List<String> packages =
+        List.of("mariadb-server-core", "libaio1", "libnuma1", "libssl3", "liburing2");
+    Cache.Item item =
+        new DebianPackage("mariadb", "bookworm", packages).unpacked(MySqlPrograms::debianVersion);
+    return program(
+        USE_UNPACKED_LIBRARIES + START_MARIADB,
+        debianServer(item.home()),
+        item.version(),
+        "Debian package");
+  }
+
+  static String programName(Store store) {
+    return store == Store.MARIADB ? "mariadbd" : "mysqld";
+  }
+
+  private static Program program(String script, Path server, String version, String origin) {
+    return new Program(Path.of("sh"), List.of("-ec", script, server.toString()), version, origin);
+  }
+
+  private static Path debianServer(Path home) {
+    return home.resolve("usr/sbin/mariadbd");
+  }
+
+  private static String debianVersion(Path home) throws IOException {
+    String script = USE_UNPACKED_LIBRARIES + "exec \"$0\" --version";
+    return version(Command.run("sh", "-ec", script, debianServer(home).toString()));
+  }
+
+  private static String version(String answer) throws IOException {
+    Matcher matcher = VERSION.matcher(answer);
+    if (!matcher.find()) {
+      throw new IOException("the server does not report its version, but: " + answer.strip());
+    }
+    return matcher.group(1);
+  }
+}

@@ -1,0 +1,102 @@
+package io.tenure.testkit.server;
+
+import io.tenure.internal.testkit.MySqlCommands;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * MariaDB or MySQL with an empty database {@code tenure}. The users {@code root} and {@code tenure}
+ * have no password, and {@code tenure} may use only that database.
+ */
+record MySqlType(Store store) implements StoreType {
+  /** Each server creates the same users by itself, so they are not replicated. */
+  private static final String SETUP =
+      """
+      SET sql_log_bin = 0;
+      CREATE DATABASE IF NOT EXISTS tenure;
+      CREATE USER IF NOT EXISTS root, tenure;
+      GRANT ALL ON *.* TO root WITH GRANT OPTION;
+      GRANT ALL ON tenure.* TO tenure;
+      """;
+
+  @Override
+  public Optional<String> image() {
+    return Optional.empty();
+  }
+
+  @Override
+  public Set<Port> ports(Options options) {
+    return EnumSet.of(Port.CLIENT);
+  }
+
+  @Override
+  public void check(Options options) {
+    if (options.tls().isPresent()
+        || options.token().isPresent()
+        || options.isolatable()
+        || !options.configuration().isEmpty()) {
+      throw new IllegalArgumentException(
+          store.title() + " is set up with arguments only, such as --max-connections=200");
+    }
+  }
+
+  @Override
+  public LaunchSpec launch(
+      NodeAddress self, List<NodeAddress> all, Options options, String version) {
+    if (all.size() > 1) {
+      throw new IllegalArgumentException(
+          "the servers of " + store.title() + " elect no leader: start a single server");
+    }
+    List<String> arguments =
+        new ArrayList<>(
+            List.of(
+                self.data(),
+                "--user=" + System.getProperty("user.name"),
+                "--bind-address=" + self.listens(),
+                "--port=" + self.port(Port.CLIENT),
+                "--server-id=" + self.port(Port.CLIENT),
+                "--socket=server.sock",
+                "--tmpdir=" + self.root(),
+                "--skip-name-resolve",
+                "--init-file=" + self.conf() + "/setup.sql",
+                "--max-connections=500",
+                "--innodb-use-native-aio=OFF",
+                "--innodb-buffer-pool-size=64M"));
+    if (!options.fsync()) {
+      // The server still calls itself durable, which holds as long as only its process ends.
+      arguments.add("--innodb-flush-method=nosync");
+    }
+    arguments.addAll(options.arguments());
+    return new LaunchSpec(arguments, Map.of("conf/setup.sql", SETUP));
+  }
+
+  @Override
+  public boolean isReady(String statusAddress, Options options) throws IOException {
+    return ask(statusAddress, "SELECT 1").equals("1");
+  }
+
+  @Override
+  public boolean isLeader(String statusAddress, Options options) throws IOException {
+    return ask(statusAddress, "SELECT NOT @@global.read_only").equals("1");
+  }
+
+  @Override
+  public String version(String statusAddress, Options options) throws IOException {
+    return ask(statusAddress, "SELECT VERSION()").replaceFirst("-.*", "");
+  }
+
+  @Override
+  public String url(String address, Options options) {
+    return MySqlCommands.url(store, address, "root");
+  }
+
+  private String ask(String address, String question) throws IOException {
+    return MySqlCommands.run(url(address, Options.DEFAULTS), Duration.ofSeconds(5), question);
+  }
+}
