@@ -1,0 +1,60 @@
+package io.tenure.jdbc;
+
+import io.tenure.internal.support.Causes;
+import io.tenure.spi.ClientLog;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+
+/** One client's source of connections. Implementations are thread-safe. */
+interface Connections {
+  /** Work on a connection, which must not be kept. */
+  @FunctionalInterface
+  interface Work<T> {
+    T on(Connection connection) throws SQLException;
+  }
+
+  /**
+   * Runs work on a connection in autocommit mode that reads only committed data and has the
+   * client's timeout. The connection is not used again if the work throws.
+   *
+   * @throws StoreException with {@code NOT_DONE} or {@code REFUSED} if there is no connection
+   */
+  <T> T use(Work<T> work) throws SQLException;
+
+  /** Returns the problems for the client's health. */
+  default List<String> problems() {
+    return List.of();
+  }
+
+  /** Gives up the connections. A connection that is in use is given up when its work ends. */
+  void close();
+
+  /** Explains why there is no connection. Nothing was sent in that case. */
+  static StoreException unavailable(String what, Exception cause) {
+    boolean isRefused =
+        cause instanceof SQLException sql && (isRefusedLogin(sql) || Sqlite.isRefusal(sql));
+    return new StoreException(
+        isRefused ? Outcome.REFUSED : Outcome.NOT_DONE, what + ": " + Causes.message(cause), cause);
+  }
+
+  /** Returns whether the server rejects the password, the user or the database. */
+  static boolean isRefusedLogin(SQLException e) {
+    return "28000".equals(e.getSQLState()) || "42000".equals(e.getSQLState());
+  }
+
+  static int millis(Duration timeout) {
+    return (int) Math.max(1, Math.min(Integer.MAX_VALUE, timeout.toMillis()));
+  }
+
+  static void closeQuietly(Connection connection) {
+    try {
+      connection.close();
+    } catch (SQLException | RuntimeException e) {
+      ClientLog.of(JdbcBackend.class).debug("a connection could not be closed", e);
+    }
+  }
+}

@@ -1,0 +1,93 @@
+package io.tenure.jdbc;
+
+import io.tenure.internal.support.Causes;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.function.Supplier;
+
+/** Opens connections to an address. Of several hosts, it picks the primary. Thread-safe. */
+final class Connector {
+  private final JdbcAddress address;
+  private final Optional<Login> login;
+  private volatile int lastPrimary;
+
+  record Login(String user, Supplier<char[]> password) {}
+
+  Connector(JdbcAddress address, Optional<Login> login) {
+    this.address = address;
+    this.login = login;
+  }
+
+  Connection open(Duration timeout) throws SQLException {
+    List<String> urls = address.urls();
+    if (urls.size() == 1) {
+      return open(urls.get(0), timeout);
+    }
+    List<String> reasons = new ArrayList<>();
+    int first = lastPrimary;
+    for (int i = 0; i < urls.size(); i++) {
+      int host = (first + i) % urls.size();
+      try {
+        Connection connection = openWritable(urls.get(host), timeout);
+        lastPrimary = host;
+        return connection;
+      } catch (SQLException e) {
+        if (Connections.isRefusedLogin(e)) {
+          throw e;
+        }
+        reasons.add(urls.get(host) + ": " + Causes.message(e));
+      }
+    }
+    throw new SQLException("no host is a primary (" + String.join("; ", reasons) + ")");
+  }
+
+  private Connection openWritable(String url, Duration timeout) throws SQLException {
+    Connection connection = open(url, timeout);
+    try {
+      if (MySqlServer.isReadOnly(connection)) {
+        throw new SQLException("the server is read-only");
+      }
+      return connection;
+    } catch (SQLException | RuntimeException e) {
+      Connections.closeQuietly(connection);
+      throw e;
+    }
+  }
+
+  private Connection open(String url, Duration timeout) throws SQLException {
+    int millis = Connections.millis(timeout);
+    Connection connection = address.driver().connect(url, properties(millis));
+    try {
+      connection.setNetworkTimeout(Runnable::run, millis);
+      connection.setAutoCommit(true);
+      if (address.product() == Product.SQLITE) {
+        Sqlite.configure(connection, url, timeout);
+      } else {
+        connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+      }
+      return connection;
+    } catch (SQLException | RuntimeException e) {
+      Connections.closeQuietly(connection);
+      throw e;
+    }
+  }
+
+  private Properties properties(int timeoutMillis) {
+    Properties properties = address.properties();
+    if (address.product().isServer()) {
+      properties.putIfAbsent("connectTimeout", Integer.toString(timeoutMillis));
+      properties.putIfAbsent("socketTimeout", Integer.toString(timeoutMillis));
+    }
+    login.ifPresent(
+        given -> {
+          properties.setProperty("user", given.user());
+          properties.setProperty("password", new String(given.password().get()));
+        });
+    return properties;
+  }
+}

@@ -1,0 +1,55 @@
+package io.tenure.jdbc;
+
+import io.tenure.cas.CasDriver;
+import io.tenure.spi.ClientSpec;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.function.Function;
+
+/** Opens the drivers of one backend, and holds what must outlive a driver. Thread-safe. */
+final class Database implements CasDriver.Factory {
+  private final Function<Duration, Connections> connections;
+  private final SchemaChoice schema;
+  private final AbandonedStatements abandoned = new AbandonedStatements();
+  private volatile boolean hasOpened;
+
+  Database(Function<Duration, Connections> connections, SchemaChoice schema) {
+    this.connections = connections;
+    this.schema = schema;
+  }
+
+  @Override
+  public CasDriver open(ClientSpec client) throws SQLException {
+    Connections opened = connections.apply(client.requestTimeout());
+    try {
+      Dialect dialect = opened.use(this::prepare);
+      hasOpened = true;
+      return new JdbcDriver(opened, dialect);
+    } catch (SQLException | RuntimeException e) {
+      opened.close();
+      throw e;
+    }
+  }
+
+  /** Checks the database, and creates the table if it is missing. */
+  private Dialect prepare(Connection connection) throws SQLException {
+    String name = connection.getMetaData().getDatabaseProductName();
+    Product product = Product.named(name).orElseThrow(() -> unsupported(name));
+    return switch (product) {
+      case MYSQL, MARIADB -> MySql.prepare(connection, schema, abandoned, hasOpened);
+      case SQLITE -> Sqlite.prepare(connection, schema);
+      case H2 -> H2.prepare(connection, schema);
+    };
+  }
+
+  private static StoreException unsupported(String product) {
+    return new StoreException(
+        Outcome.REFUSED,
+        "JdbcBackend supports MySQL, MariaDB, SQLite and H2, but the database is "
+            + product
+            + (product.equals("PostgreSQL") ? ": use io.tenure:tenure-backend-postgresql" : ""));
+  }
+}

@@ -1,0 +1,92 @@
+package io.tenure.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+
+/**
+ * Makes MySQL or MariaDB end a transaction whose client has gone silent. A holder that freezes
+ * after {@link io.tenure.fencing.JdbcFencingGuard#admit admit} keeps the guard's row locked, and
+ * would otherwise block its successor for the server's {@code wait_timeout}, which is eight hours
+ * by default.
+ *
+ * <pre>{@code
+ * try (Connection tx = dataSource.getConnection();
+ *     IdleTimeout timeout = IdleTimeout.set(tx, Duration.ofSeconds(15))) {
+ *   tx.setAutoCommit(false);
+ *   guard.admit(tx, "accounts", lease.token());
+ *   debit(tx);
+ *   tx.commit();
+ * }
+ * }</pre>
+ *
+ * <p>The server closes the connection and rolls back if it receives no statement for that time,
+ * even if the client is merely busy with other work. If the client freezes while it receives a
+ * large result, the server's {@code net_write_timeout} applies instead.
+ *
+ * <p>The methods do I/O on the calling thread. An instance belongs to the connection's thread.
+ */
+public final class IdleTimeout implements AutoCloseable {
+  private final Connection connection;
+  private final long previousSeconds;
+
+  private IdleTimeout(Connection connection, long previousSeconds) {
+    this.connection = connection;
+    this.previousSeconds = previousSeconds;
+  }
+
+  /**
+   * Tells whether {@link #set} works on a connection.
+   *
+   * @param connection a connection to any database
+   * @return true for MySQL and MariaDB
+   * @throws SQLException if the connection is closed
+   */
+  public static boolean isSupported(Connection connection) throws SQLException {
+    return Product.named(connection.getMetaData().getDatabaseProductName())
+        .filter(Product::isServer)
+        .isPresent();
+  }
+
+  /**
+   * Lowers the connection's {@code wait_timeout}. A shorter timeout stays as it is.
+   *
+   * @param connection a connection to MySQL or MariaDB, before or in the transaction
+   * @param limit a positive time, which is rounded up to whole seconds. The lease's TTL is a good
+   *     choice
+   * @return the setting, to be closed after the commit or the rollback
+   * @throws IllegalArgumentException if the limit is not positive, or the database is another one
+   * @throws SQLException if the database fails
+   */
+  public static IdleTimeout set(Connection connection, Duration limit) throws SQLException {
+    if (limit.isNegative() || limit.isZero()) {
+      throw new IllegalArgumentException("the limit must be positive, but is " + limit);
+    }
+    if (!isSupported(connection)) {
+      throw new IllegalArgumentException(
+          "IdleTimeout needs MySQL or MariaDB, but the database is "
+              + connection.getMetaData().getDatabaseProductName());
+    }
+    long previous = Long.parseLong(Sql.of("SELECT @@session.wait_timeout").queryText(connection));
+    long wholeSeconds = Math.min(previous, limit.toSeconds());
+    assign(connection, Math.min(previous, wholeSeconds + (limit.toNanosPart() > 0 ? 1 : 0)));
+    return new IdleTimeout(connection, previous);
+  }
+
+  private static void assign(Connection connection, long seconds) throws SQLException {
+    Sql.of("SET SESSION wait_timeout = " + seconds).update(connection);
+  }
+
+  /**
+   * Restores the previous timeout, so that the server does not close the connection in its pool.
+   * This method does nothing if the connection is closed.
+   *
+   * @throws SQLException if the database fails
+   */
+  @Override
+  public void close() throws SQLException {
+    if (!connection.isClosed()) {
+      assign(connection, previousSeconds);
+    }
+  }
+}

@@ -1,0 +1,228 @@
+package io.tenure.jdbc;
+
+import io.tenure.cas.CasDriver.Server;
+import io.tenure.cas.CasDriver.Stored;
+import io.tenure.cas.CasDriver.Swap;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+
+/**
+ * MySQL and MariaDB. Every statement checks the server's identity, because a pool or a proxy can
+ * switch to another server without any error.
+ */
+final class MySql implements Dialect {
+  // The error numbers that both servers use.
+  private static final int RECORD_CHANGED = 1020;
+  private static final int DATABASE_DENIED = 1044;
+  private static final int UNKNOWN_DATABASE = 1049;
+  private static final int TABLE_DENIED = 1142;
+  private static final int COLUMN_DENIED = 1143;
+  private static final int NO_SUCH_TABLE = 1146;
+  private static final int LOCK_WAIT_TIMEOUT = 1205;
+  private static final int DEADLOCK = 1213;
+  private static final int READ_ONLY_OPTION = 1290;
+  private static final int OUT_OF_RANGE = 1690;
+  private static final int READ_ONLY_TRANSACTION = 1792;
+  private static final int READ_ONLY_MODE = 1836;
+
+  private final String table;
+  private final AbandonedStatements abandoned;
+  private final MySqlSetup setup;
+  private final String identity;
+  private volatile String condition;
+
+  private MySql(String table, AbandonedStatements abandoned, MySqlSetup setup, MySqlServer server) {
+    this.table = table;
+    this.abandoned = abandoned;
+    this.setup = setup;
+    this.identity = server.identity();
+    this.condition = server.condition();
+  }
+
+  /**
+   * Checks the server, and creates the table if it is missing.
+   *
+   * @param hasMetPrimary whether the address has led to a primary before. A read-only server is
+   *     then a passing stage of a failover, and otherwise a mistake
+   */
+  static MySql prepare(
+      Connection connection,
+      SchemaChoice schemas,
+      AbandonedStatements abandoned,
+      boolean hasMetPrimary)
+      throws SQLException {
+    abandoned.checkLimit(connection);
+    MySqlSetup setup = MySqlSetup.read(connection);
+    MySqlServer server = setup.check(connection);
+    if (server.isReadOnly()) {
+      throw readOnly(hasMetPrimary ? Outcome.NOT_DONE : Outcome.REFUSED, server);
+    }
+    String schema = schemas.inMySql(connection);
+    MySql dialect = new MySql("`" + schema + "`." + TABLE, abandoned, setup, server);
+    try {
+      dialect.requireTable(connection, schema);
+    } catch (SQLException e) {
+      throw isDenied(e) || e.getErrorCode() == UNKNOWN_DATABASE
+          ? Dialect.cannotCreate(createTable(dialect.table), e)
+          : dialect.explain(connection, e);
+    }
+    return dialect;
+  }
+
+  static String createTable(String table) {
+    return "CREATE TABLE IF NOT EXISTS "
+        + table
+        + " (name VARBINARY(64) NOT NULL PRIMARY KEY, tag BIGINT NOT NULL,"
+        + " content LONGBLOB NOT NULL) ENGINE=InnoDB";
+  }
+
+  private void requireTable(Connection connection, String schema) throws SQLException {
+    Sql engineQuery =
+        begin()
+            .add("SELECT engine FROM information_schema.tables")
+            .add(" WHERE table_schema = ? AND table_name = ?", schema, TABLE);
+    String engine = engineQuery.queryText(connection);
+    if (engine.isEmpty()) {
+      begin().add(createTable(table)).update(connection);
+      engine = engineQuery.queryText(connection);
+    }
+    MySqlSetup.refuseIf(
+        !engine.equalsIgnoreCase("InnoDB"),
+        "the table %1$s uses the engine %2$s, but atomic and durable writes need InnoDB: run ALTER TABLE %1$s ENGINE=InnoDB"
+            .formatted(table, engine));
+  }
+
+  @Override
+  public String table() {
+    return table;
+  }
+
+  @Override
+  public Sql begin() {
+    return Sql.of(abandoned.marker());
+  }
+
+  @Override
+  public String serverCondition() {
+    return condition;
+  }
+
+  /** INSERT IGNORE would also ignore the error of the server's condition. */
+  @Override
+  public Sql insertAbsent(SortedMap<String, Stored> records) {
+    String checkedRow = "(?, IF(" + condition + ", ?, NULL), ?)";
+    return begin()
+        .add("INSERT INTO " + table + " (name, tag, content) VALUES ")
+        .addEach(
+            records.entrySet(),
+            ",",
+            record ->
+                Dialect.row(
+                    record.getKey().equals(records.firstKey()) ? checkedRow : "(?,?,?)", record))
+        .add(" ON DUPLICATE KEY UPDATE name = name");
+  }
+
+  /**
+   * Locks and counts the records that have their expected tags, so that a conflict changes no row.
+   * A violated constraint would depend on the SQL mode, and MariaDB's driver logs every error. The
+   * derived table is necessary because MySQL refuses a subquery on the table that it updates.
+   */
+  @Override
+  public void addCount(Sql sql, List<Swap> swaps) {
+    sql.add("SELECT n FROM (SELECT SUM((name, tag) IN (")
+        .addEach(swaps, ",", swap -> Sql.of("(?,?)", swap.key(), swap.expectedTag()))
+        .add(")) AS n FROM " + table + " WHERE name IN (")
+        .addEach(swaps, ",", swap -> Sql.of("?", swap.key()))
+        .add(") FOR UPDATE) AS expected");
+  }
+
+  @Override
+  public Server server(Connection connection) throws SQLException {
+    MySqlServer server = MySqlServer.ask(connection, setup.isMariaDb(), "");
+    // A replica that answers while the primary restarts has lost nothing, unless it is promoted.
+    if (server.isReadOnly()) {
+      throw readOnly(Outcome.NOT_DONE, server);
+    }
+    if (!server.identity().equals(identity)) {
+      throw new StoreException(
+          Outcome.STORE_REGRESSED,
+          "the database server has changed from %s to %s, so it may have lost writes"
+              .formatted(identity, server.identity()));
+    }
+    condition = server.condition();
+    return new Server(identity, server.time());
+  }
+
+  private static StoreException readOnly(Outcome outcome, MySqlServer server) {
+    return new StoreException(
+        outcome,
+        "the database server (%s) is read-only, so it is probably a replica: Tenure needs the primary"
+            .formatted(server.identity()));
+  }
+
+  @Override
+  public void beforeStatement(Connection connection) throws SQLException {
+    abandoned.checkLimit(connection);
+  }
+
+  @Override
+  public long maxStatementBytes() {
+    return setup.maxAllowedPacket();
+  }
+
+  @Override
+  public boolean isConflict(SQLException e) {
+    return e.getErrorCode() == DEADLOCK || e.getErrorCode() == RECORD_CHANGED;
+  }
+
+  private static boolean isDenied(SQLException e) {
+    return Set.of(DATABASE_DENIED, TABLE_DENIED, COLUMN_DENIED).contains(e.getErrorCode());
+  }
+
+  @Override
+  public StoreException explain(Connection connection, SQLException e) {
+    if (isDenied(e)) {
+      return Dialect.failure(Outcome.REFUSED, e);
+    }
+    return switch (e.getErrorCode()) {
+      case OUT_OF_RANGE, READ_ONLY_OPTION, READ_ONLY_MODE ->
+          explainServer(connection, e).orElseGet(() -> anotherServerAnswered(e));
+      case NO_SUCH_TABLE, UNKNOWN_DATABASE ->
+          explainServer(connection, e).orElseGet(() -> Dialect.tableIsGone(table, e));
+      case DEADLOCK, RECORD_CHANGED, LOCK_WAIT_TIMEOUT, READ_ONLY_TRANSACTION ->
+          Dialect.failure(Outcome.NOT_DONE, e);
+      default -> {
+        abandoned.suspect();
+        yield Dialect.failure(Outcome.UNKNOWN, e);
+      }
+    };
+  }
+
+  /** Returns what is wrong with the server that answers now, for a statement that had no effect. */
+  private Optional<StoreException> explainServer(Connection connection, SQLException cause) {
+    try {
+      server(connection);
+      return Optional.empty();
+    } catch (StoreException e) {
+      e.addSuppressed(cause);
+      return Optional.of(e);
+    } catch (SQLException e) {
+      e.addSuppressed(cause);
+      return Optional.of(Dialect.failure(Outcome.NOT_DONE, e));
+    }
+  }
+
+  private static StoreException anotherServerAnswered(SQLException e) {
+    return new StoreException(
+        Outcome.NOT_DONE,
+        "a statement reached a server that is not the primary; a proxy must send all of Tenure's"
+            + " statements to the primary",
+        e);
+  }
+}

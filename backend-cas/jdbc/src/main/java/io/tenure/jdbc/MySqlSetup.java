@@ -1,0 +1,90 @@
+package io.tenure.jdbc;
+
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Refuses the setups of MySQL and MariaDB in which locks would not be exclusive. */
+final class MySqlSetup {
+  private final Map<String, String> variables;
+
+  private MySqlSetup(Map<String, String> variables) {
+    this.variables = variables;
+  }
+
+  static MySqlSetup read(Connection connection) throws SQLException {
+    String query =
+        "SHOW VARIABLES WHERE Variable_name IN ('version', 'max_allowed_packet', 'wsrep_on',"
+            + " 'log_bin', 'binlog_format', 'group_replication_single_primary_mode')";
+    Map<String, String> variables = new HashMap<>();
+    try (Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery(query)) {
+      while (rows.next()) {
+        variables.put(rows.getString(1), rows.getString(2));
+      }
+    }
+    return new MySqlSetup(variables);
+  }
+
+  /** The name that the JDBC driver reports depends on the driver, so this asks the server. */
+  boolean isMariaDb() {
+    return variables.getOrDefault("version", "").contains("MariaDB");
+  }
+
+  long maxAllowedPacket() {
+    return Long.parseLong(variables.getOrDefault("max_allowed_packet", "" + Long.MAX_VALUE));
+  }
+
+  /** Checks the setup, and returns the server that receives the reads and the writes. */
+  MySqlServer check(Connection connection) throws SQLException {
+    refuseIf(
+        is("wsrep_on", "ON"),
+        "the server is a node of a Galera cluster (wsrep_on), whose nodes all accept writes and"
+            + " may answer with stale data: keep the locks in a database with a single primary");
+    refuseIf(
+        is("group_replication_single_primary_mode", "OFF"),
+        "the server is in a replication group with several primaries, which may answer with stale"
+            + " data: set group_replication_single_primary_mode, or use another database");
+    refuseIf(
+        is("log_bin", "ON") && is("binlog_format", "STATEMENT"),
+        "binlog_format is STATEMENT, but Tenure's statements check the server's identity, so a"
+            + " replica could not repeat them: set binlog_format to ROW or MIXED");
+    refuseIf(
+        String.valueOf(connection.getMetaData().getURL())
+            .matches("(?is).*transactionReplay=true.*"),
+        "the JDBC driver would repeat writes whose outcome is unknown: give Tenure connections"
+            + " without transactionReplay");
+    return checkRouting(connection);
+  }
+
+  /** Proxies that split reads from writes send locking reads to the primary. */
+  private MySqlServer checkRouting(Connection connection) throws SQLException {
+    MySqlServer reader = MySqlServer.ask(connection, isMariaDb(), "");
+    MySqlServer writer = MySqlServer.ask(connection, isMariaDb(), " FOR UPDATE");
+    if (reader.id().equals(writer.id())) {
+      return writer;
+    }
+    // A failover between the two queries looks the same, but not twice.
+    reader = MySqlServer.ask(connection, isMariaDb(), "");
+    refuseIf(
+        !reader.id().equals(writer.id()),
+        "a proxy sends reads to a replica (%s) and writes to the primary (%s): give Tenure an address or a user whose statements all go to the primary"
+            .formatted(reader.identity(), writer.identity()));
+    return writer;
+  }
+
+  private boolean is(String variable, String value) {
+    return value.equalsIgnoreCase(variables.get(variable));
+  }
+
+  static void refuseIf(boolean condition, String reason) {
+    if (condition) {
+      throw new StoreException(Outcome.REFUSED, reason);
+    }
+  }
+}

@@ -1,0 +1,201 @@
+package io.tenure.jdbc;
+
+import io.tenure.spi.ClientLog;
+import io.tenure.spi.DaemonThread;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's one connection from the application's pool.
+ *
+ * <p>The client keeps the connection, because its leases would be lost whenever the application
+ * exhausts the pool for a TTL. But the client must never keep the pool's last connection. So it
+ * keeps a connection only after the pool has lent a second connection at the same time, and
+ * otherwise borrows a connection for each request.
+ */
+final class PoolConnection implements Connections {
+  private static final long SPARE_WAIT_MILLIS = 250;
+  private static final long FIRST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long LONGEST_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+  private final DataSource pool;
+  private final Duration timeout;
+  private volatile OptionalLong waitsSinceNanos = OptionalLong.empty();
+  private volatile boolean closed;
+
+  /** Guards the following fields. It is fair, so that a renewal waits for one request at most. */
+  private final ReentrantLock lock = new ReentrantLock(true);
+
+  private @Nullable Borrowed kept;
+  private CompletableFuture<Boolean> spare = CompletableFuture.completedFuture(false);
+  private long nextSpareCheckNanos = System.nanoTime();
+  private long pauseNanos = FIRST_PAUSE_NANOS;
+
+  PoolConnection(DataSource pool, Duration timeout) {
+    this.pool = pool;
+    this.timeout = timeout;
+  }
+
+  @Override
+  public <T> T use(Work<T> work) throws SQLException {
+    lockInTime();
+    try {
+      Borrowed borrowed = kept == null ? borrow() : kept;
+      boolean wasKept = kept != null;
+      kept = null;
+      try {
+        T result = work.on(borrowed.connection());
+        kept = wasKept || hasSpare() ? borrowed : null;
+        return result;
+      } finally {
+        if (kept == null) {
+          borrowed.giveBack();
+        }
+      }
+    } finally {
+      lock.unlock();
+      giveBackIfClosed();
+    }
+  }
+
+  private void lockInTime() {
+    try {
+      if (!lock.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+        throw new StoreException(
+            Outcome.NOT_DONE,
+            waitsSinceNanos.isPresent()
+                ? "the DataSource has no free connection"
+                : "the database has not answered the previous request");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new StoreException(Outcome.NOT_DONE, "the client is closing", e);
+    }
+  }
+
+  private Borrowed borrow() {
+    if (closed) {
+      throw new StoreException(Outcome.NOT_DONE, "the client is closed");
+    }
+    waitsSinceNanos = OptionalLong.of(System.nanoTime());
+    try {
+      return Borrowed.from(pool, timeout);
+    } catch (SQLException | RuntimeException e) {
+      throw Connections.unavailable("the DataSource gave no connection", e);
+    } finally {
+      waitsSinceNanos = OptionalLong.empty();
+    }
+  }
+
+  /** Asks the pool for a second connection. After a failure, it asks less and less often. */
+  private boolean hasSpare() {
+    if (!spare.isDone() || System.nanoTime() - nextSpareCheckNanos < 0) {
+      return false;
+    }
+    spare =
+        CompletableFuture.supplyAsync(
+            this::lendsAnother, task -> DaemonThread.of("tenure-jdbc-pool-check", task).start());
+    boolean hasSpare =
+        spare.copy().completeOnTimeout(false, SPARE_WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
+    if (hasSpare) {
+      pauseNanos = FIRST_PAUSE_NANOS;
+    } else {
+      nextSpareCheckNanos = System.nanoTime() + pauseNanos;
+      pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
+    }
+    return hasSpare;
+  }
+
+  private boolean lendsAnother() {
+    try {
+      pool.getConnection().close();
+      return true;
+    } catch (SQLException | RuntimeException e) {
+      return false;
+    }
+  }
+
+  @Override
+  public List<String> problems() {
+    OptionalLong since = waitsSinceNanos;
+    return since.isPresent() && System.nanoTime() - since.getAsLong() > timeout.toNanos()
+        ? List.of(
+            "the DataSource gives no connection, because its pool is exhausted or the database is"
+                + " down, so leases cannot be renewed")
+        : List.of();
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    giveBackIfClosed();
+  }
+
+  /** If the lock is taken, the thread that holds it calls this method afterwards. */
+  private void giveBackIfClosed() {
+    if (closed && lock.tryLock()) {
+      try {
+        if (kept != null) {
+          kept.giveBack();
+          kept = null;
+        }
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
+  /** A connection with the settings that it had in the pool. Not every pool restores them. */
+  private record Borrowed(
+      Connection connection, boolean autoCommit, boolean readsUncommitted, int networkMillis) {
+    static Borrowed from(DataSource pool, Duration timeout) throws SQLException {
+      Connection connection = pool.getConnection();
+      try {
+        int networkMillis = connection.getNetworkTimeout();
+        connection.setNetworkTimeout(Runnable::run, Connections.millis(timeout));
+        Borrowed borrowed =
+            new Borrowed(
+                connection,
+                connection.getAutoCommit(),
+                connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED,
+                networkMillis);
+        if (!borrowed.autoCommit) {
+          connection.setAutoCommit(true);
+        }
+        if (borrowed.readsUncommitted) {
+          connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+        }
+        return borrowed;
+      } catch (SQLException | RuntimeException e) {
+        Connections.closeQuietly(connection);
+        throw e;
+      }
+    }
+
+    void giveBack() {
+      try {
+        if (readsUncommitted) {
+          connection.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);
+        }
+        if (!autoCommit) {
+          connection.setAutoCommit(false);
+        }
+        connection.setNetworkTimeout(Runnable::run, networkMillis);
+      } catch (SQLException | RuntimeException e) {
+        ClientLog.of(JdbcBackend.class).debug("a broken connection goes back to the pool", e);
+      } finally {
+        Connections.closeQuietly(connection);
+      }
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package io.tenure.jdbc;
+
+import static java.util.Objects.requireNonNull;
+
+import io.tenure.spi.ClientLog;
+import io.tenure.spi.Printable;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the schema of the table once for a backend. The choice must not depend on where a pooled
+ * connection happens to point, because replicas with different tables would both lead. Thread-safe.
+ */
+final class SchemaChoice {
+  private static final ClientLog log = ClientLog.of(JdbcBackend.class);
+  private static final String NAME = "[\\p{L}\\p{N}_$-]{1,64}";
+  private static final Pattern DATABASE_IN_URL =
+      Pattern.compile("(?s)[^/]*//[^/?]*/(" + NAME + ")(\\?.*)?");
+
+  private final Optional<String> setting;
+  private final AtomicReference<@Nullable String> chosen = new AtomicReference<>();
+
+  SchemaChoice(Optional<String> setting) {
+    this.setting = setting;
+  }
+
+  static String checkName(String name) {
+    if (!name.matches(NAME)) {
+      throw new IllegalArgumentException(
+          "schema must be 1 to 64 letters, digits and the characters _$-, but is '%s'"
+              .formatted(Printable.line(name)));
+    }
+    return name;
+  }
+
+  Optional<String> setting() {
+    return setting;
+  }
+
+  /** Returns the setting, or else the database that the connection's URL names. */
+  String inMySql(Connection connection) throws SQLException {
+    if (chosen.get() == null) {
+      String name = setting.isPresent() ? setting.get() : databaseInUrl(connection);
+      if (chosen.compareAndSet(null, name)) {
+        log.info("Tenure keeps its locks in the table {}.{}", name, Dialect.TABLE);
+      }
+    }
+    return requireNonNull(chosen.get());
+  }
+
+  private static String databaseInUrl(Connection connection) throws SQLException {
+    Matcher url = DATABASE_IN_URL.matcher(String.valueOf(connection.getMetaData().getURL()));
+    if (!url.matches()) {
+      throw new StoreException(
+          Outcome.REFUSED,
+          "the connections' URL names no database: add the database to the URL, or set the schema"
+              + " (JdbcBackend.Builder.schema, or tenure.schema in Spring Boot)");
+    }
+    return url.group(1);
+  }
+}

@@ -1,0 +1,151 @@
+package io.tenure.jdbc;
+
+import io.tenure.cas.CasDriver.Stored;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/** A SQLite file, which the processes of one host share. */
+final class Sqlite implements Dialect {
+  static final String NEEDS_FILE =
+      "SQLite needs a file that all clients share, as in jdbc:sqlite:tenure.db; for a store in"
+          + " memory, use io.tenure:tenure-backend-inmemory";
+  static final String NO_SCHEMAS = "SQLite has no schemas: use another file instead";
+
+  private static final String NAME = "main." + TABLE;
+  private static final String CREATE_TABLE =
+      "CREATE TABLE IF NOT EXISTS "
+          + NAME
+          + " (name TEXT NOT NULL PRIMARY KEY, tag INTEGER NOT NULL, content BLOB NOT NULL)";
+
+  // SQLite's primary result codes.
+  private static final int PERM = 3;
+  private static final int BUSY = 5;
+  private static final int READONLY = 8;
+  private static final int CANTOPEN = 14;
+  private static final int CONSTRAINT = 19;
+  private static final int NOTADB = 26;
+
+  private final Path file;
+  private final Optional<Object> fileKey;
+
+  private Sqlite(Path file) {
+    this.file = file;
+    this.fileKey = keyOf(file);
+  }
+
+  /** Sets up a connection that Tenure has opened. With a write-ahead log, reads never wait. */
+  static void configure(Connection connection, String url, Duration timeout) throws SQLException {
+    Sql.of("PRAGMA busy_timeout = " + Connections.millis(timeout)).queryText(connection);
+    if (url.toLowerCase(Locale.ROOT).contains("journal_mode=")) {
+      return;
+    }
+    long start = System.nanoTime();
+    while (true) {
+      try {
+        Sql.of("PRAGMA journal_mode = WAL").queryText(connection);
+        return;
+      } catch (SQLException e) {
+        // If two clients switch a new file at once, one fails without waiting for busy_timeout.
+        if (code(e) != BUSY || System.nanoTime() - start > timeout.toNanos()) {
+          throw e;
+        }
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+      }
+    }
+  }
+
+  static Sqlite prepare(Connection connection, SchemaChoice schema) throws SQLException {
+    if (schema.setting().isPresent()) {
+      throw new StoreException(Outcome.REFUSED, NO_SCHEMAS);
+    }
+    try {
+      String file =
+          Sql.of("SELECT file FROM pragma_database_list WHERE name = 'main'").queryText(connection);
+      if (file.isEmpty()) {
+        throw new StoreException(Outcome.REFUSED, NEEDS_FILE);
+      }
+      Sql.of(CREATE_TABLE).update(connection);
+      return new Sqlite(Path.of(file));
+    } catch (SQLException e) {
+      if (isRefusal(e)) {
+        throw Dialect.cannotCreate(CREATE_TABLE, e);
+      }
+      throw e;
+    }
+  }
+
+  /** Returns whether the file cannot be opened or written. */
+  static boolean isRefusal(SQLException e) {
+    return e.getClass().getName().startsWith("org.sqlite.")
+        && Set.of(PERM, READONLY, CANTOPEN, NOTADB).contains(code(e));
+  }
+
+  private static int code(SQLException e) {
+    return e.getErrorCode() & 0xFF;
+  }
+
+  @Override
+  public String table() {
+    return NAME;
+  }
+
+  @Override
+  public Sql insertAbsent(SortedMap<String, Stored> records) {
+    return Sql.of("INSERT OR IGNORE INTO " + NAME + " (name, tag, content) VALUES ")
+        .addEach(records.entrySet(), ",", record -> Dialect.row("(?,?,?)", record));
+  }
+
+  /** An open connection keeps using a deleted file, while new clients create another file. */
+  @Override
+  public void beforeStatement(Connection connection) {
+    if (!keyOf(file).equals(fileKey)) {
+      throw new StoreException(
+          Outcome.STORE_REGRESSED, "the file " + file + " was deleted or replaced");
+    }
+  }
+
+  /** Windows has no file keys, but it does not delete open files either. */
+  private static Optional<Object> keyOf(Path file) {
+    try {
+      return Optional.ofNullable(Files.readAttributes(file, BasicFileAttributes.class).fileKey());
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    } catch (IOException e) {
+      throw new StoreException(Outcome.NOT_DONE, "cannot examine " + file + ": " + e, e);
+    }
+  }
+
+  @Override
+  public boolean isConflict(SQLException e) {
+    return code(e) == CONSTRAINT;
+  }
+
+  @Override
+  public StoreException explain(Connection connection, SQLException e) {
+    if (code(e) == BUSY) {
+      return new StoreException(
+          Outcome.NOT_DONE,
+          "another connection keeps the write lock of %s, for example a stopped process or a long transaction"
+              .formatted(file),
+          e);
+    }
+    if (String.valueOf(e.getMessage()).contains("no such table")) {
+      return Dialect.tableIsGone(TABLE, e);
+    }
+    return Dialect.failure(isRefusal(e) ? Outcome.REFUSED : Outcome.UNKNOWN, e);
+  }
+}

@@ -1,0 +1,35 @@
+package io.tenure.jdbc;
+
+import io.tenure.jdbc.Connector.Login;
+import io.tenure.spi.Backend;
+import io.tenure.spi.StoreAccess;
+import io.tenure.spi.StoreProvider;
+
+/**
+ * Reads {@code sqlite:tenure.db} and {@code sqlite:/var/lib/app/tenure.db}. {@link
+ * io.tenure.spi.StoreAddress} finds this class, and programs use {@link JdbcBackend} instead.
+ */
+public final class SqliteStoreProvider implements StoreProvider {
+  /** Called by the service loader. */
+  public SqliteStoreProvider() {}
+
+  @Override
+  public String scheme() {
+    return "sqlite";
+  }
+
+  @Override
+  public Login login() {
+    return Login.NONE;
+  }
+
+  @Override
+  public Backend connect(String address, StoreAccess access) {
+    if (access.tls() || access.trust().isPresent() || access.certificate().isPresent()) {
+      throw new IllegalArgumentException("SQLite is a local file, and uses no TLS");
+    }
+    JdbcBackend.Builder builder = JdbcBackend.builder("sqlite:" + address);
+    access.root().ifPresent(builder::schema);
+    return builder.build();
+  }
+}

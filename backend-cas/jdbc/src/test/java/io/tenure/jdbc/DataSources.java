@@ -1,0 +1,54 @@
+package io.tenure.jdbc;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import javax.sql.DataSource;
+
+/** Data sources that imitate pools and proxies. */
+final class DataSources {
+  private DataSources() {}
+
+  /** Returns a source of the given connections, whose {@code close()} neither closes nor resets. */
+  static DataSource lending(Callable<Connection> connections) {
+    return proxy(
+        DataSource.class,
+        (source, getConnection, none) -> {
+          Connection lent = connections.call();
+          return proxy(
+              Connection.class,
+              (self, method, arguments) ->
+                  method.getName().equals("close") ? null : forward(lent, method, arguments));
+        });
+  }
+
+  /** Imitates a proxy of statements: one connection, whose statements go where the router says. */
+  static DataSource routing(Function<String, Connection> router) {
+    return lending(
+        () ->
+            proxy(
+                Connection.class,
+                (self, method, arguments) -> {
+                  String sql =
+                      method.getName().equals("prepareStatement") ? (String) arguments[0] : "";
+                  return forward(router.apply(sql), method, arguments);
+                }));
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(
+        Proxy.newProxyInstance(DataSources.class.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  private static Object forward(Object target, Method method, Object[] arguments) throws Throwable {
+    try {
+      return method.invoke(target, arguments);
+    } catch (InvocationTargetException e) {
+      throw e.getCause();
+    }
+  }
+}

@@ -1,0 +1,25 @@
+package io.tenure.jdbc;
+
+import io.tenure.cas.CasDriver;
+import io.tenure.spi.ClientSpec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Opens a backend's driver without the engine above it. */
+final class Drivers {
+  private Drivers() {}
+
+  static CasDriver open(JdbcBackend backend, Duration timeout) throws Exception {
+    List<CasDriver.Factory> factories = new ArrayList<>();
+    backend
+        .engine()
+        .withDrivers(
+            factory -> {
+              factories.add(factory);
+              return factory;
+            });
+    Duration ttl = timeout.multipliedBy(3);
+    return factories.get(0).open(new ClientSpec("test", ttl, timeout, timeout, timeout));
+  }
+}

@@ -1,0 +1,105 @@
+package io.tenure.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.tenure.spi.Backend;
+import io.tenure.spi.StoreAccess;
+import io.tenure.spi.StoreAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class JdbcAddressTest {
+  private static Backend connect(String address, StoreAccess access) {
+    return StoreAddress.parseConfidential("store", address, "").connect(access);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "sqlite:tenure.db, SQLite, jdbc:sqlite:tenure.db",
+    "jdbc:sqlite:/var/lib/tenure.db?synchronous=NORMAL, SQLite, jdbc:sqlite:/var/lib/tenure.db",
+    "sqlite:///var/lib/tenure.db, SQLite, jdbc:sqlite:/var/lib/tenure.db",
+    "mysql://app:secret@db:3306/app?ssl-mode=REQUIRED, MySQL, jdbc:mysql://db:3306/app",
+    "jdbc:mysql://[::1]:3306/app/?password=secret, MySQL, jdbc:mysql://[::1]:3306/app",
+    "'MariaDB://db-1,db-2/app', MariaDB, 'jdbc:mariadb://db-1,db-2/app'",
+    "'jdbc:mariadb:sequential://a,b/app', MariaDB, 'jdbc:mariadb:sequential://a,b/app'"
+  })
+  void addressesWorkAsPeopleWriteThem(String address, String store, String shown) {
+    for (Backend backend :
+        List.of(connect(address, StoreAccess.NONE), JdbcBackend.connect(address))) {
+      assertThat(backend.traits().store()).isEqualTo(store);
+      assertThat(backend).hasToString("JdbcBackend[" + shown + "]");
+    }
+  }
+
+  @Test
+  void credentialsAndParametersReachTheDriverAsProperties() {
+    JdbcAddress address =
+        JdbcAddress.parse("mysql://app:p%2F+@ss@a,b:3307/app?ssl-mode=VERIFY_CA&maxTtl=1m");
+
+    assertThat(address.urls()).containsExactly("jdbc:mysql://a/app", "jdbc:mysql://b:3307/app");
+    assertThat(address.properties())
+        .isEqualTo(Map.of("user", "app", "password", "p/+@ss", "sslMode", "VERIFY_CA"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "mysql://db/app, PT30S",
+    "mysql://db/app?maxTtl=2m&oldPrimaryTimeout=0s, PT2M",
+    "mariadb://db/app?allowTwoHoldersAfterDataLoss=true, PT24H",
+    "mariadb://db/app?allowTwoHoldersAfterDataLoss=false, PT30S",
+    "sqlite:tenure.db, PT24H",
+    "sqlite:tenure.db?maxTtl=20s, PT20S",
+    "jdbc:h2:mem:test, PT24H"
+  })
+  void theQuarantineLimitsTheTtl(String address, Duration maxTtl) {
+    assertThat(JdbcBackend.connect(address).traits().maxTtl()).isEqualTo(maxTtl);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "jdbc:oracle:thin:app/canary@db, must begin with jdbc:mysql://",
+    "mysql://app:canary/1@db/app, percent-encoded",
+    "mysql://app:canary?@db/app, percent-encoded",
+    "mysql://app:canary%zz@db/app, %25",
+    "mysql:///app, must have the form",
+    "mysql://db/app?sslaccept=strict, sslaccept",
+    "mariadb://db/app?trustCertificateKeyStorePassword=canary, might ignore it",
+    "mysql://db/app?maxTtl=30, a number and a unit",
+    "mysql://db/app?maxTtl=2d, maxTtl must be from 1 s to one day",
+    "mysql://db/app?allowTwoHoldersAfterDataLoss=yes, true or false",
+    "mysql://db/app?schema=a`b, schema must be",
+    "sqlite:, needs a file",
+    "jdbc:sqlite::memory:, needs a file",
+    "sqlite:tenure.db?schema=locks, has no schemas",
+    "jdbc:h2:mem:, jdbc:h2:mem:NAME"
+  })
+  void aMistakeIsExplainedWithoutThePassword(String address, String explanation) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> JdbcBackend.connect(address))
+        .withMessageContaining(explanation)
+        .withMessageNotContaining("canary");
+  }
+
+  @Test
+  void aCertificateThatTheDriverWouldIgnoreIsRefused() {
+    StoreAccess access =
+        new StoreAccess() {
+          @Override
+          public Optional<Path> trust() {
+            return Optional.of(Path.of("ca.pem"));
+          }
+        };
+
+    assertThat(connect("mariadb://db/app", access)).isInstanceOf(JdbcBackend.class);
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> connect("mysql://db/app", access))
+        .withMessageContaining("trustCertificateKeyStoreUrl");
+  }
+}

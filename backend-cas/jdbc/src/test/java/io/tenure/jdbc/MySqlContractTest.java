@@ -1,0 +1,16 @@
+package io.tenure.jdbc;
+
+import io.tenure.testkit.BackendContract;
+import io.tenure.testkit.BackendFixture;
+import io.tenure.testkit.server.NeedsStore;
+import io.tenure.testkit.server.Servers;
+import org.junit.jupiter.api.Tag;
+
+@Tag("release")
+@NeedsStore("mysql")
+class MySqlContractTest extends BackendContract {
+  @Override
+  protected BackendFixture newFixture() {
+    return ServerFixture.start(Servers.mysql());
+  }
+}

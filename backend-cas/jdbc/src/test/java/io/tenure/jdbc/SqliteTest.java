@@ -1,0 +1,80 @@
+package io.tenure.jdbc;
+
+import static io.tenure.testkit.Eventually.answer;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.CoordinationClient;
+import io.tenure.Lease;
+import io.tenure.LossReason;
+import io.tenure.cas.CasDriver;
+import io.tenure.spi.StoreException.Outcome;
+import io.tenure.testkit.server.NeedsStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+@NeedsStore("sqlite")
+class SqliteTest extends DriverContract {
+  private Path file;
+
+  @Override
+  String newDatabase(Path directory) {
+    file = directory.resolve("tenure.db");
+    return "jdbc:sqlite:" + file + "?synchronous=OFF";
+  }
+
+  @Test
+  void clientsThatStartTogetherOnANewFileExcludeEachOther() {
+    List<CompletableFuture<Optional<Lease>>> attempts =
+        Stream.generate(() -> client(JdbcBackend.connect(url))).limit(4).toList().stream()
+            .map(client -> client.lock("x").tryAcquireAsync())
+            .toList();
+
+    assertThat(attempts.stream().flatMap(attempt -> answer(attempt).stream())).hasSize(1);
+  }
+
+  @Test
+  void aHolderNoticesThatTheFileWasDeleted() throws Exception {
+    CoordinationClient client = client(JdbcBackend.connect(url));
+    Lease before = client.lock("x").acquire();
+
+    for (String suffix : List.of("-wal", "-shm", "")) {
+      Files.delete(Path.of(file + suffix));
+    }
+
+    assertThat(answer(before.lost())).isEqualTo(LossReason.STORE_REGRESSED);
+    assertThat(client.lock("x").acquire().token()).isGreaterThan(before.token());
+    assertThat(client(JdbcBackend.connect(url)).lock("x").tryAcquire()).isEmpty();
+  }
+
+  @Test
+  void aWriterThatKeepsTheFileLockedIsNamed() throws Exception {
+    CasDriver driver = closing(Drivers.open(JdbcBackend.connect(url), Duration.ofMillis(50)));
+    Connection writer = closing(DriverManager.getConnection(url));
+    writer.createStatement().execute("BEGIN IMMEDIATE");
+
+    assertFails(Outcome.NOT_DONE, "keeps the write lock", () -> driver.delete("a", 1));
+    assertThat(tags(driver, "a")).containsExactly(0L);
+  }
+
+  @Test
+  void aFileThatIsNoDatabaseIsRefused() throws Exception {
+    Files.writeString(file, "These are notes, and SQLite must leave them alone.".repeat(20));
+
+    assertFails(Outcome.REFUSED, "not a database", () -> driver(JdbcBackend.connect(url)));
+  }
+
+  @Test
+  void aPoolOfPrivateDatabasesIsRefused() {
+    url = "jdbc:sqlite::memory:";
+
+    assertFails(Outcome.REFUSED, "needs a file", () -> driver(JdbcBackend.using(pool(2))));
+  }
+}
