@@ -1,0 +1,77 @@
+package io.tenure.redis;
+
+import static io.tenure.internal.testkit.RedisCommands.run;
+import static io.tenure.redis.Drivers.volatileServer;
+import static io.tenure.testkit.Eventually.answer;
+import static io.tenure.testkit.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.CoordinationClient;
+import io.tenure.Lease;
+import io.tenure.testkit.server.NeedsStore;
+import io.tenure.testkit.server.StoreCluster;
+import io.tenure.testkit.server.StoreServer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tenure on a Redis Cluster, in which all of its keys share one slot. */
+@NeedsStore("redis")
+@Tag("release")
+class RedisClusterModeTest {
+  @Test
+  void clientsFindTheOwnerOfTheSlotAndFollowTheSlotWhenItMoves() {
+    try (StoreCluster cluster = volatileServer().configuration("cluster-enabled yes").startCluster(2)) {
+      StoreServer other = cluster.nodes().get(0);
+      StoreServer owner = cluster.nodes().get(1);
+      form(owner, other);
+      String slot = run(owner, "CLUSTER", "KEYSLOT", "tenure");
+      String parameters = "?maxTtl=10s&oldPrimaryTimeout=0s";
+
+      try (CoordinationClient a = client(other.url() + parameters);
+          CoordinationClient b = client("redis://" + cluster.addresses() + parameters)) {
+        Lease first = answer(a.lock("x").acquireAsync());
+        CompletableFuture<Lease> waiting = b.lock("x").acquireAsync();
+        eventually(() -> assertThat(run(owner, "PUBSUB", "SHARDCHANNELS")).contains("{tenure}:"));
+        first.close();
+        Lease second = answer(waiting);
+        assertThat(run(owner, "CLUSTER", "COUNTKEYSINSLOT", slot)).isNotEqualTo("0");
+
+        move(slot, owner, other);
+
+        Lease third = answer(a.lock("x").acquireAsync());
+        assertThat(second.isHeld()).isFalse();
+        assertThat(third.token().isNewerThan(second.token())).isTrue();
+        assertThat(run(owner, "DBSIZE")).isEqualTo("0");
+      }
+    }
+  }
+
+  private static CoordinationClient client(String address) {
+    return CoordinationClient.create(RedisBackend.connect(address));
+  }
+
+  private static void form(StoreServer owner, StoreServer other) {
+    run(owner, "CLUSTER", "ADDSLOTSRANGE", "0", "16383");
+    String busPort = run(other, "CONFIG", "GET", "cluster-port").lines().toList().get(1);
+    run(owner, "CLUSTER", "MEET", other.host(), Integer.toString(other.port()), busPort);
+    for (StoreServer node : List.of(owner, other)) {
+      eventually(() -> assertThat(run(node, "CLUSTER", "INFO")).contains("cluster_state:ok"));
+    }
+  }
+
+  /** Moves a slot in the steps that a resharding takes. */
+  private static void move(String slot, StoreServer from, StoreServer to) {
+    String target = run(to, "CLUSTER", "MYID");
+    run(to, "CLUSTER", "SETSLOT", slot, "IMPORTING", run(from, "CLUSTER", "MYID"));
+    run(from, "CLUSTER", "SETSLOT", slot, "MIGRATING", target);
+    Stream<String> migrate =
+        Stream.of("MIGRATE", to.host(), Integer.toString(to.port()), "", "0", "60000", "KEYS");
+    Stream<String> keys = run(from, "CLUSTER", "GETKEYSINSLOT", slot, "10000").lines();
+    run(from, Stream.concat(migrate, keys).toArray(String[]::new));
+    run(to, "CLUSTER", "SETSLOT", slot, "NODE", target);
+    run(from, "CLUSTER", "SETSLOT", slot, "NODE", target);
+  }
+}
