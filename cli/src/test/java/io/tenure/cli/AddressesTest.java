@@ -31,6 +31,8 @@ class AddressesTest {
           postgresql://a:1,b/app?ssl         | PostgresBackend[a:1,b/app]
           postgres://a                       | PostgresBackend[a/postgres]
           jdbc:postgresql://a/app            | PostgresBackend[a/app]
+          redis://a, b:1/2?sentinelMaster=m  | RedisBackend[a:26379, b:1]
+          REDISS://a                         | RedisBackend[a:6379]
           zookeeper://a:1, b/chroot/?tick=2s | ZooKeeperBackend[/tenure]
           zookeeper://[::1]/?tick=500ms      | ZooKeeperBackend[/tenure]
           """)

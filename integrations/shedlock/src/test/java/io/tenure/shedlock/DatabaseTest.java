@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
 import io.tenure.postgres.PostgresBackend;
+import io.tenure.redis.RedisBackend;
+import io.tenure.spi.Backend;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
@@ -17,11 +19,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The database that ShedLock's own provider has used keeps the locks. */
-@NeedsStore("postgresql")
 @Tag("full")
 class DatabaseTest {
-  private static CoordinationClient replica(StoreServer server) {
-    return CoordinationClient.builder(PostgresBackend.connect(server.url()))
+  private static CoordinationClient replica(Backend backend) {
+    return CoordinationClient.builder(backend)
         .leaseTtl(Duration.ofMinutes(10))
         .requestTimeout(Duration.ofMinutes(1))
         .build();
@@ -33,10 +34,25 @@ class DatabaseTest {
   }
 
   @Test
-  void aJobRunsInOneReplicaAtATime() {
-    try (StoreServer server = Servers.postgresql().unsafeNoFsync().start();
-        CoordinationClient a = replica(server);
-        CoordinationClient b = replica(server)) {
+  @NeedsStore("postgresql")
+  void aJobRunsInOneReplicaAtATimeOnPostgres() {
+    try (StoreServer server = Servers.postgresql().unsafeNoFsync().start()) {
+      assertOneReplicaAtATime(PostgresBackend.connect(server.url()));
+    }
+  }
+
+  @Test
+  @NeedsStore("redis")
+  void aJobRunsInOneReplicaAtATimeOnRedis() {
+    try (StoreServer server = Servers.redis().start()) {
+      assertOneReplicaAtATime(
+          RedisBackend.builder(server.url()).allowTwoHoldersAfterDataLoss().build());
+    }
+  }
+
+  private static void assertOneReplicaAtATime(Backend backend) {
+    try (CoordinationClient a = replica(backend);
+        CoordinationClient b = replica(backend)) {
       SimpleLock held = lock(a).orElseThrow();
       assertThat(lock(b)).isEmpty();
       held.unlock();

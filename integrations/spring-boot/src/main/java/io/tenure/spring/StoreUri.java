@@ -59,11 +59,7 @@ final class StoreUri {
               + " is not set: set it to etcd://host:port or the URI of another store"
               + OTHERWISE);
     }
-    String remedy =
-        uri.contains("postgres")
-            ? "for PostgreSQL, add the dependency io.tenure:tenure-backend-postgresql"
-            : "set tenure.username and tenure.password";
-    StoreAddress store = StoreAddress.parseConfidential(SETTING, uri, remedy);
+    StoreAddress store = StoreAddress.parseConfidential(SETTING, uri, remedyForCredentials(uri));
     StoreProvider provider = store.provider().orElseThrow(() -> missing(store, uri));
     switch (provider.login()) {
       case USER ->
@@ -87,6 +83,17 @@ final class StoreUri {
         new Access(Optional.ofNullable(username), Optional.ofNullable(password), database));
   }
 
+  /** These backends read a login from the address, so they must be missing if it is refused. */
+  private static String remedyForCredentials(String uri) {
+    if (uri.contains("postgres")) {
+      return "for PostgreSQL, add the dependency io.tenure:tenure-backend-postgresql";
+    }
+    if (uri.strip().startsWith("redis")) {
+      return "for Redis, add the dependency io.tenure:tenure-backend-redis";
+    }
+    return "set tenure.username and tenure.password";
+  }
+
   private static IllegalArgumentException missing(StoreAddress store, String uri) {
     IllegalArgumentException unknown = store.unknown(any -> true);
     boolean isMemory = store.scheme().equals("memory");
@@ -97,6 +104,7 @@ final class StoreUri {
         switch (store.scheme()) {
           case "memory" -> "inmemory";
           case "postgres" -> "postgresql";
+          case "rediss" -> "redis";
           default -> store.scheme();
         };
     return new IllegalArgumentException(

@@ -31,7 +31,7 @@ final class AvailabilityArguments extends Arguments {
       description =
           "The stores to measure: etcd, consul, zookeeper, postgresql or kubernetes. The default"
               + " is all five.")
-  Set<Stores> stores = new LinkedHashSet<>(List.of(Stores.values()));
+  Set<Stores> stores = new LinkedHashSet<>(Stores.measured());
 
   @Option(
       names = "--runs",
@@ -61,7 +61,7 @@ final class AvailabilityArguments extends Arguments {
 
   @Override
   Stores store(String name) {
-    return Stores.startable(name);
+    return Stores.named(name, Stores.measured());
   }
 
   /**

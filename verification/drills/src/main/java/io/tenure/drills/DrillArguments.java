@@ -30,6 +30,7 @@ final class DrillArguments extends Arguments {
         "  consul://127.0.0.1:8500",
         "  kubernetes://127.0.0.1:8001/namespace (kubectl proxy)",
         "  postgresql://127.0.0.1:5432/database",
+        "  redis://127.0.0.1:6379",
         "  zookeeper://127.0.0.1:2181",
         "Add ?tick=2s if ZooKeeper's tickTime is not the usual 3 s."
       })
@@ -39,8 +40,8 @@ final class DrillArguments extends Arguments {
       names = "--start",
       paramLabel = "NAME",
       description =
-          "Start a server for this run: etcd, consul, zookeeper, postgresql or kubernetes. The"
-              + " drill finds it as the tests do: through a variable such as TENURE_ETCD, in a"
+          "Start a server for this run: etcd, consul, zookeeper, postgresql, redis or kubernetes."
+              + " The drill finds it as the tests do: through a variable such as TENURE_ETCD, in a"
               + " container, on the PATH, or in Debian's package, which it unpacks but does not"
               + " install. Go builds the API server of Kubernetes, which takes ten minutes the"
               + " first time.")

@@ -1,13 +1,16 @@
 package io.tenure.drills;
 
+import io.tenure.BackendUnavailableException;
 import io.tenure.Candidate;
 import io.tenure.CoordinationClient;
 import io.tenure.Subscription;
 import io.tenure.drills.Report.What;
+import io.tenure.internal.support.Causes;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Observes the election's queue from another client, and reports each candidate that starts to
@@ -35,7 +38,7 @@ final class QueueObserver implements AutoCloseable {
    * Starts observing.
    *
    * @throws IllegalArgumentException if the store does not support the TTL
-   * @throws io.tenure.BackendUnavailableException if the store cannot be reached
+   * @throws BackendUnavailableException if the store cannot be reached
    */
   static QueueObserver start(ReplicaSettings settings, History history)
       throws InterruptedException {
@@ -47,12 +50,27 @@ final class QueueObserver implements AutoCloseable {
             .requestTimeout(TIMEOUT)
             .build();
     try {
-      client.election(ReplicaSettings.ELECTION).leader();
+      awaitStore(client);
     } catch (RuntimeException | InterruptedException e) {
       client.close();
       throw e;
     }
     return new QueueObserver(client, history);
+  }
+
+  /** Waits out a quarantine, which can take longer than any step of the drill may. */
+  private static void awaitStore(CoordinationClient client) throws InterruptedException {
+    while (true) {
+      try {
+        client.election(ReplicaSettings.ELECTION).leader();
+        return;
+      } catch (BackendUnavailableException e) {
+        if (!Causes.message(e).contains("is in quarantine")) {
+          throw e;
+        }
+        TimeUnit.SECONDS.sleep(1);
+      }
+    }
   }
 
   private void look(List<Candidate> queue) {

@@ -17,6 +17,7 @@ enum Stores {
   CONSUL(Servers::consul),
   ZOOKEEPER(Servers::zookeeper),
   POSTGRESQL(Servers::postgresql),
+  REDIS(Servers::redis),
 
   /** An API server in front of an etcd. */
   KUBERNETES(Servers::etcd);
@@ -62,7 +63,12 @@ enum Stores {
 
   /** Returns the stores that the chaos test can disturb. */
   static List<Stores> clusters() {
-    return List.of(ETCD, CONSUL, ZOOKEEPER, POSTGRESQL);
+    return List.of(ETCD, CONSUL, ZOOKEEPER, POSTGRESQL, REDIS);
+  }
+
+  /** Returns the stores whose availability can be measured. */
+  static List<Stores> measured() {
+    return List.of(ETCD, CONSUL, ZOOKEEPER, POSTGRESQL, KUBERNETES);
   }
 
   /**

@@ -12,7 +12,7 @@ final class AvailabilityArgumentsTest {
   @Test
   void withoutArgumentsEveryStoreIsMeasuredTwentyTimes() {
     AvailabilityArguments arguments = AvailabilityArguments.parse();
-    assertThat(arguments.stores).containsExactly(Stores.values());
+    assertThat(arguments.stores).containsExactlyElementsOf(Stores.measured());
     assertThat(arguments.runs).isEqualTo(20);
     assertThat(arguments.ttls).isEmpty();
     assertThat(arguments.help).isFalse();

@@ -14,7 +14,7 @@ class ChaosArgumentsTest {
   @Test
   void withoutOptionsEveryStoreWithALeaderIsTested() {
     assertThat(ChaosArguments.parse().stores())
-        .containsExactly(Store.ETCD, Store.CONSUL, Store.ZOOKEEPER, Store.POSTGRESQL);
+        .containsExactly(Store.ETCD, Store.CONSUL, Store.ZOOKEEPER, Store.POSTGRESQL, Store.REDIS);
   }
 
   @Test

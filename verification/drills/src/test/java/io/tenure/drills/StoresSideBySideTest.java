@@ -73,6 +73,13 @@ final class StoresSideBySideTest {
   }
 
   @Test
+  @NeedsStore("redis")
+  @Execution(ExecutionMode.CONCURRENT)
+  void theDrillPassesOnARedisThatItStarts() throws IOException, InterruptedException {
+    assertThatTheDrillPasses("Store: redis://127.0.0.1:", "--start", "redis", "--ttl", "10s");
+  }
+
+  @Test
   @NeedsStore("kubernetes")
   @Execution(ExecutionMode.CONCURRENT)
   void theDrillPassesOnAKubernetesThatItStarts() throws IOException, InterruptedException {
