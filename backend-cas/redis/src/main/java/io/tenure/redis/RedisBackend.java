@@ -12,6 +12,7 @@ import io.tenure.spi.StoreConnection;
 import io.tenure.spi.Traits;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -117,25 +118,38 @@ public final class RedisBackend implements Backend {
     /**
      * Logs in as an ACL user.
      *
-     * @param user the user's name, which is {@code default} for the password of {@code requirepass}
-     * @param password the user's password
+     * @param name the user's name, which is {@code default} for the password of {@code requirepass}
+     * @param password the user's password, which is copied
      * @return this builder
      */
-    public Builder login(String user, String password) {
-      login = Optional.of(new Credentials(user, password));
+    public Builder user(String name, char[] password) {
+      login = Optional.of(Credentials.of(name, password));
+      return this;
+    }
+
+    /**
+     * Logs in as an ACL user whose password changes.
+     *
+     * @param name the user's name
+     * @param password returns the present password. The client's threads call it for each new
+     *     connection, so it must be thread-safe and should return quickly
+     * @return this builder
+     */
+    public Builder user(String name, Supplier<char[]> password) {
+      login = Optional.of(new Credentials(name, password));
       return this;
     }
 
     /**
      * Sets the login for the Sentinels. Without this setting, a Sentinel that asks for a password
-     * receives the {@linkplain #login login of the primary}.
+     * receives the login of the primary.
      *
-     * @param user the user's name, which is {@code default} for the password of {@code requirepass}
-     * @param password the user's password
+     * @param name the user's name, which is {@code default} for the password of {@code requirepass}
+     * @param password the user's password, which is copied
      * @return this builder
      */
-    public Builder sentinelLogin(String user, String password) {
-      sentinelLogin = Optional.of(new Credentials(user, password));
+    public Builder sentinelUser(String name, char[] password) {
+      sentinelLogin = Optional.of(Credentials.of(name, password));
       return this;
     }
 

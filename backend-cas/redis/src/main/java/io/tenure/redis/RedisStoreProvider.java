@@ -35,7 +35,7 @@ public class RedisStoreProvider implements StoreProvider {
     RedisBackend.Builder builder = RedisBackend.builder(uri);
     RedisAddress parsed = RedisAddress.parse(uri);
     Credentials.of(access.user().or(parsed::user), access.password().or(parsed::password))
-        .ifPresent(login -> builder.login(login.user(), login.password()));
+        .ifPresent(login -> builder.user(login.user(), login.passwords()));
     access.root().ifPresent(builder::root);
     if (access.tls() || access.trust().isPresent() || access.certificate().isPresent()) {
       builder.tls(PemFiles.context(access));

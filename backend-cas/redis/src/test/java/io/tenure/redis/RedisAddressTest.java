@@ -38,8 +38,8 @@ class RedisAddressTest {
         .containsExactly(new Endpoint("one", 26379), new Endpoint("::1", 7000));
     assertThat(settings.sentinelMaster()).contains("main");
     assertThat(settings.database()).isEqualTo(3);
-    assertThat(settings.login()).contains(new Credentials("app", "p@ss+/"));
-    assertThat(settings.sentinelLogin()).contains(new Credentials("default", "other"));
+    assertThat(settings.login().map(RedisAddressTest::reveal)).contains("app:p@ss+/");
+    assertThat(settings.sentinelLogin().map(RedisAddressTest::reveal)).contains("default:other");
     assertThat(settings.tls()).isPresent();
     assertThat(settings.prefix()).isEqualTo("{shop}:");
     assertThat(settings.oldPrimaryTimeout()).contains(Duration.ofSeconds(5));
@@ -103,8 +103,12 @@ class RedisAddressTest {
     RedisBackend backend =
         (RedisBackend) StoreAddress.parse("store", "rediss://app@cache", "").connect(access);
 
-    assertThat(backend.settings().login()).contains(new Credentials("app", "secret"));
+    assertThat(backend.settings().login().map(RedisAddressTest::reveal)).contains("app:secret");
     assertThat(backend.settings().prefix()).isEqualTo("{shop}:");
     assertThat(backend.settings().tls()).isPresent();
+  }
+
+  private static String reveal(Credentials login) {
+    return login.user() + ":" + login.password();
   }
 }

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,6 +78,26 @@ class SecuredTest {
           RedisDriver unlimited = open("redis://:other" + host)) {
         assertFails(Outcome.REFUSED, () -> limited.create(Map.of("a", stored(1, ""))));
         assertThatEverythingWorks(unlimited);
+      }
+    }
+  }
+
+  @Test
+  void aNewConnectionAsksForThePresentPassword() {
+    try (StoreServer server = volatileServer().start()) {
+      run(server, "ACL", "SETUSER", "app", "on", ">old", "+@all", "~*");
+      AtomicReference<String> password = new AtomicReference<>("old");
+      RedisBackend backend =
+          RedisBackend.builder(server.url())
+              .user("app", () -> password.get().toCharArray())
+              .build();
+      try (RedisDriver driver = open(backend, Eventually.BOUND)) {
+        run(server, "ACL", "SETUSER", "app", "resetpass", ">new");
+        run(server, "CLIENT", "KILL", "USER", "app");
+        password.set("new");
+
+        assertFails(Outcome.UNKNOWN, driver::server);
+        assertThat(driver.server().id()).isNotEmpty();
       }
     }
   }

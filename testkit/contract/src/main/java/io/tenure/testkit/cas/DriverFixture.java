@@ -74,7 +74,7 @@ public class DriverFixture implements BackendFixture {
                 .withDrivers(
                     drivers -> {
                       factory.add(drivers);
-                      return drivers;
+                      return client -> TappedDriver.withoutSubscription(drivers.open(client));
                     })
                 .open(spec);
     this.records = new RawRecords(factory.get(0), spec);

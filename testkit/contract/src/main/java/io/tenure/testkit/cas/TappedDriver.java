@@ -20,6 +20,7 @@ final class TappedDriver implements CasDriver {
   private final Duration timeout;
   private final Counts counts;
   private final Gate gate;
+  private final boolean subscribes;
 
   /** The swaps that have been applied. */
   record Counts(AtomicLong buckets, AtomicLong sessions) {}
@@ -50,10 +51,25 @@ final class TappedDriver implements CasDriver {
   }
 
   TappedDriver(CasDriver real, Duration timeout, Counts counts, Gate gate) {
+    this(real, timeout, counts, gate, true);
+  }
+
+  private TappedDriver(
+      CasDriver real, Duration timeout, Counts counts, Gate gate, boolean subscribes) {
+    this.subscribes = subscribes;
     this.real = real;
     this.timeout = timeout;
     this.counts = counts;
     this.gate = gate;
+  }
+
+  /**
+   * Returns a driver for the fixture itself. It does not subscribe, because the thread of a
+   * subscription that begins after a restart would look like a thread that a client has leaked.
+   */
+  static CasDriver withoutSubscription(CasDriver real) {
+    Counts ignored = new Counts(new AtomicLong(), new AtomicLong());
+    return new TappedDriver(real, Duration.ZERO, ignored, new Gate(), false);
   }
 
   private CasDriver passed() throws InterruptedException, TimeoutException {
@@ -93,14 +109,15 @@ final class TappedDriver implements CasDriver {
 
   @Override
   public boolean subscribe(String channel, Consumer<String> changedKeys) throws Exception {
-    return passed()
-        .subscribe(
-            channel,
-            key -> {
-              if (gate.isOpen()) {
-                changedKeys.accept(key);
-              }
-            });
+    return subscribes
+        && passed()
+            .subscribe(
+                channel,
+                key -> {
+                  if (gate.isOpen()) {
+                    changedKeys.accept(key);
+                  }
+                });
   }
 
   @Override
