@@ -93,7 +93,7 @@ public final class TenureCommand {
     SettingText.suspiciousName("the namespace", arguments.namespace())
         .ifPresent(warning -> err.println(NAME + ": " + warning));
     if (arguments.action() == Action.STATUS) {
-      new StatusCommand(arguments, out, err, Terminal.of(invocation.environment())).run();
+      new StatusCommand(arguments, out, err, Terminal.of(System.getenv())).run();
       return DONE;
     }
     Answer answer = Operations.run(arguments);

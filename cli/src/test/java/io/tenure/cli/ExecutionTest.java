@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.etcd.EtcdBackend;
 import io.tenure.testkit.server.ChildProgram;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
@@ -182,25 +183,48 @@ class ExecutionTest {
     assertThat(directory.resolve("saved")).doesNotExist();
   }
 
-  /** The program of util-linux that gives a command a terminal takes a line for the shell. */
-  @Test
-  void atATerminalTheProgramCanAskForAPassword() throws Exception {
+  /** Starts the CLI under util-linux's {@code script}, which gives a command a terminal. */
+  private Process atATerminal(String arguments) throws IOException {
     Path line =
         Files.writeString(
             directory.resolve("line"),
             String.format(
-                "exec '%s/bin/java' -cp '%s' %s exec x -- sh -c"
-                    + " 'read secret </dev/tty; echo $secret > %s/seen; exit 7'",
+                "exec '%s/bin/java' -cp '%s' %s %s",
                 System.getProperty("java.home"),
                 System.getProperty("java.class.path"),
                 TenureCommand.class.getName(),
-                directory));
+                arguments));
     ProcessBuilder builder =
         new ProcessBuilder("script", "-qec", "sh " + line, "/dev/null")
             .redirectOutput(directory.resolve("output").toFile())
             .redirectErrorStream(true);
     builder.environment().put("TENURE_STORE", "etcd://" + server.address());
-    Process terminal = builder.start();
+    builder.environment().put("TERM", "xterm");
+    builder.environment().remove("NO_COLOR");
+    return builder.start();
+  }
+
+  @Test
+  void atATerminalTheStatusHasBoldHeadings() throws Exception {
+    try (CoordinationClient client =
+        CoordinationClient.builder(EtcdBackend.connect(server.url()))
+            .namespace("terminal")
+            .leaseTtl(Duration.ofMinutes(5))
+            .build()) {
+      client.lock("x").acquire();
+
+      assertThat(atATerminal("status --namespace terminal").waitFor()).isZero();
+    }
+    assertThat(read("output")).contains("\033[1mLOCK");
+  }
+
+  @Test
+  void atATerminalTheProgramCanAskForAPassword() throws Exception {
+    Process terminal =
+        atATerminal(
+            "exec x -- sh -c 'read secret </dev/tty; echo $secret > "
+                + directory
+                + "/seen; exit 7'");
     try (Writer keyboard = terminal.outputWriter(UTF_8)) {
       keyboard.write("canary\n");
       keyboard.flush();
