@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /** A store in memory whose clients run in the test's thread, on a clock that the test advances. */
@@ -39,6 +40,8 @@ final class ManualStore {
   final MapDriver records = new MapDriver();
   boolean notifies;
   int server;
+  boolean delaysNextSwap;
+  List<Swap> delayedSwap;
 
   private final Map<String, Consumer<String>> subscribers = new HashMap<>();
   private final PriorityQueue<Task> tasks =
@@ -170,7 +173,12 @@ final class ManualStore {
     }
 
     @Override
-    public boolean swap(List<Swap> swaps) {
+    public boolean swap(List<Swap> swaps) throws TimeoutException {
+      if (delaysNextSwap) {
+        delaysNextSwap = false;
+        delayedSwap = swaps;
+        throw new TimeoutException("the swap is still on its way");
+      }
       boolean swapped = records.swap(swaps);
       for (Swap swap : swapped ? swaps : List.<Swap>of()) {
         swap.channels()

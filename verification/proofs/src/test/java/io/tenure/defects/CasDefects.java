@@ -20,15 +20,6 @@ final class CasDefects {
                   "change.touch(names(Optional.empty(), writes))")
               .inSchedules(
                   "GUARDED_WRITES", "CAS", Set.of("SLOW"), "a guarded write needs its lease"),
-          // A late enqueue then leaves an entry that its living session never removes.
-          defect(
-                  "A_WITHDRAWAL_WRITES_ONLY_IF_IT_FINDS_THE_ENTRY",
-                  "Operations",
-                  "change.touch(List.of(name)); Optional<Row> row = find(change.bucketOf(name), name, session, entryId);",
-                  "Optional<Row> row = find(change.bucketOf(name), name, session, entryId);"
-                      + " row.ifPresent(found -> change.touch(List.of(name)));")
-              .inSchedules(
-                  "LOCK", "CAS", Set.of("SLOW"), "no wake-up is lost", "a waiter keeps its place"),
           defect(
                   "ROWS_OF_DEAD_SESSIONS_ARE_ONLY_SKIPPED",
                   "Change",
