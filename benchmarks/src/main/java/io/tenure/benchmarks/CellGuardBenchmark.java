@@ -11,14 +11,14 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * A compare-and-swap of a cell, compared with the same one guarded by a lease; each on its own
- * cell.
+ * Compares a plain compare-and-swap with a compare-and-swap that a lease guards. Each variant
+ * writes its own cell.
  */
 @State(Scope.Thread)
 public class CellGuardBenchmark {
   private static final byte[] VALUE = new byte[100];
 
-  /** The store, on one server. */
+  /** The store to measure, which runs as a single server. */
   @Param({"memory", "etcd", "zookeeper", "consul"})
   @SuppressWarnings("NullAway.Init") // JMH sets it
   public String store;
@@ -71,7 +71,7 @@ public class CellGuardBenchmark {
     started.close();
   }
 
-  /** One write of a cell that exists. */
+  /** Measures one write to an existing cell. */
   @Benchmark
   public void compareAndSwap(GuardedPair pair) throws Exception {
     pair.run(plain::write, guarded::write);

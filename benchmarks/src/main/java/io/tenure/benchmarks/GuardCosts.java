@@ -28,7 +28,10 @@ public final class GuardCosts {
         Runtime.getRuntime().availableProcessors(), before, load(), table);
   }
 
-  /** The defaults are chosen so that all benchmarks take ten minutes. */
+  /**
+   * Runs the benchmarks and returns the table. With the default options, all benchmarks together
+   * take ten minutes.
+   */
   static String table(Options chosen) throws RunnerException {
     OptionsBuilder options = new OptionsBuilder();
     options.parent(chosen);

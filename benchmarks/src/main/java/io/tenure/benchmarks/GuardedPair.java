@@ -8,8 +8,8 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * A plain write and a guarded one, alternately and each first equally often, so that other work on
- * the machine affects both. JMH reads the medians at the end of each iteration.
+ * Times a plain write and a guarded write alternately. Each write goes first equally often, so that
+ * other load on the machine affects both alike. JMH reads the medians at the end of each iteration.
  */
 @State(Scope.Thread)
 @AuxCounters(AuxCounters.Type.EVENTS)
@@ -18,12 +18,12 @@ public class GuardedPair {
   private LongStream.Builder guarded = LongStream.builder();
   private boolean guardedFirst;
 
-  /** One write from its first statement to the store's answer. */
+  /** One complete write, from its first statement to the store's answer. */
   interface Write {
     void run() throws Exception;
   }
 
-  /** Discards the previous iteration. */
+  /** Discards the samples of the previous iteration. */
   @Setup(Level.Iteration)
   public void start() {
     plain = LongStream.builder();
@@ -47,12 +47,17 @@ public class GuardedPair {
     return System.nanoTime() - start;
   }
 
-  /** Returns the median duration of a plain write; JMH calls it once, after the iteration. */
+  /**
+   * Returns the median duration of a plain write. JMH calls this method once after each iteration.
+   */
   public double plainNanos() {
     return Median.of(plain.build().asDoubleStream().toArray()).value();
   }
 
-  /** Returns the median duration of a guarded write, likewise. */
+  /**
+   * Returns the median duration of a guarded write. JMH calls this method once after each
+   * iteration.
+   */
   public double guardedNanos() {
     return Median.of(guarded.build().asDoubleStream().toArray()).value();
   }

@@ -19,8 +19,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * A transaction on PostgreSQL that changes one row, compared with the same transaction with a
- * guard. Both use one connection, and each its own row.
+ * Compares a PostgreSQL transaction that changes one row with the same transaction behind a guard.
+ * Both variants use the same connection, and each variant writes its own row.
  */
 @State(Scope.Thread)
 public class JdbcGuardBenchmark {
@@ -63,7 +63,7 @@ public class JdbcGuardBenchmark {
     server.close();
   }
 
-  /** A token that has been admitted before, as in most cases. */
+  /** Measures {@code admit} with a token that was admitted before, which is the usual case. */
   @Benchmark
   public void admit(GuardedPair pair) throws Exception {
     pair.run(
@@ -75,7 +75,7 @@ public class JdbcGuardBenchmark {
         });
   }
 
-  /** A number for each write. */
+  /** Measures {@code admitOnce} with a new sequence number for each write. */
   @Benchmark
   public void admitOnce(GuardedPair pair) throws Exception {
     pair.run(
@@ -87,7 +87,7 @@ public class JdbcGuardBenchmark {
         });
   }
 
-  /** A newer token each time. */
+  /** Measures {@code seal} with a newer token for each write. */
   @Benchmark
   public void seal(GuardedPair pair) throws Exception {
     pair.run(
@@ -99,7 +99,7 @@ public class JdbcGuardBenchmark {
         });
   }
 
-  /** The fence column in the row itself. */
+  /** Measures a write that checks a fence column in the changed row itself. */
   @Benchmark
   public void fenceColumn(GuardedPair pair) throws Exception {
     pair.run(
@@ -110,7 +110,9 @@ public class JdbcGuardBenchmark {
         });
   }
 
-  /** A token that has been admitted before, and a read between admission and write. */
+  /**
+   * Measures {@code admit} with a known token, in a transaction that also reads before it writes.
+   */
   @Benchmark
   public void admitThenRead(GuardedPair pair) throws Exception {
     pair.run(
@@ -126,7 +128,7 @@ public class JdbcGuardBenchmark {
         });
   }
 
-  /** No guard, but another UPDATE of one row, for comparison. */
+  /** Measures an extra UPDATE of one row in place of a guard, for comparison. */
   @Benchmark
   public void secondUpdate(GuardedPair pair) throws Exception {
     pair.run(

@@ -26,7 +26,7 @@ final class Postgres implements AutoCloseable {
             .setOverrideWorkingDirectory(Files.createDirectories(directory.resolve("run")).toFile())
             .setDataDirectory(directory.resolve("data"))
             .setServerConfig("listen_addresses", "127.0.0.1")
-            // The library's default is off, PostgreSQL's is on.
+            // The embedded library turns fsync off, but PostgreSQL's own default is on.
             .setServerConfig("fsync", "on")
             .setOutputRedirector(log)
             .setErrorRedirector(log)
@@ -34,7 +34,10 @@ final class Postgres implements AutoCloseable {
             .start();
   }
 
-  /** A connection whose commits wait for the disk, which is the default, or do not. */
+  /**
+   * Opens a connection. With {@code synchronousCommit}, which is PostgreSQL's default, each commit
+   * waits for the disk.
+   */
   Connection connect(boolean synchronousCommit) throws SQLException {
     return DriverManager.getConnection(
         server.getJdbcUrl("postgres", "postgres")

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** A store's server, and the measurements on it. */
+/** A store's server, with the lock implementations and the counters that are measured on it. */
 record BenchmarkStore(
     String store,
     List<LockImplementation> implementations,
@@ -61,7 +61,7 @@ record BenchmarkStore(
         .orElseThrow();
   }
 
-  /** A client of Tenure with the settings of the compared one. */
+  /** Creates a Tenure client with the same settings as in the comparison. */
   CoordinationClient client() throws Exception {
     return ((LockImplementations.TenureLocker) tenure().connect().call()).client();
   }

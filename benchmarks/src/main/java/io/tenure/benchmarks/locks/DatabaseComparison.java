@@ -17,14 +17,17 @@ import java.util.stream.IntStream;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Measures each {@link DatabaseLock} in turns on one server, which writes to its disk. Takes {@code
- * --warm-up}, {@code --seconds} and {@code --rounds} as {@link LockComparison} does.
+ * Measures each {@link DatabaseLock} in turn, on one server that writes to disk. The program takes
+ * {@code --warm-up}, {@code --seconds} and {@code --rounds} as {@link LockComparison} does.
  */
 public final class DatabaseComparison {
   private static final int THREADS = 16;
   private static final int HAND_OVERS = 5;
 
-  /** Cycles per second with one thread, with 16 threads, and with one thread and a slow commit. */
+  /**
+   * The results of one round: cycles per second with one thread, with 16 threads, and with one
+   * thread and a slow commit, followed by the handover time.
+   */
   private record Round(double alone, double together, double slowCommit, double handOverMillis) {}
 
   private record Measured(
@@ -50,7 +53,7 @@ public final class DatabaseComparison {
     try (StoreServer server = Servers.postgresql().start();
         HikariDataSource pool = new HikariDataSource()) {
       pool.setJdbcUrl(server.url());
-      // Tenure's two clients keep one each.
+      // Each of Tenure's two clients keeps one connection for itself.
       pool.setMaximumPoolSize(THREADS + 2);
       JdbcTemplate jdbc = new JdbcTemplate(pool);
       jdbc.execute(DatabaseLock.TABLES);
@@ -106,7 +109,7 @@ public final class DatabaseComparison {
     }
   }
 
-  /** A delay before each flush stands for a network disk or a synchronous standby. */
+  /** Sets a delay before each flush, which imitates a network disk or a synchronous standby. */
   private static void setCommitDelay(JdbcTemplate jdbc, int micros) throws InterruptedException {
     jdbc.execute("ALTER SYSTEM SET commit_delay = " + micros);
     jdbc.execute("SELECT pg_reload_conf()");
@@ -142,7 +145,10 @@ public final class DatabaseComparison {
         ratio(own, rivals, Round::handOverMillis, Comparator.reverseOrder()));
   }
 
-  /** The machine's speed varies, so this returns the median and quartiles of each round's ratio. */
+  /**
+   * Returns the median and the quartiles of the ratios within each round, because the machine's
+   * speed varies between rounds.
+   */
   private static String ratio(
       Measured own,
       List<Measured> rivals,
@@ -173,7 +179,7 @@ public final class DatabaseComparison {
     return (figures[(figures.length - 1) / 2] + figures[figures.length / 2]) / 2;
   }
 
-  /** Each thread has a name of its own. */
+  /** Measures cycles per second while each thread uses its own lock name. */
   private static double perSecond(ExecutorService threads, Measured one, int count, double seconds)
       throws Exception {
     long begun = System.nanoTime();
@@ -199,7 +205,8 @@ public final class DatabaseComparison {
   }
 
   /**
-   * From the beginning of a release until another client holds, spread over the pause of a poll.
+   * Returns the median time from the start of a release until another client holds the lock. The
+   * releases are spread evenly over the polling interval.
    */
   private static double handOverMillis(ExecutorService threads, Measured one) throws Exception {
     double[] millis = new double[HAND_OVERS];

@@ -43,15 +43,21 @@ enum DatabaseLock {
   TENURE_OWN(
       "Tenure, `connect(address)`", pool -> tenure(PostgresBackend.connect(pool.getJdbcUrl())));
 
-  /** The libraries that Tenure is compared with. The others show what is possible. */
+  /**
+   * The libraries that Tenure is compared with. The plain SQL variants only show what the database
+   * can do.
+   */
   static final List<DatabaseLock> PEERS = List.of(SHEDLOCK, SPRING, DB_SCHEDULER);
 
-  /** Spring Integration's default. The others that poll get the same. */
+  /** The polling interval of all locks that poll, which is Spring Integration's default. */
   static final long POLL_MILLIS = 100;
 
   private static final Duration TTL = Duration.ofMinutes(2);
 
-  /** The columns that the peers use, without optional indexes. */
+  /**
+   * The tables of the compared libraries, with only the columns that they use and without optional
+   * indexes.
+   */
   static final String TABLES =
       """
       CREATE TABLE raw (name text PRIMARY KEY);
@@ -67,9 +73,9 @@ enum DatabaseLock {
   final String title;
   final Function<HikariDataSource, Client> client;
 
-  /** One replica. Thread-safe. */
+  /** The thread-safe client of one replica. */
   interface Client extends AutoCloseable {
-    /** Waits for the lock; the same thread closes the result. */
+    /** Waits for the lock. The calling thread must also close the result. */
     AutoCloseable acquire(String name) throws Exception;
 
     @Override
@@ -116,7 +122,7 @@ enum DatabaseLock {
     };
   }
 
-  /** A row is the lock. */
+  /** Creates a lock that is held while a row exists. */
   private static Client insertAndDelete(DataSource pool) {
     String insert = "INSERT INTO raw VALUES (?) ON CONFLICT DO NOTHING";
     return name -> {
@@ -150,7 +156,10 @@ enum DatabaseLock {
     };
   }
 
-  /** It has no locks: these are its requests for one run of a task, without its threads. */
+  /**
+   * Imitates a lock with db-scheduler, which has no locks. The client sends db-scheduler's requests
+   * for one run of a task, without using its threads.
+   */
   private static Client dbScheduler(DataSource pool) {
     OneTimeTask<Void> task = Tasks.oneTime("job").execute((instance, context) -> {});
     SystemClock clock = new SystemClock();

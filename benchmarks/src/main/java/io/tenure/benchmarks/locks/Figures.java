@@ -12,7 +12,7 @@ import java.util.function.ToDoubleFunction;
  * @param writes quorum writes per cycle
  */
 record Figures(double perSecond, double cpuMicros, double requests, double writes) {
-  /** The median of each figure separately. */
+  /** Returns the median of each figure separately. */
   static Figures median(List<Figures> rounds) {
     return new Figures(
         median(rounds, Figures::perSecond),
@@ -26,7 +26,7 @@ record Figures(double perSecond, double cpuMicros, double requests, double write
     return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
   }
 
-  /** How far a round is from the median at most, as a part of that. */
+  /** Returns the largest deviation of a round from the median, as a fraction of the median. */
   static double spread(List<Figures> rounds) {
     double middle = median(rounds).perSecond();
     return rounds.stream()

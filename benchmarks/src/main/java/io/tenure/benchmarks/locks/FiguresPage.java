@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The page with the figures: text, and tables between two markers. */
+/** Replaces the tables between two markers in the documentation page that shows the figures. */
 final class FiguresPage {
   private static final String BEGIN = "<!-- figures -->\n";
   private static final String END = "\n<!-- end of figures -->";
@@ -16,7 +16,7 @@ final class FiguresPage {
     int begin = text.indexOf(BEGIN);
     int end = text.indexOf(END);
     if (begin < 0 || end < begin) {
-      throw new IllegalArgumentException(page + " has no place between marks for the figures");
+      throw new IllegalArgumentException(page + " lacks the markers around the figures");
     }
     Files.writeString(
         page, text.substring(0, begin) + BEGIN + figures.stripTrailing() + text.substring(end));

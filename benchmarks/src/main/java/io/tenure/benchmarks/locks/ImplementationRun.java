@@ -20,7 +20,9 @@ final class ImplementationRun implements AutoCloseable {
   private final List<Locker> clients = new ArrayList<>();
   private final ExecutorService threads = Executors.newCachedThreadPool();
 
-  /** Lets the threads take turns, if the measured client does not do that itself. */
+  /**
+   * Makes the threads take turns if the measured implementation has no mutual exclusion of its own.
+   */
   private final Optional<Lock> turns;
 
   ImplementationRun(Scenario scenario, LockImplementation implementation) throws Exception {

@@ -8,17 +8,21 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures Tenure's locks and those of the stores' own clients, alternately on the same server, and
- * prints tables.
+ * Measures Tenure's locks and the locks of each store's own client library, alternately on the same
+ * server, and prints the results as tables.
  *
- * <p>Arguments: {@code --stores=etcd,consul}, {@code --warm-up=30} seconds for each lock before the
- * first scenario, {@code --seconds=3} for each lock, {@code --rounds=3} after one that is not
- * counted, {@code --uses=100000} to measure an acquisition after so many uses of one name, and
- * {@code --locks=10000} to measure the cost of holding so many at once. {@code --page=FILE} writes
- * the tables to a page, between its markers.
+ * <ul>
+ *   <li>{@code --stores=etcd,consul} selects the stores.
+ *   <li>{@code --warm-up=30} sets the seconds of warm-up for each lock, before the first scenario.
+ *   <li>{@code --seconds=3} sets how long each lock is measured in a round.
+ *   <li>{@code --rounds=3} sets the number of rounds, which follow one round that is not counted.
+ *   <li>{@code --uses=100000} measures an acquisition after that many uses of one name.
+ *   <li>{@code --locks=10000} measures the cost of holding that many locks at once.
+ *   <li>{@code --page=FILE} writes the tables between the markers in a page.
+ * </ul>
  */
 public final class LockComparison {
-  /** Use the code of all scenarios often, so that the JVM compiles it. */
+  /** These scenarios run the code of all scenarios often enough for the JIT to compile it. */
   private static final List<Scenario> WARM_UP = List.of(Scenario.MANY_NAMES, Scenario.MANY_CLIENTS);
 
   private final long warmUpNanos;
@@ -91,8 +95,8 @@ public final class LockComparison {
   }
 
   /**
-   * Every round measures each lock, so that other work on the machine affects all of them. A first
-   * round is not counted.
+   * Measures every lock in every round, so that other load on the machine affects all locks alike.
+   * The first round is not counted.
    */
   private static Map<LockImplementation, List<Figures>> run(
       BenchmarkStore target, Scenario scenario, long nanos, int rounds) throws Exception {

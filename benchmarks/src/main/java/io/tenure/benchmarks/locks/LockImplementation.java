@@ -9,7 +9,10 @@ import java.util.concurrent.Callable;
  * @param connect opens a client
  */
 record LockImplementation(String name, Callable<Locker> connect) {
-  /** A plain create and delete through the same client: no lock on this store can be faster. */
+  /**
+   * The name of the baseline, a plain create and delete through the same client. No lock on the
+   * store can be faster than this baseline.
+   */
   static final String LIMIT = "create + delete";
 
   static final String TENURE = "Tenure";
@@ -18,7 +21,10 @@ record LockImplementation(String name, Callable<Locker> connect) {
     return name.equals(LIMIT);
   }
 
-  /** Whether several threads can use one name: the lock waits, or the measurement takes turns. */
+  /**
+   * Returns whether several threads can contend for one name, either because the lock waits or
+   * because the benchmark makes the threads take turns.
+   */
   boolean canWait() {
     return !name.startsWith("consul-api");
   }

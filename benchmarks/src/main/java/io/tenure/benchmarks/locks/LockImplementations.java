@@ -32,7 +32,10 @@ import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.RetryOneTime;
 import org.apache.zookeeper.CreateMode;
 
-/** The locks for each store: the limit, the lock of the store's own client, and Tenure's. */
+/**
+ * The measured locks for each store: the create and delete baseline, the lock of the store's own
+ * client library, and Tenure's lock.
+ */
 final class LockImplementations {
   private static final byte[] NOTHING = {};
   private static final long SESSION_SECONDS = 600;
@@ -45,7 +48,10 @@ final class LockImplementations {
   }
 
   record TenureLocker(CoordinationClient client) implements Locker {
-    /** Slow results count too, so they must not end the measurement. */
+    /**
+     * Creates a client with long timeouts, so that a slow request is measured instead of ending the
+     * run.
+     */
     TenureLocker(Backend backend) {
       this(
           CoordinationClient.builder(backend)
@@ -109,7 +115,8 @@ final class LockImplementations {
   }
 
   /**
-   * With a lease for each thread: two threads that lock a name under the same lease both get it.
+   * The lock of jetcd. Each thread has its own etcd lease, because two threads with the same lease
+   * would both get the lock.
    */
   private record JetcdLock(Client client, Map<Thread, Long> leases) implements Locker {
     JetcdLock(String url) {
@@ -226,7 +233,7 @@ final class LockImplementations {
       return client.sessionCreate(session, QueryParams.DEFAULT).getValue();
     }
 
-    /** It cannot wait for a held lock, so it is measured only without contention. */
+    /** This lock cannot wait for another holder, so it is measured only without contention. */
     @Override
     public void cycle(String name) {
       PutParams acquire = new PutParams();
@@ -245,7 +252,10 @@ final class LockImplementations {
     }
   }
 
-  /** The requests of Tenure's lock, sent by the caller's thread: what the server needs for them. */
+  /**
+   * Sends the requests of Tenure's lock directly from the caller's thread, which shows how much
+   * time the server needs for them.
+   */
   private static final class ConsulTransactions implements Locker {
     private static final Pattern INDEX = Pattern.compile("\"ModifyIndex\":(\\d+)");
     private static final String WITNESS =

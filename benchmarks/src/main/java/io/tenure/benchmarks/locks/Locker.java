@@ -1,7 +1,7 @@
 package io.tenure.benchmarks.locks;
 
-/** One client that acquires and releases locks of any implementation. Thread-safe. */
+/** A thread-safe client that acquires and releases the locks of one implementation. */
 interface Locker extends AutoCloseable {
-  /** Acquires the lock of a name and releases it, each until the store has answered. */
+  /** Acquires and releases a lock, and waits for the store's answer to both steps. */
   void cycle(String name) throws Exception;
 }

@@ -10,27 +10,31 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** The cost of many locks held by one client. */
+/** Measures the cost of holding many locks in one client. */
 final class ManyLocks {
-  /** Held entries are watched after the next heartbeats. */
+  /**
+   * How long to wait until the client watches its held entries, which it starts to do after the
+   * next heartbeats.
+   */
   private static final long SETTLING_SECONDS = 15;
 
   private static final long IDLE_SECONDS = 5;
 
-  /** Enough for all threads and connections. */
-  private static final int FIRST = 100;
+  /** The number of locks for the warm-up, which is enough to start all threads and connections. */
+  private static final int WARM_UP_LOCKS = 100;
 
   private ManyLocks() {}
 
   /** Acquires many locks at once, holds them for a while, and closes the client. */
   static String measure(BenchmarkStore target, int count) throws Exception {
-    // What is needed once for the JVM or the client, such as buffers, is not counted for each lock.
+    // A first client allocates what the JVM needs only once, such as buffers, so that this memory
+    // is not attributed to the locks.
     try (CoordinationClient other = target.client()) {
       acquire(other, "other-", count);
     }
     int threadsBefore = Thread.activeCount();
     CoordinationClient client = target.client();
-    acquire(client, "first-", FIRST).forEach(Lease::close);
+    acquire(client, "first-", WARM_UP_LOCKS).forEach(Lease::close);
     long heapBefore = usedHeap();
     long begunNanos = System.nanoTime();
     List<Lease> leases;

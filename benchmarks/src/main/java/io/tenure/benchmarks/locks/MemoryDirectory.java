@@ -9,13 +9,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Keeps the servers' data in memory on Linux, until it is closed. Consul always waits for the disk,
- * whose speed would otherwise be measured.
+ * Keeps the servers' data in a RAM disk on Linux, until this object is closed. Consul always waits
+ * for the disk, so the benchmark would otherwise measure the disk's speed.
  */
 record MemoryDirectory(Optional<Path> directory) implements AutoCloseable {
   private static final Path SHARED_MEMORY = Path.of("/dev/shm");
 
-  /** To be called before the first server is started. */
+  /** Creates the directory. Call this method before the first server starts. */
   static MemoryDirectory use() throws IOException {
     if (!Files.isWritable(SHARED_MEMORY)) {
       return new MemoryDirectory(Optional.empty());

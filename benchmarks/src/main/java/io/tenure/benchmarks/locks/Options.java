@@ -38,7 +38,7 @@ record Options(
   private static String name(String... parts) {
     if (parts.length < 2 || !NAMES.contains(parts[0])) {
       throw new IllegalArgumentException(
-          "an option is one of " + NAMES + " with '=' and a value, not '" + parts[0] + "'");
+          "an option must be one of " + NAMES + " with '=' and a value, not '" + parts[0] + "'");
     }
     return parts[0];
   }

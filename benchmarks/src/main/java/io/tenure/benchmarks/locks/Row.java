@@ -9,7 +9,7 @@ import java.util.Map;
 /**
  * A line of a store's table: one scenario, with the median of each lock.
  *
- * @param rounds of each lock that takes part
+ * @param rounds the results of each lock that takes part
  */
 record Row(Scenario scenario, Map<LockImplementation, List<Figures>> rounds) {
   static String header(List<LockImplementation> locks) {
@@ -33,7 +33,9 @@ record Row(Scenario scenario, Map<LockImplementation, List<Figures>> rounds) {
     return String.format(Locale.ROOT, "%,.0f, %,.0f µs", median.perSecond(), median.cpuMicros());
   }
 
-  /** How far a round is from the median of its lock at most, as a part of that. */
+  /**
+   * Returns the largest deviation of a round from its lock's median, as a fraction of that median.
+   */
   double spread() {
     return rounds.values().stream().mapToDouble(Figures::spread).max().orElse(0);
   }

@@ -1,6 +1,6 @@
 package io.tenure.benchmarks.locks;
 
-/** The number of clients, threads and names. */
+/** The workloads, which differ in their number of clients, threads and lock names. */
 enum Scenario {
   ONE_THREAD("1 thread, 1 name", 1, 1, false),
   MANY_NAMES("32 threads, a name each", 1, 32, false),
@@ -11,7 +11,7 @@ enum Scenario {
   final int clients;
   final int threadsPerClient;
 
-  /** Only one thread makes progress at a time: the limit is that of threads that take turns. */
+  /** Whether all threads use the same name. The baseline's threads then take turns too. */
   final boolean contended;
 
   Scenario(String title, int clients, int threadsPerClient, boolean contended) {

@@ -24,7 +24,8 @@ interface ServerCounts {
 
   static ServerCounts etcd(StoreServer server) {
     URI metrics = URI.create("http://" + server.statusAddress() + "/metrics");
-    // Messages, not calls: all watches and heartbeats of a client are sent in a few long calls.
+    // The pattern counts messages rather than calls, because a client sends all its watches and
+    // heartbeats in a few streaming calls.
     Pattern requests = Pattern.compile("(?m)^grpc_server_msg_received_total\\{.*} (\\S+)$");
     Pattern writes = Pattern.compile("(?m)^etcd_server_proposals_applied_total (\\S+)$");
     return () -> counts(get(metrics), requests, writes);
@@ -32,7 +33,7 @@ interface ServerCounts {
 
   static ServerCounts consul(StoreServer server) {
     URI metrics = URI.create(server.url() + "/v1/agent/metrics?format=prometheus");
-    // Since 1.9 method and path are labels.
+    // Since Consul 1.9, the method and the path are labels instead of parts of the metric's name.
     Pattern requests =
         Pattern.compile("(?m)^consul_(?:http_\\S+|api_http)_count(?:\\{.*})? (\\S+)$");
     Pattern writes = Pattern.compile("(?m)^consul_raft_apply (\\S+)$");

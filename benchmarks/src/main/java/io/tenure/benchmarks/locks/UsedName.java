@@ -3,7 +3,7 @@ package io.tenure.benchmarks.locks;
 import java.util.Arrays;
 import java.util.Locale;
 
-/** Measures whether a name gets slower with every use. */
+/** Measures whether a lock gets slower as its name is used more often. */
 final class UsedName {
   private static final int SAMPLE = 1_000;
 

@@ -1,4 +1,7 @@
-/** Benchmarks of Tenure's locks and of comparable ones, on the same servers in one run. */
+/**
+ * Compares Tenure's locks with the locks of other libraries, on the same servers and in the same
+ * run.
+ */
 @NullMarked
 package io.tenure.benchmarks.locks;
 

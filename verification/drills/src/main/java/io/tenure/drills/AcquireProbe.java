@@ -10,23 +10,26 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Measures when a store grants names again, by repeated requests for free ones. */
+/**
+ * Measures how soon a store grants locks again after a fault, by repeatedly requesting free locks.
+ */
 final class AcquireProbe {
   private static final long PAUSE_MILLIS = 100;
 
   private AcquireProbe() {}
 
   /**
-   * When names were acquired, counted from the same moment.
+   * The times until locks were granted, both counted from the fault.
    *
-   * @param toAny the first grant of all requested names
-   * @param toFirst the grant of the first requested name, whose first attempt may have failed
+   * @param toAny the time until any of the requested locks was granted
+   * @param toFirst the time until the first requested lock was granted, whose first attempt may
+   *     have failed
    */
   record Answer(Duration toAny, Duration toFirst) {}
 
   /**
-   * Requests a free name at once and another one every 100 ms, until one is granted; then waits for
-   * the others.
+   * Requests a different free lock every 100 ms until a lock is granted, and then waits for the
+   * remaining requests.
    *
    * @throws DrillFailure if that takes longer than the timeout, or the store refuses
    */
@@ -46,7 +49,7 @@ final class AcquireProbe {
     }
     try {
       Duration toAny = (Duration) any.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-      // All of them, so that no request is pending when the client is closed.
+      // The probe waits for all requests, so that no request is pending when the client is closed.
       CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
           .get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
       return new Answer(toAny, asked.get(0).join());

@@ -11,7 +11,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** What the command lines of the three programs have in common. Subclasses add their options. */
+/** The base class for the command lines of the three programs. Subclasses add their own options. */
 @Command(sortOptions = false, abbreviateSynopsis = true)
 abstract class Arguments {
   @Option(names = "--help", usageHelp = true, description = "Show this help.")
@@ -26,7 +26,7 @@ abstract class Arguments {
     try {
       commandLine().parseArgs(args);
     } catch (UnmatchedArgumentException e) {
-      // What follows an equals sign may be a secret.
+      // The message omits what follows an equals sign, because that part may be a secret.
       throw io.tenure.cli.CommandLine.unknown(e.getUnmatched().get(0));
     } catch (ParameterException e) {
       throw new IllegalArgumentException(e.getMessage(), e);

@@ -15,8 +15,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Measures how long there is no leader after a leader was stopped, killed or paused, and after the
- * leader of the store itself was killed: on clusters that it starts, with replicas in separate
+ * Measures how long there is no leader after the leader is stopped, killed or paused, and after the
+ * store's own leader is killed. The program starts real clusters, and runs the replicas in separate
  * processes. It prints a table and draws a chart.
  */
 public final class Availability {
@@ -88,7 +88,7 @@ public final class Availability {
     return stores;
   }
 
-  /** By default, the shortest TTL and the default one. */
+  /** Returns the TTLs to measure, which by default are the store's minimum and default TTL. */
   private List<Duration> ttls(String uri) {
     Traits traits = Stores.connect(uri).traits();
     return arguments.ttls.isEmpty()

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The fault-injection test on clusters of the stores that run as servers. */
+/** Runs the fault-injection test on a cluster of each selected store. */
 public final class Chaos {
   private Chaos() {}
 
@@ -64,7 +64,8 @@ public final class Chaos {
   }
 
   /**
-   * Short, so that a run has many faults, and long enough for an election of the store's leader.
+   * Returns a TTL that is short enough for many faults in a run, and long enough for an election of
+   * the store's leader.
    */
   private static Duration ttl(Traits traits) {
     Duration shortest = Duration.ofSeconds(5);

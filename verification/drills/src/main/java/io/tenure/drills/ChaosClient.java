@@ -7,7 +7,10 @@ import java.util.List;
 public final class ChaosClient {
   private ChaosClient() {}
 
-  /** The arguments are the URI of the store, and those of {@link Workload#run}. */
+  /**
+   * Runs the client. The first argument is the store's URI, and the other arguments go to {@link
+   * Workload#run}.
+   */
   public static void main(String... args) throws Exception {
     List<String> arguments = List.of(args);
     Workload.run(Stores.connect(arguments.get(0)), arguments.subList(1, arguments.size()));

@@ -7,8 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes everything that a run has started, in reverse order: at its end, or when it is
- * interrupted.
+ * Closes everything that a run has started, in reverse order, when the run ends or is interrupted.
  */
 final class Cleanup implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Cleanup.class);
@@ -17,7 +16,7 @@ final class Cleanup implements AutoCloseable {
   private final Deque<AutoCloseable> newestFirst = new ArrayDeque<>();
   private boolean closed;
 
-  /** Registers a resource; closes it immediately if the run has already ended. */
+  /** Registers a resource, or closes it immediately if the run has already ended. */
   <T extends AutoCloseable> T add(T started) {
     lock.lock();
     try {
@@ -48,7 +47,7 @@ final class Cleanup implements AutoCloseable {
       try {
         next.close();
       } catch (Exception e) {
-        log.warn("could not end {}", next, e);
+        log.warn("could not close {}", next, e);
       }
     }
   }

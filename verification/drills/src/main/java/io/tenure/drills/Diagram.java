@@ -104,7 +104,7 @@ final class Diagram {
         default -> drawEvent(moment, x, y);
       }
     }
-    // Above the bars.
+    // These labels come last, so that they lie on top of the bars.
     own.stream()
         .filter(moment -> moment.is(What.FROZEN))
         .forEach(moment -> label(x(moment.atNanos()) + 4, y + 15, "#123", "frozen"));
@@ -114,7 +114,7 @@ final class Diagram {
     switch (moment.report().what()) {
       case KILLED -> label(x - 4, y - 4, "#b3261e", "✕ killed");
       case STOP_REQUESTED -> {
-        // At the end of the drill all replicas are stopped.
+        // Only the first stop gets a label, because the drill stops all replicas at its end.
         if (moments.stream()
             .filter(it -> it.is(What.STOP_REQUESTED))
             .findFirst()
@@ -127,7 +127,7 @@ final class Diagram {
       case LANDED ->
           label(x - 4, y - 4, "#b3261e", "late write, token " + moment.token() + ": APPLIED");
       default -> {
-        // The other moments are in the text.
+        // The other events appear only in the printed timeline.
       }
     }
   }
@@ -148,7 +148,7 @@ final class Diagram {
   }
 
   private void label(double x, int y, String colour, String text) {
-    // A long text near the right edge ends where another one would begin.
+    // A long label near the right edge is right-aligned, so that it fits.
     boolean isLate = x > LEFT + 0.8 * WIDTH && text.length() > 10;
     svg.format(
         "<text x='%.1f' y='%d' fill='%s' text-anchor='%s'>%s</text>",

@@ -12,18 +12,19 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Three replicas, one singleton task, one guarded ledger: a drill that disturbs the leader in three
- * ways and checks that no pending write of a former leader reached the ledger.
+ * A demonstration with three replicas that run one singleton task and write to a ledger behind a
+ * fencing guard. The drill kills, freezes and stops the leader, and checks that no pending write of
+ * a former leader reaches the ledger.
  *
- * <p>The store, unless one is given, and the ledger's database run in this process; each replica
- * has its own. All of them listen only on the loopback interface and end with the drill, also when
- * it is interrupted.
+ * <p>The ledger's database runs in this process, and so does the store unless the options select
+ * another store. Each replica has its own process. All servers listen only on the loopback
+ * interface, and everything ends with the drill, even if the drill is interrupted.
  */
 public final class Drill {
   private static final Duration SHORT_TTL = Duration.ofSeconds(4);
 
-  /** The longest start of three JVMs on a busy machine. */
-  private static final Duration MACHINE = Duration.ofSeconds(20);
+  /** The maximum time that three JVMs need to start on a busy machine. */
+  private static final Duration MAX_STARTUP_TIME = Duration.ofSeconds(20);
 
   private static final Path DIAGRAM = Path.of("target", "drill.svg");
 
@@ -74,7 +75,7 @@ public final class Drill {
     History history = new History(timeline::print);
     cleanup.add(QueueObserver.start(settings, history));
     Replicas replicas = new Replicas(settings, server.password(), history, cleanup);
-    Expectations expect = new Expectations(history, traits.worstExpiry(ttl).plus(MACHINE));
+    Expectations expect = new Expectations(history, traits.worstExpiry(ttl).plus(MAX_STARTUP_TIME));
     new Scenario(replicas, expect, timeline, settings).play();
     out.printf("%nDiagram of this run: %s%n", Diagram.write(history.moments(), DIAGRAM));
     TermChecks terms = new TermChecks(history.moments(), ttl);
@@ -83,7 +84,7 @@ public final class Drill {
       checks.add(terms.onlyTheKilledReplicaWasRemoved());
     }
     checks.addAll(new LedgerChecks(history.moments(), ledger.rows()).all());
-    return judge(checks);
+    return printChecks(checks);
   }
 
   private Optional<RunningStore> startStore() throws IOException, InterruptedException {
@@ -116,7 +117,7 @@ public final class Drill {
         arguments.unguarded ? "WITHOUT A GUARD" : "behind a JdbcFencingGuard");
   }
 
-  private boolean judge(List<Check> checks) {
+  private boolean printChecks(List<Check> checks) {
     out.println();
     checks.forEach(out::println);
     long failed = checks.stream().filter(check -> !check.passed()).count();

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
  */
 record Expectations(History history, Duration patience) {
 
-  /** Waits for an event after another one: see {@link History#await}. */
+  /** Waits for an event that follows the given event. See {@link History#await}. */
   TimedReport await(String what, TimedReport since, Predicate<TimedReport> wanted)
       throws InterruptedException {
     return history.await(what, patience, since, wanted);

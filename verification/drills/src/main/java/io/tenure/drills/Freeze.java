@@ -6,10 +6,11 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A paused process: none of its threads runs, its memory and connections stay as they are.
+ * Keeps a process paused. None of its threads runs, and its memory and connections stay as they
+ * are.
  *
- * <p>A shell sends the signals, since the JVM cannot. Between the two it waits for the end of its
- * input, so the process resumes even if this JVM is killed.
+ * <p>A shell sends the signals, because the JVM cannot. Between SIGSTOP and SIGCONT, the shell
+ * waits for the end of its input, so the process resumes even if this JVM is killed.
  */
 final class Freeze implements AutoCloseable {
   private static final String SCRIPT =

@@ -49,9 +49,10 @@ final class History {
   }
 
   /**
-   * Waits for an event after another one, past or future.
+   * Waits for an event that follows the given event, and returns at once if it has already
+   * happened.
    *
-   * @param what the event, as in the message "the drill waited 20 s for …"
+   * @param what describes the event in the timeout message
    * @throws DrillFailure if it does not happen in time, or a replica ends unexpectedly
    */
   TimedReport await(String what, Duration bound, TimedReport since, Predicate<TimedReport> wanted)
@@ -67,7 +68,7 @@ final class History {
         requireNoUnexpectedEnd();
         long left = deadline - System.nanoTime();
         if (left <= 0) {
-          throw new DrillFailure("waited " + bound.toSeconds() + " s in vain for " + what);
+          throw new DrillFailure("timed out after " + bound.toSeconds() + " s waiting for " + what);
         }
         grown.awaitNanos(left);
       }

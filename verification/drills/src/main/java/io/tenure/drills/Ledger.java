@@ -61,7 +61,8 @@ final class Ledger {
   }
 
   /**
-   * Appends an entry, without checking whether its writer still leads: that is the guard's purpose.
+   * Appends an entry, without checking whether its writer still leads. Rejecting a former leader is
+   * the guard's job.
    *
    * @return the row's id
    * @throws io.tenure.fencing.StaleTokenException if the guard has seen a newer token

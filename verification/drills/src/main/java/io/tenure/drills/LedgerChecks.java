@@ -78,7 +78,10 @@ final class LedgerChecks {
             .orElse("each row was written by the replica that held its token"));
   }
 
-  /** A write without an answer may be in the ledger or not; one with an answer must be. */
+  /**
+   * Checks that every acknowledged write is in the ledger. An unanswered write may or may not be
+   * there.
+   */
   private Check nothingMissing() {
     Set<String> written =
         rows.stream()

@@ -19,7 +19,7 @@ final class LedgerServer implements AutoCloseable {
   private final Server server;
 
   private LedgerServer() throws SQLException {
-    // H2 has no argument for this, and would listen on every interface.
+    // H2 has no argument for the bind address, and would otherwise listen on every interface.
     System.setProperty("h2.bindAddress", InetAddress.getLoopbackAddress().getHostAddress());
     keepsMemoryAlive = DriverManager.getConnection("jdbc:h2:" + DATABASE, Ledger.USER, password);
     server = Server.createTcpServer("-tcpPort", "0", "-tcpDaemon").start();
@@ -29,7 +29,7 @@ final class LedgerServer implements AutoCloseable {
     return new LedgerServer();
   }
 
-  /** The database's URL for the replicas. */
+  /** Returns the database's URL for the replicas. */
   String url() {
     return "jdbc:h2:tcp://"
         + InetAddress.getLoopbackAddress().getHostAddress()
@@ -39,7 +39,10 @@ final class LedgerServer implements AutoCloseable {
         + DATABASE;
   }
 
-  /** Random for each run, since every user of an H2 server can run code in it. */
+  /**
+   * Returns the password. It is random for each run, because any user of an H2 server can run code
+   * in that server.
+   */
   String password() {
     return password;
   }

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
  * Writes to the ledger for one replica: repeatedly while it leads, and once after it has lost its
  * lease.
  *
- * <p>While a write is held back no other one starts. So a replica that is paused meanwhile has no
- * open transaction for which the others would have to wait.
+ * <p>While a write is held back, no other write starts. A replica that is paused during that time
+ * therefore has no open transaction that would block the other replicas.
  */
 final class LedgerWriter {
   private static final long PAUSE_MILLIS = 100;
@@ -23,7 +23,7 @@ final class LedgerWriter {
   private final String replica;
   private final Ledger ledger;
   private final Consumer<Report> reports;
-  private final ReentrantLock pen = new ReentrantLock();
+  private final ReentrantLock writeLock = new ReentrantLock();
   private final AtomicLong seq = new AtomicLong();
   private Optional<Entry> held = Optional.empty();
 
@@ -33,15 +33,15 @@ final class LedgerWriter {
     this.reports = reports;
   }
 
-  /** The singleton task: appends while the lease is held. */
+  /** Runs the singleton task, which appends to the ledger while the lease is held. */
   void writeWhileHeld(Lease lease) throws InterruptedException, SQLException {
     boolean admitted = true;
     while (admitted && lease.isHeld()) {
-      pen.lockInterruptibly();
+      writeLock.lockInterruptibly();
       try {
         admitted = append(prepare(lease, "in time"), What.APPENDED);
       } finally {
-        pen.unlock();
+        writeLock.unlock();
       }
       Thread.sleep(PAUSE_MILLIS);
     }
@@ -51,15 +51,15 @@ final class LedgerWriter {
    * Prepares a write under the current lease and holds it back, like a slow machine between the
    * check of the lease and the write.
    *
-   * @param leading the lease, if this replica leads; it was held a moment ago
+   * @param leading the lease, if this replica was the leader a moment ago
    */
   void hold(Optional<Lease> leading) {
-    pen.lock();
+    writeLock.lock();
     held = leading.filter(Lease::isHeld).map(lease -> prepare(lease, "held back"));
     if (held.isPresent()) {
       reports.accept(Report.of(What.HOLDING, held.get().token()));
     } else {
-      pen.unlock();
+      writeLock.unlock();
       reports.accept(Report.of(What.NOT_LEADING));
     }
   }
@@ -71,7 +71,7 @@ final class LedgerWriter {
     try {
       append(entry, What.LANDED);
     } finally {
-      pen.unlock();
+      writeLock.unlock();
     }
   }
 

@@ -3,10 +3,10 @@ package io.tenure.drills;
 import io.tenure.CoordinationException;
 import java.io.PrintStream;
 
-/** A main program of this module, from its arguments to its exit code. */
+/** Runs a program of this module, and turns its result or exception into an exit code. */
 @FunctionalInterface
 interface MainProgram {
-  int OFF = 1;
+  int FAILED = 1;
   int MISUSED = 2;
 
   /**
@@ -22,19 +22,19 @@ interface MainProgram {
   static int run(String name, PrintStream out, MainProgram program) {
     try (Cleanup cleanup = new Cleanup()) {
       Runtime.getRuntime().addShutdownHook(new Thread(cleanup::close, name + "-cleanup"));
-      return program.run(out, cleanup) ? 0 : OFF;
+      return program.run(out, cleanup) ? 0 : FAILED;
     } catch (IllegalArgumentException e) {
       System.err.println(name + ": " + e.getMessage());
       return MISUSED;
     } catch (DrillFailure | CoordinationException e) {
       out.println("FAIL  " + e.getMessage());
-      return OFF;
+      return FAILED;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return OFF;
+      return FAILED;
     } catch (Exception e) {
       out.println("FAIL  " + e);
-      return OFF;
+      return FAILED;
     }
   }
 }

@@ -16,8 +16,8 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /** Measures the times without a leader for one store and TTL. */
 final class MeasuredStore {
-  /** The longest start of a JVM on a busy machine. */
-  private static final Duration MACHINE = Duration.ofSeconds(30);
+  /** The maximum time that a JVM needs to start on a busy machine. */
+  private static final Duration MAX_STARTUP_TIME = Duration.ofSeconds(30);
 
   private static final int RUNS_PER_LONG_RUN = 4;
 
@@ -47,7 +47,7 @@ final class MeasuredStore {
     this.out = out;
     Traits traits = Stores.connect(store.uri()).traits();
     name = traits.store() + store.variant();
-    patience = traits.worstExpiry(ttl).plus(MACHINE);
+    patience = traits.worstExpiry(ttl).plus(MAX_STARTUP_TIME);
   }
 
   /** One measurement. */
@@ -60,7 +60,7 @@ final class MeasuredStore {
     return outages;
   }
 
-  /** The failure that ended the measurement, if any. */
+  /** Returns the failure that ended the measurement, if any. */
   Optional<String> failure() {
     return failure;
   }
@@ -100,8 +100,9 @@ final class MeasuredStore {
   }
 
   /**
-   * Each run gets new servers. Consul would remove a killed server for good, and a server that
-   * returns has no vote at first, so the next kill would leave no majority.
+   * Kills the store's leader repeatedly, with new servers for each run. Consul would remove a
+   * killed server permanently, and a returning server cannot vote at first, so a second kill in the
+   * same cluster would leave no majority.
    */
   private void killStoreLeaders(String title) throws IOException, InterruptedException {
     List<AcquireProbe.Answer> answers = new ArrayList<>();
@@ -176,7 +177,8 @@ final class MeasuredStore {
   }
 
   /**
-   * A step that may fail; then the measurement of this store ends, and the other stores continue.
+   * A step that may fail. A failure ends the measurement of this store, but not of the other
+   * stores.
    */
   @FunctionalInterface
   private interface Attempt {

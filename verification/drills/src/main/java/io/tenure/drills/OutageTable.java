@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** Outages as a table in Markdown. */
+/** Formats outages as a Markdown table. */
 final class OutageTable {
   private static final String HEAD =
       """
@@ -41,7 +41,10 @@ final class OutageTable {
     return length.isZero() ? "0 s" : String.format(Locale.ROOT, "%.3f s", length.toNanos() / 1e9);
   }
 
-  /** Rounded down, so that no nine is shown that was not reached. */
+  /**
+   * Formats the availability. The value is rounded down, so that it never shows more nines than
+   * were reached.
+   */
   private static String availability(Duration onceADay) {
     if (onceADay.isZero()) {
       return "100 %";

@@ -4,7 +4,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The times without a leader, or without any grant, each time that the same fault happened.
+ * The measured outages of one kind of fault. An outage is a time without a leader, or without any
+ * granted lock.
  *
  * @param store the store's name
  * @param ttl the TTL of the replicas' sessions
@@ -16,7 +17,7 @@ record Outages(String store, Duration ttl, String what, List<Duration> lengths) 
 
   Outages {
     if (lengths.isEmpty()) {
-      throw new IllegalArgumentException("nothing was measured of '" + what + "'");
+      throw new IllegalArgumentException("there are no measurements for '" + what + "'");
     }
     lengths = lengths.stream().sorted().toList();
   }
@@ -25,7 +26,7 @@ record Outages(String store, Duration ttl, String what, List<Duration> lengths) 
     return lengths.get(0);
   }
 
-  /** The middle value; the mean of the two in the middle if their number is even. */
+  /** Returns the middle value, or the mean of the two middle values if the count is even. */
   Duration median() {
     Duration lower = lengths.get((lengths.size() - 1) / 2);
     return lower.plus(lengths.get(lengths.size() / 2)).dividedBy(2);
@@ -35,12 +36,12 @@ record Outages(String store, Duration ttl, String what, List<Duration> lengths) 
     return lengths.get(lengths.size() - 1);
   }
 
-  /** The fraction of a day with a leader, if there is one such outage a day. */
+  /** Returns the fraction of a day with a leader, if there is one such outage a day. */
   static double availability(Duration onceADay) {
     return 1 - onceADay.toNanos() / DAY_NANOS;
   }
 
-  /** The number of leading nines of that fraction: 4 for 99.995 %. */
+  /** Returns the number of leading nines in the availability, for example 4 for 99.995 %. */
   static int nines(Duration onceADay) {
     return (int) Math.floor(-Math.log10(onceADay.toNanos() / DAY_NANOS));
   }

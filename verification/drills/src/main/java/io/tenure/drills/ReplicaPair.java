@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Two replicas in an election, one of which leads while the other waits. They are disturbed like
- * the drill's, but repeatedly, and the outages are measured.
+ * Two replicas in an election, where one replica leads and the other waits. This class injects the
+ * same faults as the drill does, but repeatedly, and measures the outages.
  */
 final class ReplicaPair implements AutoCloseable {
   private static final List<String> NAMES = List.of("replica-1", "replica-2");
@@ -29,7 +29,7 @@ final class ReplicaPair implements AutoCloseable {
     this.expect = new Expectations(history, patience);
   }
 
-  /** Starts them, and returns when one leads and the other waits. */
+  /** Starts both replicas, and returns when one replica leads and the other waits. */
   void start() throws IOException, InterruptedException {
     cleanup.add(QueueObserver.start(settings, history));
     TimedReport first = replicas.start(NAMES.get(0));
@@ -37,7 +37,7 @@ final class ReplicaPair implements AutoCloseable {
     join(NAMES.get(1));
   }
 
-  /** Stops the leader as for a deployment, and returns the time until the other one leads. */
+  /** Stops the leader as for a deployment, and returns the time until the other replica leads. */
   Duration stop() throws IOException, InterruptedException {
     TimedReport stopped = leader().stop();
     Duration outage = untilNextLeader(stopped);
@@ -46,18 +46,18 @@ final class ReplicaPair implements AutoCloseable {
     return outage;
   }
 
-  /** Kills the leader, and returns the time until the other one leads. */
+  /** Kills the leader, and returns the time until the other replica leads. */
   Duration kill() throws IOException, InterruptedException {
-    atAnyTime();
+    sleepRandomly();
     TimedReport killed = leader().kill();
     Duration outage = untilNextLeader(killed);
     join(killed.replica());
     return outage;
   }
 
-  /** Pauses the leader, and returns the time until the other one leads. */
+  /** Pauses the leader, and returns the time until the other replica leads. */
   Duration freeze() throws IOException, InterruptedException {
-    atAnyTime();
+    sleepRandomly();
     ReplicaProcess replica = leader();
     TimedReport frozen = replica.freeze();
     Duration outage = untilNextLeader(frozen);
@@ -91,8 +91,8 @@ final class ReplicaPair implements AutoCloseable {
     return history.moments().stream().dropWhile(moment -> moment != fault);
   }
 
-  /** Waits for a random time, since renewals are regular and faults are not. */
-  private void atAnyTime() throws InterruptedException {
+  /** Waits for a random time, so that faults hit every point of the renewal interval. */
+  private void sleepRandomly() throws InterruptedException {
     long third = settings.ttl().toNanos() / 3;
     TimeUnit.NANOSECONDS.sleep(ThreadLocalRandom.current().nextLong(third));
   }
@@ -123,7 +123,8 @@ final class ReplicaPair implements AutoCloseable {
   private void join(String name) throws IOException, InterruptedException {
     TimedReport started = replicas.start(name);
     TimedReport waits = expect.awaitReplica(name, What.STANDBY, started);
-    // The queue already shows its entry; after another write of the leader it has seen that itself.
+    // The queue already shows the standby's entry. After one more write by the leader, the standby
+    // has seen its entry too.
     expect.awaitReplica(leader.orElseThrow().replica(), What.APPENDED, waits);
   }
 

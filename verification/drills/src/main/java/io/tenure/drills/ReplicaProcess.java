@@ -64,7 +64,7 @@ final class ReplicaProcess implements AutoCloseable {
     words.flush();
   }
 
-  /** Stops it in good order. */
+  /** Stops the replica gracefully. */
   TimedReport stop() throws IOException {
     mayEnd = true;
     TimedReport stopped = history.add(name, Report.of(What.STOP_REQUESTED));
@@ -72,23 +72,23 @@ final class ReplicaProcess implements AutoCloseable {
     return stopped;
   }
 
-  /** Kills it. */
+  /** Kills the replica with SIGKILL. */
   TimedReport kill() {
     mayEnd = true;
     TimedReport killed = history.add(name, Report.of(What.KILLED));
-    // Not through the Process object, which would discard its last output.
+    // Process.destroyForcibly() would discard the last output, so the handle is used instead.
     process.toHandle().destroyForcibly();
     return killed;
   }
 
-  /** Pauses it. */
+  /** Pauses the replica with SIGSTOP. */
   TimedReport freeze() throws IOException {
     TimedReport frozen = history.add(name, Report.of(What.FROZEN));
     freeze = Optional.of(Freeze.of(process.pid()));
     return frozen;
   }
 
-  /** Resumes it. */
+  /** Resumes the replica with SIGCONT. */
   TimedReport thaw() throws IOException {
     TimedReport thawed = history.add(name, Report.of(What.THAWED));
     freeze.orElseThrow().close();

@@ -27,7 +27,10 @@ record ReplicaSettings(
   /** The election of all replicas. */
   static final String ELECTION = "ledger";
 
-  /** The environment variable with the ledger's password, since other users can read arguments. */
+  /**
+   * The environment variable with the ledger's password. The password is not an argument, because
+   * other users can read a process's arguments.
+   */
   static final String PASSWORD_VARIABLE = "TENURE_DRILL_PASSWORD";
 
   private static final String USAGE =
@@ -58,7 +61,7 @@ record ReplicaSettings(
         Optional.of(args[6]).filter(path -> !path.isEmpty()).map(Path::of));
   }
 
-  /** The same settings for a replica of another name. */
+  /** Returns the same settings for a replica with another name. */
   ReplicaSettings named(String other) {
     return new ReplicaSettings(other, store, namespace, ttl, ledger, guarded, crashDirectory);
   }

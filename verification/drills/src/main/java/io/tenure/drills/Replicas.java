@@ -14,10 +14,10 @@ final class Replicas {
   private final Map<String, ReplicaProcess> replicas = new HashMap<>();
 
   /**
-   * Starts without any replica.
+   * Creates an empty set of replicas.
    *
-   * @param settings those of every replica except for its name
-   * @param password the ledger's
+   * @param settings the settings of every replica, apart from its name
+   * @param password the ledger's password
    * @param cleanup stops the replicas at the end
    */
   Replicas(ReplicaSettings settings, String password, History history, Cleanup cleanup) {

@@ -1,6 +1,6 @@
 package io.tenure.drills;
 
-/** A store on several servers, which goes on when its leading server is killed. */
+/** A store with several servers, which keeps working when its leading server is killed. */
 interface ReplicatedStore extends RunningStore {
   /** Starts another store with the same setup. */
   ReplicatedStore another();

@@ -14,47 +14,50 @@ import java.util.Optional;
 record Report(What what, long token, String detail) {
 
   /**
-   * The kinds of events. The replica reports the first ones; the drill adds those from LOGGED on.
+   * The kinds of events. The replica itself reports the kinds before LOGGED, and the drill adds the
+   * rest.
    */
   enum What {
-    /** It leads. */
+    /** The replica has become the leader. */
     ELECTED,
-    /** Its write was applied; the detail is the row's id. */
+    /** The replica's write was applied; the detail is the row's id. */
     APPENDED,
-    /** It has prepared a write under a held lease, and holds it back. */
+    /** The replica has prepared a write under a held lease, and holds it back. */
     HOLDING,
-    /** It was asked to hold a write back, but does not lead. */
+    /** The replica was asked to hold a write back, but does not lead. */
     NOT_LEADING,
-    /** Its prepared write was applied; the detail is the row's id. */
+    /** The replica's prepared write was applied; the detail is the row's id. */
     LANDED,
-    /** Its write was refused; the detail is the newer token that the guard has seen. */
+    /** The replica's write was refused; the detail is the newer token that the guard has seen. */
     REFUSED,
-    /** It lost its lease; the detail is the reason. */
+    /** The replica lost its lease; the detail is the reason. */
     LOST,
-    /** It released its lease. */
+    /** The replica released its lease. */
     RELEASED,
-    /** It removed the entries of a crashed replica; the detail is the name of that replica. */
+    /**
+     * The replica removed the entries of a crashed replica; the detail is the name of that replica.
+     */
     CRASH_HANDLED,
     /** An unexpected failure; the detail is the message. */
     FAILED,
 
-    /** It wrote the detail to its log. */
+    /** The replica wrote the detail to its log. */
     LOGGED,
-    /** Its process was started; the detail is the process id. */
+    /** The replica's process was started; the detail is the process id. */
     STARTED,
-    /** It is in the queue; the detail is its place, where 1 is the leader. */
+    /** The replica is in the queue; the detail is its place, where 1 is the leader. */
     STANDBY,
-    /** Its process was killed. */
+    /** The replica's process was killed. */
     KILLED,
-    /** Its process was paused. */
+    /** The replica's process was paused. */
     FROZEN,
-    /** Its process was resumed. */
+    /** The replica's process was resumed. */
     THAWED,
-    /** It was asked to stop in good order. */
+    /** The replica was asked to stop gracefully. */
     STOP_REQUESTED,
-    /** Its process has ended as expected; the detail is the exit code. */
+    /** The replica's process has ended as expected; the detail is the exit code. */
     EXITED,
-    /** Its process has ended unexpectedly; the detail is the exit code. */
+    /** The replica's process has ended unexpectedly; the detail is the exit code. */
     DIED
   }
 
@@ -79,12 +82,12 @@ record Report(What what, long token, String detail) {
     return new Report(what, 0, String.valueOf(detail));
   }
 
-  /** The line: {@code appended 42 17}. */
+  /** Formats the report as a line, such as {@code appended 42 17}. */
   String line() {
     return what.name().toLowerCase(Locale.ROOT) + " " + token + " " + detail;
   }
 
-  /** Parses a line; empty if it is not a report. */
+  /** Parses a line, and returns empty if the line is not a report. */
   static Optional<Report> parse(String line) {
     String[] parts = line.split(" ", 3);
     if (parts.length < 3) {

@@ -2,10 +2,10 @@ package io.tenure.drills;
 
 /** A store that was started for this run, on this machine, and ends with {@link #close()}. */
 interface RunningStore extends AutoCloseable {
-  /** Its URI, as for {@link Stores#connect}. */
+  /** Returns the store's URI, in the form that {@link Stores#connect} accepts. */
   String uri();
 
-  /** Its version and origin, for the user. */
+  /** Returns the store's version and origin, for display to the user. */
   String description();
 
   @Override

@@ -40,7 +40,10 @@ final class Scenario {
     end(fourth);
   }
 
-  /** Every step returns the event in which its last leader was elected. */
+  /**
+   * Starts the replicas. Like the following steps, this step returns the event in which its last
+   * leader was elected.
+   */
   private TimedReport begin() throws IOException, InterruptedException {
     timeline.act("Three replicas start, and one of them leads.");
     TimedReport start = replicas.start(NAMES.get(0));

@@ -15,8 +15,8 @@ import java.util.Optional;
  */
 record Takeover(TimedReport from, TimedReport fault, TimedReport to) {
   /**
-   * Finds the first takeover after a fault of a kind; empty if it did not affect the leader, or
-   * there was no next one.
+   * Finds the first takeover after a fault of the given kind. The result is empty if the fault did
+   * not hit the leader, or if no other leader followed.
    */
   static Optional<Takeover> by(What what, List<TimedReport> moments) {
     Optional<TimedReport> from = Optional.empty();
@@ -37,18 +37,18 @@ record Takeover(TimedReport from, TimedReport fault, TimedReport to) {
     return Optional.empty();
   }
 
-  /** Whether another replica leads now, with a greater token. */
+  /** Returns whether another replica leads now, with a greater token. */
   boolean isToAnother() {
     return !to.replica().equals(from.replica()) && to.token() > from.token();
   }
 
-  /** The time without a leader, counted from the fault. */
+  /** Returns the time without a leader, counted from the fault. */
   Duration gap() {
     return Duration.ofNanos(to.atNanos() - fault.atNanos());
   }
 
   /**
-   * Describes it in a sentence.
+   * Describes the takeover in a sentence.
    *
    * @param done the fault, such as "killed"
    */

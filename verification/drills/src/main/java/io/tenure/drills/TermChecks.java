@@ -133,7 +133,7 @@ final class TermChecks {
     return next(takeover.fault(), What.EXITED).map(exited -> exited.report().detail());
   }
 
-  /** The next event of a kind of the same replica. */
+  /** Returns the same replica's next event of the given kind. */
   private Optional<TimedReport> next(TimedReport since, What what) {
     return after(since).stream()
         .filter(moment -> moment.is(what) && moment.replica().equals(since.replica()))

@@ -28,7 +28,7 @@ final class Timeline {
   }
 
   void print(TimedReport moment) {
-    follow(moment);
+    recordEndOfTerm(moment);
     String sentence = sentence(moment);
     if (!sentence.isEmpty()) {
       double seconds = (moment.atNanos() - startNanos) / NANOS_PER_SECOND;
@@ -41,7 +41,7 @@ final class Timeline {
   }
 
   /** Records the end of the leader's term, from which the time until the next leader is counted. */
-  private void follow(TimedReport moment) {
+  private void recordEndOfTerm(TimedReport moment) {
     boolean ends =
         switch (moment.report().what()) {
           case KILLED, FROZEN, STOP_REQUESTED, LOST, RELEASED -> true;

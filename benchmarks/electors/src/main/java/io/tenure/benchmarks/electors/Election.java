@@ -7,12 +7,14 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Three replicas of one library, and what can happen to their leader. */
+/** Runs three replicas of one library, and injects faults into their leader. */
 final class Election implements AutoCloseable {
   private final List<Replica> replicas = new ArrayList<>();
   private final Random random = new Random(1);
 
-  /** How long no other led, and whether the former leader still believed that it did. */
+  /**
+   * The failover time, and whether the former leader still believed that it led after the failover.
+   */
   record Takeover(long millis, boolean twoLeaders) {}
 
   Election(Elector elector, int port) throws IOException, InterruptedException {
@@ -42,21 +44,21 @@ final class Election implements AutoCloseable {
     return disturb(leader -> leader.process().pause(), leader -> leader.process().resume());
   }
 
-  /** Its requests arrive after the takeover. */
+  /** Cuts the leader's connection. The leader's requests are delivered after the failover. */
   Takeover cutOff() throws InterruptedException {
     return disturb(leader -> leader.link().cut(), leader -> leader.link().heal());
   }
 
   private Takeover disturb(Consumer<Replica> fault, Consumer<Replica> repair)
       throws InterruptedException {
-    // At any point of the peers' polling.
+    // The random delay lets the fault hit any point in the other replicas' polling interval.
     Thread.sleep(2_000 + random.nextLong(2_000));
     Replica former = leader(replicas);
     long begunNanos = System.nanoTime();
     fault.accept(former);
     long electedNanos =
         leader(replicas.stream().filter(other -> other != former).toList()).send("ask");
-    // Before the repair, like a request that waits for a frozen process.
+    // The question is sent before the repair, like a request that waits for a frozen process.
     former.process().writeLine("ask");
     repair.accept(former);
     boolean twoLeaders = Long.parseLong(former.process().line()) != 0;

@@ -19,7 +19,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * The libraries: Tenure with its defaults, the peers with those of client-go. All leases last 15 s.
+ * The compared libraries. Tenure uses its default settings, and the other libraries use the
+ * defaults of client-go. All leases last 15 s.
  */
 enum Elector {
   TENURE {
@@ -93,10 +94,16 @@ enum Elector {
   private static final Duration RENEW_DEADLINE = Duration.ofSeconds(10);
   private static final Duration RETRY = Duration.ofSeconds(2);
 
-  /** What the library tells its application, and how that resigns in good order. */
+  /**
+   * A running candidacy: whether the library says that this replica leads, and how to resign
+   * gracefully.
+   */
   record Candidacy(BooleanSupplier leads, AutoCloseable resign) {}
 
-  /** Returns what begins a candidacy, given what to call when it is elected. */
+  /**
+   * Connects to the server, and returns a function that starts a candidacy. The function's argument
+   * is called when the candidate is elected.
+   */
   abstract Function<Runnable, Candidacy> connect(String server, String id);
 
   private static Runnable elected(AtomicBoolean leads, Runnable onElected) {

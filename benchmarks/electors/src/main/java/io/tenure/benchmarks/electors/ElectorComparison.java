@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 /**
- * Prints the figures of {@code docs/backends/kubernetes.md}, from one API server, in a quarter of
- * an hour.
+ * Measures and prints the figures for {@code docs/backends/kubernetes.md}. A run uses one API
+ * server, and takes a quarter of an hour.
  */
 public final class ElectorComparison {
   private static final int HANDOVERS = 15;
@@ -16,7 +16,7 @@ public final class ElectorComparison {
 
   private ElectorComparison() {}
 
-  /** Takes no arguments. */
+  /** Runs the comparison, which takes no arguments. */
   public static void main(String... args) throws Exception {
     try (KubernetesServer server = KubernetesServer.launch()) {
       int port = server.proxy(Elector.NAMESPACE);
@@ -61,7 +61,7 @@ public final class ElectorComparison {
         times);
   }
 
-  /** By the server's own count. */
+  /** Returns how many Lease requests with the given verbs the server has counted. */
   private static long requests(KubernetesServer server, String verbs) throws IOException {
     return server
         .send("GET", "/metrics", "text/plain", "")

@@ -25,7 +25,8 @@ record Replica(ChildProgram process, TcpProxy link) implements AutoCloseable {
   }
 
   /**
-   * Returns the time of its election by this machine's monotonic clock, or 0 if it does not lead.
+   * Sends a command, and returns when the replica was elected, on this machine's monotonic clock.
+   * Returns 0 if the replica does not lead.
    */
   long send(String command) {
     process.writeLine(command);
@@ -38,7 +39,7 @@ record Replica(ChildProgram process, TcpProxy link) implements AutoCloseable {
     link.close();
   }
 
-  /** Takes the commands join, resign and ask. */
+  /** Runs a replica that reads the commands join, resign and ask from standard input. */
   public static void main(String... args) throws Exception {
     Function<Runnable, Elector.Candidacy> client =
         Elector.valueOf(args[0]).connect(args[1], args[2]);

@@ -1,4 +1,7 @@
-/** Elections on Kubernetes beside those of fabric8 and the official client. */
+/**
+ * Compares Tenure's leader election on Kubernetes with the elections of fabric8 and of the official
+ * Java client.
+ */
 @NullMarked
 package io.tenure.benchmarks.electors;
 

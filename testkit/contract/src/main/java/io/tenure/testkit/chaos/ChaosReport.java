@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-/** The result of a run. */
+/** The result of a fault-injection run. */
 public final class ChaosReport {
   /** The first two lines of the table whose rows are in {@link #rows()}. */
   public static final String TABLE_HEAD =
@@ -18,7 +18,7 @@ public final class ChaosReport {
       |---|--:|---|--:|--:|--:|--:|--:|
       """;
 
-  /** The time for the waiter to be notified, which the documented bound excludes. */
+  /** The time that a waiter needs to be notified, which the documented bound does not include. */
   private static final Duration REACTION = Duration.ofSeconds(1);
 
   private final String store;
@@ -52,7 +52,7 @@ public final class ChaosReport {
   /**
    * Returns the violations of the guarantees.
    *
-   * @return one sentence for each
+   * @return one sentence for each violation
    */
   public List<String> violations() {
     return List.copyOf(violations);
@@ -62,7 +62,7 @@ public final class ChaosReport {
    * Returns the times without a holder that exceed the documented bound by more than the measured
    * pauses of this machine.
    *
-   * @return one sentence for each
+   * @return one sentence for each excessive gap
    */
   public List<String> excesses() {
     long allowedNanos = bound.plus(REACTION).toNanos() + machinePauseNanos;

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds violations in a history. Slowness of the machine never causes one, since each time in the
- * history errs on the safe side.
+ * Finds violations in a history. A slow machine never causes a false violation, because each
+ * recorded time errs on the safe side.
  */
 final class Checker {
   private final History history;
@@ -45,7 +45,10 @@ final class Checker {
     history.holdsByName().values().forEach(this::checkHolds);
   }
 
-  /** Of two confirmed holds, in the order of their grants, the first must have ended. */
+  /**
+   * Checks that each confirmed hold of a name ended before the next hold began, and that their
+   * tokens grow.
+   */
   private void checkHolds(List<Hold> holds) {
     Hold latest = null;
     for (Hold hold : holds) {
@@ -87,7 +90,10 @@ final class Checker {
     }
   }
 
-  /** A write before the confirmed end of its lease must not find a newer token, guarded or not. */
+  /**
+   * Checks that no write met a newer token while its own lease was still certainly held, whether or
+   * not the write was guarded.
+   */
   private void checkWrites() {
     for (StaleWrite stale : StaleWrite.in(history)) {
       if (stale.cause() == StaleWrite.Cause.LEASE) {
@@ -104,7 +110,7 @@ final class Checker {
     }
   }
 
-  /** Every client that was not killed must get an answer. */
+  /** Checks that every request was answered, unless its client was killed. */
   private void checkInvocations() {
     Set<String> killed = new HashSet<>();
     for (InjectedFault fault : history.faults()) {

@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A client's history in its own file, which is complete even if the client is killed. */
+/** Writes a client's history to its own file, which is complete even if the client is killed. */
 final class ClientLog implements AutoCloseable {
   private static final String SUFFIX = ".log";
 

@@ -10,11 +10,11 @@ import java.util.function.IntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The client processes. Each killed one is replaced by another with a new name. */
+/** Manages the client processes. A killed client is replaced by a new client with a new name. */
 final class ClientProcesses implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ClientProcesses.class);
 
-  private static final int LONGEST_SILENCE_MINUTES = 3;
+  private static final int MAX_SILENCE_MINUTES = 3;
 
   private final Class<?> main;
   private final IntFunction<List<String>> arguments;
@@ -57,7 +57,7 @@ final class ClientProcesses implements AutoCloseable {
     return running.containsKey(name);
   }
 
-  /** The client that has been running for the longest time. */
+  /** Returns the client that has been running for the longest time. */
   String any() {
     return running.keySet().iterator().next();
   }
@@ -81,7 +81,10 @@ final class ClientProcesses implements AutoCloseable {
         });
   }
 
-  /** The JVM may print lines of its own, and starts slowly on a busy machine. */
+  /**
+   * Waits until the client prints a word. The method skips other lines and tolerates silence,
+   * because a JVM may print its own messages and starts slowly on a busy machine.
+   */
   private static void await(ChildProgram program, String word) {
     int silentMinutes = 0;
     while (true) {
@@ -91,14 +94,14 @@ final class ClientProcesses implements AutoCloseable {
         }
       } catch (IllegalStateException e) {
         silentMinutes++;
-        if (silentMinutes == LONGEST_SILENCE_MINUTES) {
+        if (silentMinutes == MAX_SILENCE_MINUTES) {
           throw e;
         }
       }
     }
   }
 
-  /** The names of all clients, including those that were killed. */
+  /** Returns the names of all clients, including those that were killed. */
   List<String> names() {
     return List.copyOf(all);
   }

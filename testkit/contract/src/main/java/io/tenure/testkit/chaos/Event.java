@@ -17,7 +17,7 @@ record Event(long nanos, String client, What what, String name, long call, long 
     INVOKED,
     /** The lease was granted and is held; the time was read after that check. */
     GRANTED,
-    /** The lease was held at some moment after this one. */
+    /** The lease was still held at some moment after the recorded time. */
     HELD,
     /** The lease is no longer held, without having been released. */
     LOST,

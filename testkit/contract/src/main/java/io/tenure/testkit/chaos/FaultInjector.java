@@ -41,7 +41,8 @@ final class FaultInjector {
         hitsLeader ? cluster.leader() : followers.get(planned.victim() % followers.size());
     long start = System.nanoTime();
     testbed.inject(planned.kind(), node);
-    // Some leases survive the shortest faults, and none the longest.
+    // The duration is chosen so that some leases survive the shortest faults, and no lease survives
+    // the longest.
     pause(ttl.dividedBy(2), planned);
     testbed.repair();
     String victim = node.name() + (hitsLeader ? ", the leader" : "");

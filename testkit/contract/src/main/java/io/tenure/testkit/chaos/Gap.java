@@ -10,12 +10,12 @@ import java.util.concurrent.TimeUnit;
  *
  * @param name the lock's or the election's name
  * @param fromNanos when the last holder released it or was last seen to hold it
- * @param toNanos when the next one held it
+ * @param toNanos when the next holder held it
  * @param acceptedNanos for how much of that time the store accepted writes
  * @param electedNanos as {@code acceptedNanos}, but only since the last election of the store's
  *     leader in that time, which restarts the TTL of every session
  * @param before the last holder
- * @param after the next one
+ * @param after the next holder
  */
 record Gap(
     String name,
@@ -25,8 +25,11 @@ record Gap(
     long electedNanos,
     String before,
     String after) {
-  /** If two acknowledged writes are further apart, the store was unavailable in between. */
-  private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  /**
+   * If two acknowledged writes are further apart than this time, the store counts as unavailable in
+   * between.
+   */
+  private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final String NONE = "none";
 
@@ -44,8 +47,8 @@ record Gap(
   }
 
   /**
-   * For how long new clients waited for free locks, except those that were stopped or killed
-   * meanwhile.
+   * Returns how long new clients waited for free locks. Clients that were paused or killed while
+   * they waited are left out.
    */
   static List<Gap> ofNewClients(History history) {
     List<Gap> gaps = new ArrayList<>();
@@ -112,14 +115,16 @@ record Gap(
     for (int i = 1; i < moments.size(); i++) {
       long previous = moments.get(i - 1);
       long next = moments.get(i);
-      if (next - previous <= LONGEST_PAUSE_NANOS) {
+      if (next - previous <= MAX_PAUSE_NANOS) {
         sum += Math.max(0, Math.min(next, to) - Math.max(previous, from));
       }
     }
     return sum;
   }
 
-  /** The fault that covers most of the gap; each one counts until the next one begins. */
+  /**
+   * Returns the fault that covers most of the gap. Each fault counts until the next fault begins.
+   */
   Optional<InjectedFault> fault(List<InjectedFault> faults) {
     Optional<InjectedFault> found = Optional.empty();
     long most = 0;

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
  * @param faults the injected faults, in order
  * @param accepted when the store acknowledged writes of plain clients, in order
  * @param elections when nodes were seen to become the store's leader
- * @param startNanos from when on each name was requested continuously
- * @param endNanos until when
+ * @param startNanos the start of the period in which every name was requested continuously
+ * @param endNanos the end of that period
  */
 record History(
     List<Event> events,
@@ -26,7 +26,7 @@ record History(
     long startNanos,
     long endNanos) {
 
-  /** The granted acquisitions, in the order of their grants. */
+  /** Returns the granted acquisitions, in the order of their grants. */
   List<Hold> holds() {
     return acquisitions().values().stream()
         .filter(events -> events.stream().anyMatch(event -> event.what() == Event.What.GRANTED))
@@ -35,13 +35,13 @@ record History(
         .toList();
   }
 
-  /** The holds of each name. */
+  /** Returns the holds of each name. */
   Map<String, List<Hold>> holdsByName() {
     return holds().stream()
         .collect(Collectors.groupingBy(Hold::name, TreeMap::new, Collectors.toList()));
   }
 
-  /** The events of each acquisition, by process and number. */
+  /** Returns the events of each acquisition, by process and number. */
   Map<String, List<Event>> acquisitions() {
     return events.stream()
         .collect(

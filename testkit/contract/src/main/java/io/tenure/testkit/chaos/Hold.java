@@ -10,8 +10,8 @@ import java.util.List;
  * @param name the lock's or the election's name
  * @param token the lease's token
  * @param fromNanos a moment at which it was held
- * @param heldNanos the last moment after which it was seen to be held; before the first one if it
- *     was never checked again
+ * @param heldNanos the latest time at which it is known to have been held, or a time before {@code
+ *     fromNanos} if it was never checked again
  * @param endNanos when the holder began to release it, or else the last moment at which it was held
  * @param revived whether it was held after it had been lost
  */
@@ -44,7 +44,7 @@ record Hold(
         granted.client(), granted.name(), granted.token(), granted.nanos(), held, end, revived);
   }
 
-  /** Whether it was certainly held for some span of time. */
+  /** Returns whether the lease was certainly held for some span of time. */
   boolean isProved() {
     return heldNanos >= fromNanos;
   }

@@ -9,7 +9,7 @@ package io.tenure.testkit.chaos;
  * @param endNanos when it ended
  */
 record InjectedFault(FaultKind kind, String victim, long startNanos, long endNanos) {
-  /** Whether it affected a client within some time. */
+  /** Returns whether this fault affected the given client during the given period. */
   boolean isDoneTo(String client, long fromNanos, long toNanos) {
     return kind.concernsClient()
         && victim.equals(client)

@@ -25,7 +25,7 @@ final class PostgresTestbed implements Testbed {
   private final Map<StoreServer, Entrances> entrances = new LinkedHashMap<>();
   private Optional<PgBouncer> killedPooler = Optional.empty();
 
-  /** The two ways to one server. */
+  /** The two routes to one server: the direct route and the route through PgBouncer. */
   private record Entrances(TcpProxy direct, PgBouncer pooler, TcpProxy pooled) {
     Stream<TcpProxy> proxies() {
       return Stream.of(direct, pooled);

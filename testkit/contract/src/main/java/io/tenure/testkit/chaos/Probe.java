@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records when the store accepted writes and when it elected a leader: a plain client of each node
- * writes every 100 ms, of which one acknowledgement suffices, and regularly asks the node whether
- * it leads.
+ * Records when the store accepted writes and when it elected a leader. For each node, a plain
+ * client writes every 100 ms and regularly asks whether the node leads. The store counts as
+ * available if any node acknowledges a write.
  */
 final class Probe implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Probe.class);
@@ -60,12 +60,12 @@ final class Probe implements AutoCloseable {
     }
   }
 
-  /** When writes were acknowledged, in order. */
+  /** Returns the times at which writes were acknowledged, in order. */
   List<Long> accepted() {
     return List.copyOf(accepted);
   }
 
-  /** When a node was first seen to lead after it had not. */
+  /** Returns the times at which a node was first seen as the new leader. */
   List<Long> elections() {
     return List.copyOf(elections);
   }

@@ -15,7 +15,10 @@ record QuorumTestbed(Store store, StoreCluster cluster, NodeNetwork network) imp
     return FaultKind.OF_QUORUM;
   }
 
-  /** Consul's clients use the first node until it fails, so each client has another first node. */
+  /**
+   * Returns a URI in which each client has a different first node, because Consul's clients use
+   * their first node until it fails.
+   */
   @Override
   public String uri(int client) {
     List<String> known =

@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The resource that the clients write to: for each name a register that checks tokens and one that
- * does not. It listens on the loopback interface. Its threads are daemons and end with {@link
- * #close()}.
+ * The resource that the clients write to. For each name, it has one register that checks tokens and
+ * one register that does not. The resource listens on the loopback interface. Its threads are
+ * daemons and end with {@link #close()}.
  */
 final class Resource implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Resource.class);
@@ -30,7 +30,10 @@ final class Resource implements AutoCloseable {
   private final InMemoryFencingGuard guard = new InMemoryFencingGuard();
   private final ReentrantLock lock = new ReentrantLock();
 
-  /** Guarded by the lock, so that it is in the order in which the writes were applied. */
+  /**
+   * The applied writes. The lock guards this list, so the list has the order in which the writes
+   * were applied.
+   */
   private final List<Write> writes = new ArrayList<>();
 
   private Resource(ServerSocket listener) {
@@ -56,7 +59,7 @@ final class Resource implements AutoCloseable {
     }
   }
 
-  /** The client with the newest token for a name. */
+  /** Returns the client with the newest token for a name. */
   Optional<String> holder(String name) {
     return writes().stream()
         .filter(write -> write.name().equals(name))
@@ -135,7 +138,7 @@ final class Resource implements AutoCloseable {
               try {
                 job.run();
               } catch (IOException e) {
-                // The normal end of a killed client's connection, and of the listener.
+                // This is how the listener and the connection of a killed client normally end.
                 log.debug("{} ended", name, e);
               }
             },

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A write that arrived after one with a newer token.
+ * A write that arrived after a write with a newer token.
  *
  * @param write the write
  * @param newerToken the newer token
@@ -18,11 +18,14 @@ record StaleWrite(Write write, long newerToken, Cause cause) {
     LEASE,
     /** The client was stopped between the check of its lease and the write, as planned. */
     STOPPED,
-    /** The client was delayed there by the machine. */
+    /** A slow machine delayed the client between the check of its lease and the write. */
     MACHINE
   }
 
-  /** How long after the end of its lease the write was sent; negative if before. */
+  /**
+   * Returns how long after the end of its lease the write arrived. The result is negative if the
+   * write arrived before the end.
+   */
   long lateNanos() {
     return write.nanos() - write.untilNanos();
   }

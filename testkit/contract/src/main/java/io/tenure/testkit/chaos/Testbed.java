@@ -5,7 +5,10 @@ import io.tenure.testkit.server.StoreServer;
 import java.time.Duration;
 import java.util.List;
 
-/** The servers of a chaos run, and the faults that they can have. One thread uses it. */
+/**
+ * The servers of a chaos run, and the faults that they can suffer. Only one thread may use a
+ * testbed.
+ */
 interface Testbed extends AutoCloseable {
   StoreCluster cluster();
 

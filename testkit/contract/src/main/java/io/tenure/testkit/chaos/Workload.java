@@ -27,36 +27,39 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The work of a client process in a {@link ChaosRun}: it requests every name, and writes to the
- * resources while it holds one.
+ * The work of a client process in a {@link ChaosRun}. The client requests every lock and election,
+ * and writes to the resource while it holds a lease.
  */
 public final class Workload {
   /**
-   * The locks that are requested without a time limit, and those that are requested repeatedly with
-   * one.
+   * The locks for which clients wait without a timeout. Clients request {@link #TRIED_LOCKS}
+   * repeatedly with a timeout instead.
    */
   static final List<String> AWAITED_LOCKS = List.of("lock-1", "lock-2");
 
   static final List<String> TRIED_LOCKS = List.of("lock-3");
   static final List<String> ELECTIONS = List.of("election-1", "election-2");
 
-  /** Printed when the process has started its work, and when it has ended. */
+  /**
+   * The line that a process prints when it has started its work. It prints {@link #FINISHED} at the
+   * end.
+   */
   static final String STARTED = "started";
 
   static final String FINISHED = "finished";
 
-  /** The prefix of names that one process requests, each time with a new client. */
+  /** The prefix of the locks that only one process requests, each time through a new client. */
   private static final String NEW_CLIENT = "newcomer-";
 
   private static final Logger log = LoggerFactory.getLogger(Workload.class);
   private static final Duration TRY_TIMEOUT = Duration.ofSeconds(2);
-  private static final long LONGEST_HOLD_MILLIS = 2_000;
+  private static final long MAX_HOLD_MILLIS = 2_000;
 
   /**
-   * Long enough that there is always a client that has held a name for some time, and has a lease
-   * to lose.
+   * The maximum length of a leadership term, in TTLs. Terms are long, so that every fault finds a
+   * long-standing leader with a lease to lose.
    */
-  private static final int LONGEST_TERM_TTLS = 8;
+  private static final int MAX_TERM_TTLS = 8;
 
   private static final int STEP_MILLIS = 25;
   private static final int NEW_CLIENT_PAUSE_MILLIS = 1_000;
@@ -85,12 +88,15 @@ public final class Workload {
     this.history = history;
   }
 
-  /** Whether a name is free whenever it is requested. */
+  /**
+   * Returns whether a name belongs to the locks for new clients, which are free whenever they are
+   * requested.
+   */
   static boolean isOfNewClient(String name) {
     return name.startsWith(NEW_CLIENT);
   }
 
-  /** The names that every client requests. */
+  /** Returns the names that every client requests. */
   static List<String> names() {
     List<String> names = new ArrayList<>(AWAITED_LOCKS);
     names.addAll(TRIED_LOCKS);
@@ -173,7 +179,7 @@ public final class Workload {
     };
   }
 
-  /** A free lock, and a client that has just been created. */
+  /** Acquires a free lock through a newly created client. */
   private static final class NewClient implements Attempt {
     private final ClientBuilder builder;
     private final String name;
@@ -233,7 +239,7 @@ public final class Workload {
     } catch (CoordinationException e) {
       log.warn("{} was not acquired", name, e);
     }
-    // The lease was checked first, so it was held at some moment before the recorded one.
+    // The check comes before the clock is read, so the lease was granted before the recorded time.
     if (lease.isPresent() && lease.get().isHeld()) {
       long token = lease.get().token().value();
       history.add(System.nanoTime(), What.GRANTED, name, call, token);
@@ -249,13 +255,14 @@ public final class Workload {
       throws IOException, InterruptedException {
     long token = lease.token().value();
     long longest =
-        ELECTIONS.contains(lease.name()) ? LONGEST_TERM_TTLS * ttl.toMillis() : LONGEST_HOLD_MILLIS;
+        ELECTIONS.contains(lease.name()) ? MAX_TERM_TTLS * ttl.toMillis() : MAX_HOLD_MILLIS;
     long length = ThreadLocalRandom.current().nextLong(longest);
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(length);
     BufferedReader answers =
         new BufferedReader(new InputStreamReader(resource.getInputStream(), UTF_8));
     while (true) {
-      // Read first: the lease is held at some moment after this one, and ends no earlier.
+      // The clock is read first, so a successful check proves that the lease was held after this
+      // time, and the computed end is never too late.
       long looked = System.nanoTime();
       long until = looked + lease.remaining().toNanos();
       if (!lease.isHeld()) {
@@ -267,7 +274,7 @@ public final class Workload {
         history.add(looked, What.RELEASED, lease.name(), call, token);
         return true;
       }
-      // The work under the lease, during which a client is usually stopped.
+      // This sleep stands for the work under the lease. A pause of the client usually hits here.
       TimeUnit.MILLISECONDS.sleep(STEP_MILLIS);
       String order = String.join(" ", id, lease.name(), "" + token, "" + looked, "" + until);
       resource.getOutputStream().write((order + "\n").getBytes(UTF_8));

@@ -7,7 +7,7 @@ package io.tenure.testkit.chaos;
  * @param client the process that sent it
  * @param name the lock's or the election's name
  * @param token the lease's token
- * @param lookedNanos read by the client before it checked its lease
+ * @param lookedNanos the time that the client read before it checked its lease
  * @param untilNanos the earliest time at which the lease may end without a release
  * @param guarded whether the resource checks tokens
  * @param accepted whether it was applied

@@ -1,6 +1,6 @@
 /**
- * A fault-injection test on a cluster of three nodes: nodes and clients are killed, stopped and
- * partitioned while clients compete for a few names, and their histories are checked afterwards.
+ * A fault-injection test on a real cluster. The test kills, pauses and partitions nodes and clients
+ * while the clients compete for a few locks, and checks the clients' histories afterwards.
  */
 @NullMarked
 package io.tenure.testkit.chaos;

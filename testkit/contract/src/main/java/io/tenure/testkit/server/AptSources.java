@@ -15,15 +15,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The Debian mirrors that a machine's apt uses, from its one-line {@code .list} and its {@code
- * .sources} files.
+ * Reads the Debian mirrors that a machine's apt uses from its {@code .list} and {@code .sources}
+ * files.
  */
 final class AptSources {
   private static final Pattern ONE_LINE =
       Pattern.compile("deb\\s+(?:\\[(?<options>[^]]*)]\\s+)?(?<uri>\\S+)\\s+(?<suite>\\S+)\\s+.*");
   private static final Pattern SIGNED_BY = Pattern.compile("(?i)signed-by=(?<file>[^\\s,]+)");
 
-  /** The suites of Debian's main archive; others are updates, security, or not from Debian. */
+  /**
+   * Matches the suites of Debian's main archive, as opposed to update, security and third-party
+   * suites.
+   */
   private static final Pattern DEBIAN =
       Pattern.compile(
           "(bullseye|bookworm|trixie|forky|sid|oldoldstable|oldstable|stable|testing|unstable)/?");
@@ -31,11 +34,11 @@ final class AptSources {
   /**
    * A mirror of Debian's archive.
    *
-   * @param uri as apt takes it
+   * @param uri the mirror's URI, as written in apt's sources
    * @param keyring the file with its signing key, if the machine names one
    */
   record Mirror(String uri, Optional<String> keyring) {
-    /** The source line for a suite of this mirror. */
+    /** Returns the source line for a suite of this mirror. */
     String line(String suite) {
       String option = keyring.map(file -> "[signed-by=" + file + "] ").orElse("");
       return "deb " + option + uri + " " + suite + " main\n";
@@ -44,7 +47,7 @@ final class AptSources {
 
   private final Path apt;
 
-  /** The sources below a directory such as {@code /etc/apt}. */
+  /** Reads the sources below a directory such as {@code /etc/apt}. */
   AptSources(Path apt) {
     this.apt = apt;
   }
@@ -53,7 +56,7 @@ final class AptSources {
     return new AptSources(Path.of("/etc/apt"));
   }
 
-  /** Every mirror once, in the order in which apt reads them. */
+  /** Returns every mirror once, in the order in which apt reads them. */
   List<Mirror> mirrors() throws IOException {
     Set<Mirror> mirrors = new LinkedHashSet<>();
     for (Path file : files()) {
@@ -105,7 +108,8 @@ final class AptSources {
               .anyMatch(suite -> DEBIAN.matcher(suite).matches());
       boolean binary = List.of(fields.getOrDefault("Types", "").split("\\s+")).contains("deb");
       if (debian && binary && !fields.getOrDefault("Enabled", "yes").matches("(?i)no|false|0")) {
-        // A key may also be in the file itself; then the machine's trusted keys must suffice.
+        // If the key is embedded in the file instead of named by a path, the machine's trusted keys
+        // must suffice.
         Optional<String> keyring =
             Optional.ofNullable(fields.get("Signed-By")).filter(value -> value.matches("/\\S+"));
         Stream.of(fields.getOrDefault("URIs", "").strip().split("\\s+"))
@@ -116,7 +120,7 @@ final class AptSources {
     return mirrors;
   }
 
-  /** The fields of a stanza; a line that begins with a space continues the one before it. */
+  /** Parses the fields of a stanza. A line that begins with a space continues the previous line. */
   private static Map<String, String> fields(String stanza) {
     Map<String, String> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     String name = "";

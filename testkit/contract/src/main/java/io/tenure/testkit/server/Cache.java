@@ -11,8 +11,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 
 /**
- * A directory of programs that many JVMs share. A program with its final name is complete and never
- * changed. If one is missing, one JVM fetches it while the others wait.
+ * A directory of programs that many JVMs share. A program gets its final name only when it is
+ * complete, and never changes afterwards. If a program is missing, one JVM fetches it while the
+ * other JVMs wait.
  */
 final class Cache {
   /** A file lock excludes other JVMs, but not other threads of this one. */
@@ -25,16 +26,16 @@ final class Cache {
   }
 
   /**
-   * The user's cache, which outlives a build; if the home directory is not writable, the build's
-   * own.
+   * Returns the user's cache, which outlives a build. If the home directory is not writable, the
+   * cache is in the build directory.
    */
   static Cache ofThisUser() throws IOException {
     return of("servers", "cache");
   }
 
   /**
-   * The same for what is built on this machine. Apart, since the other one's newest item is what
-   * tests get that ask for no version.
+   * Returns the cache for programs that are built on this machine. It is separate from {@link
+   * #ofThisUser}, because tests that ask for no version get the newest item of that cache.
    */
   static Cache ofBuilds() throws IOException {
     return of("builds", "builds");
@@ -43,11 +44,16 @@ final class Cache {
   private static Cache of(String name, String otherwise) throws IOException {
     Path home = Path.of(System.getProperty("user.home"), ".cache", "tenure", name);
     return new Cache(
-        isUsable(home) ? home : Files.createDirectories(Directories.servers().resolve(otherwise)));
+        createIfWritable(home)
+            ? home
+            : Files.createDirectories(Directories.servers().resolve(otherwise)));
   }
 
-  /** Home directories that are not writable are common on build machines. */
-  private static boolean isUsable(Path directory) {
+  /**
+   * Creates a directory and returns whether it is writable. Read-only home directories are common
+   * on build machines.
+   */
+  private static boolean createIfWritable(Path directory) {
     try {
       return Files.isWritable(Files.createDirectories(directory));
     } catch (IOException e) {
@@ -55,7 +61,7 @@ final class Cache {
     }
   }
 
-  /** A file beside the programs, which its user creates. */
+  /** Returns the path of a file in the cache directory. The caller creates the file. */
   Path file(String name) {
     return directory.resolve(name);
   }
@@ -63,7 +69,8 @@ final class Cache {
   /** Fetches a missing item. */
   interface Fetch {
     /**
-     * Creates the item below an empty directory, of which nothing else is kept.
+     * Creates the item below an empty directory. Everything else in that directory is deleted
+     * afterwards.
      *
      * @return its path below the directory, and its version
      */
@@ -92,7 +99,7 @@ final class Cache {
             directory.resolve(name + ".lock"),
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE)) {
-      channel.lock(); // Until the channel is closed.
+      channel.lock(); // Closing the channel releases the lock.
       cached = find(name);
       return cached.isPresent() ? cached.get() : fetch(name, fetch);
     } finally {
@@ -100,7 +107,7 @@ final class Cache {
     }
   }
 
-  /** The newest cached version of an item. */
+  /** Returns the newest cached version of an item. */
   Optional<Item> find(String name) throws IOException {
     String prefix = name + "-";
     try (Stream<Path> entries = Files.list(directory)) {
@@ -113,7 +120,7 @@ final class Cache {
 
   private Item fetch(String name, Fetch fetch) throws IOException {
     Path work = directory.resolve(".fetching-" + name);
-    Directories.delete(work); // Left by a process that was killed.
+    Directories.delete(work); // A killed process may have left this behind.
     try {
       Fetched fetched = fetch.in(Files.createDirectories(work));
       Path home = directory.resolve(name + "-" + fetched.version());

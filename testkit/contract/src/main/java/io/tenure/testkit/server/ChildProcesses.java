@@ -12,16 +12,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The processes that this JVM started. They end with it: by a shutdown hook, and where {@code
- * setpriv} exists also by the kernel if the JVM is killed.
+ * Starts child processes that end with this JVM. A shutdown hook kills them. If {@code setpriv} is
+ * available, the kernel also kills them when the JVM is killed.
  */
 final class ChildProcesses {
   private static final Set<Process> running = ConcurrentHashMap.newKeySet();
   private static final boolean killedWithParent = canKillWithParent();
 
   /**
-   * The only thread that starts servers, because the kernel's rule is about the parent's thread: a
-   * child that another thread started would be killed when that thread ends.
+   * The only thread that starts servers. The kernel kills a child when the thread that started it
+   * ends, so that thread must live as long as the JVM.
    */
   private static final ExecutorService parent =
       Executors.newSingleThreadExecutor(

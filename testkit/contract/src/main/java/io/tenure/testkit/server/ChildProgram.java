@@ -20,8 +20,17 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A program of this JVM's class path in its own process, which a test can pause. It ends with
- * {@link #close()}, at the latest with this JVM.
+ * Runs a program from this JVM's class path in its own process, which a test can pause. The process
+ * ends with {@link #close()}, or at the latest with this JVM.
+ *
+ * <pre>{@code
+ * try (ChildProgram program = ChildProgram.start(MyLeader.class, List.of(address))) {
+ *   assertThat(program.line()).isEqualTo("leading");
+ *   program.pause();
+ *   // Check that another replica takes over.
+ *   program.resume();
+ * }
+ * }</pre>
  */
 public final class ChildProgram implements AutoCloseable {
   private final Process process;
@@ -37,9 +46,9 @@ public final class ChildProgram implements AutoCloseable {
   }
 
   /**
-   * Starts a program. Its error stream goes to a file beside the servers' logs.
+   * Starts a program. Its error stream goes to a file next to the servers' logs.
    *
-   * @param main has the main method
+   * @param main the class with the main method
    * @param arguments the program's arguments
    * @return the process
    */
@@ -48,11 +57,11 @@ public final class ChildProgram implements AutoCloseable {
   }
 
   /**
-   * Starts a program like {@link #start(Class, List)}, with more in its environment.
+   * Starts a program like {@link #start(Class, List)}, with additional environment variables.
    *
-   * @param main has the main method
+   * @param main the class with the main method
    * @param arguments the program's arguments
-   * @param environment is added to that of this process
+   * @param environment variables that are added to the environment of this process
    * @return the process
    */
   public static ChildProgram start(
@@ -63,10 +72,10 @@ public final class ChildProgram implements AutoCloseable {
   }
 
   /**
-   * Starts a prepared process. Its error stream goes to a file beside the servers' logs, unless the
-   * builder redirects it.
+   * Starts a prepared process. Its error stream goes to a file next to the servers' logs, unless
+   * the builder redirects it.
    *
-   * @param builder usually has a {@link #command}
+   * @param builder a builder whose command usually comes from {@link #command}
    * @return the process
    */
   public static ChildProgram start(ProcessBuilder builder) {
@@ -89,8 +98,8 @@ public final class ChildProgram implements AutoCloseable {
   /**
    * Returns the command that runs a program in a small JVM with the class path of this JVM.
    *
-   * @param options for the JVM; they can also raise its heap of 128 MB
-   * @param main has the main method
+   * @param options the JVM's options, which can also raise its heap limit of 128 MB
+   * @param main the class with the main method
    * @param arguments the program's arguments
    * @return the words of the command
    */
@@ -183,7 +192,7 @@ public final class ChildProgram implements AutoCloseable {
       input.write((word + "\n").getBytes(UTF_8));
       input.flush();
     } catch (IOException e) {
-      throw new UncheckedIOException("process " + process.pid() + " does not listen", e);
+      throw new UncheckedIOException("process " + process.pid() + " does not accept input", e);
     }
   }
 
@@ -207,7 +216,7 @@ public final class ChildProgram implements AutoCloseable {
     Signals.hasEnded(process);
   }
 
-  /** Kills the program, paused or not. Idempotent. */
+  /** Kills the program, even if it is paused. Does nothing if the program has already ended. */
   @Override
   public void close() {
     process.destroyForcibly();

@@ -10,8 +10,8 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * Starts a cluster: chooses processes, containers or external servers, and retries with other ports
- * if one was taken.
+ * Starts a cluster from processes, containers or external servers, and retries with other ports if
+ * a port was taken.
  */
 final class ClusterLauncher {
   private static final String LOOPBACK = "127.0.0.1";
@@ -41,17 +41,19 @@ final class ClusterLauncher {
     return given.isPresent() ? external(given.get()) : own();
   }
 
-  /** Starts servers, whatever the environment names. */
+  /** Starts new servers, even if an environment variable names external servers. */
   StoreCluster own() {
     return own(image());
   }
 
-  /** Processes of this machine. */
+  /** Starts the nodes as processes on this machine. */
   StoreCluster processes() {
     return own(Optional.empty());
   }
 
-  /** Processes of this machine, each on its own host of a {@link NodeNetwork}. */
+  /**
+   * Starts the nodes as processes on this machine, each on its own host of a {@link NodeNetwork}.
+   */
   StoreCluster apart() {
     apart = true;
     return processes();
@@ -78,8 +80,8 @@ final class ClusterLauncher {
   }
 
   /**
-   * Not every server ends when one of its ports is taken: ZooKeeper's waits if it is the one for
-   * its peers.
+   * Searches the nodes' logs for a port conflict, because not every server exits on one. ZooKeeper
+   * keeps waiting if its peer port is taken.
    */
   private static boolean portTaken(StoreCluster cluster) {
     return cluster.nodes().stream().anyMatch(node -> portTaken(node.output()));
@@ -89,7 +91,10 @@ final class ClusterLauncher {
     return PORT_TAKEN.matcher(output).find();
   }
 
-  /** The container image, if there is an engine; it is only asked for if the store has an image. */
+  /**
+   * Returns the container image to use, if a container engine is available. The engine is probed
+   * only if the store has an image.
+   */
   private Optional<String> image() {
     return type.image()
         .filter(usual -> ContainerEngine.answers())
@@ -98,7 +103,7 @@ final class ClusterLauncher {
   }
 
   /**
-   * Whether an image's tag names the version, as in {@code consul:1.14.11} or {@code
+   * Returns whether an image's tag names the version, as in {@code consul:1.14.11} or {@code
    * etcd:v3.7.4-amd64}.
    */
   static boolean isOfVersion(String image, String version) {
@@ -106,7 +111,7 @@ final class ClusterLauncher {
         || image.matches(".*:v?" + Pattern.quote(version) + "(-.*)?");
   }
 
-  /** External servers, which are only used. */
+  /** Connects to external servers, which tests can use but not control. */
   StoreCluster external(String addresses) {
     if (options.tls().isPresent()
         || options.token().isPresent()
@@ -171,7 +176,10 @@ final class ClusterLauncher {
     return new StoreCluster(nodes, () -> {});
   }
 
-  /** The program of a node, which runs on its own host if there are hosts. */
+  /**
+   * Returns the program of a node. If nodes have separate hosts, the program enters the node's host
+   * first.
+   */
   private Program program(NodeAddress place, String version) {
     Program program = Programs.of(type.store(), version);
     if (!apart) {

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A program that is run to its end for its output. */
+/** Runs a program to completion, and returns its output. */
 final class Command {
   private static final long BOUND_SECONDS = 300;
 

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Consul, as server agents with data directories: {@code -dev} keeps no data, and a client agent
- * could fail separately from the store.
+ * Runs Consul as server agents with data directories. The {@code -dev} mode would keep no data, and
+ * a client agent could fail separately from the store.
  */
 final class ConsulType implements StoreType {
   private static final Pattern LEADS = Pattern.compile("\"leader\":\\s*\"true\"");
@@ -43,7 +43,7 @@ final class ConsulType implements StoreType {
   public void check(Options options) {
     if (options.isolatable()) {
       throw new IllegalArgumentException(
-          "Consul's members use one address for each other, so there can be no proxies: pause one instead");
+          "Consul's members use one address for each other, so proxies cannot isolate a member: pause it instead");
     }
     if (!options.fsync()) {
       throw new IllegalArgumentException(
@@ -82,8 +82,9 @@ final class ConsulType implements StoreType {
             .map(place -> '"' + place.toPeers(Port.VOTE) + '"')
             .collect(Collectors.joining(", "));
     boolean tls = options.tls().isPresent();
-    // The host's own id would be the same for all nodes of a cluster. A node that is unavailable
-    // for some seconds is removed, as by default, but need not be stable for 10 s to vote again.
+    // The host-based node id is disabled, because it would be the same for all nodes. Consul still
+    // removes a node that is unavailable for some seconds, but a returning node may vote after 1 s
+    // instead of 10 s.
     return """
         {
           "node_name": "%s",
@@ -120,7 +121,8 @@ final class ConsulType implements StoreType {
   }
 
   /**
-   * Since 1.14 servers open one more port, at a fixed number; older versions reject its setting.
+   * Returns whether a version has the gRPC TLS port. Since 1.14, servers open that port at a fixed
+   * number unless it is disabled. Older versions reject the setting.
    */
   private static boolean hasGrpcTls(String version) {
     Matcher matcher = RELEASE.matcher(version);
@@ -129,7 +131,8 @@ final class ConsulType implements StoreType {
   }
 
   /**
-   * The token is called {@code initial_management} since 1.11, which still accepts the old name.
+   * Returns the ACL configuration. Consul 1.11 renamed the {@code master} token to {@code
+   * initial_management}, but still accepts the old name.
    */
   private static String acl(String token) {
     return """
@@ -162,8 +165,9 @@ final class ConsulType implements StoreType {
   }
 
   /**
-   * A node is ready when the leader answers consistent reads, the node is in its catalogue, and it
-   * has its vote back if it was removed: until then the others may have no majority.
+   * A node is ready when the leader answers consistent reads, the node is in the catalogue, and the
+   * node has regained its vote if it was removed. Until the node can vote, another failure may
+   * leave the cluster without a majority.
    */
   @Override
   public boolean isReady(String statusAddress, Options options) throws IOException {

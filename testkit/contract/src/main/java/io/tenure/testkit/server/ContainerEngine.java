@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Checks once per JVM whether a container engine answers. Testcontainers takes long to find that
- * there is none, and logs a lot, so it is asked only if something answers.
+ * Checks once per JVM whether a container engine is available. Testcontainers is slow and noisy if
+ * there is no engine, so this class asks Testcontainers only after a socket has accepted a
+ * connection.
  */
 final class ContainerEngine {
   private static final boolean answers = isLibraryThere() && isSocketOpen() && Containers.usable();

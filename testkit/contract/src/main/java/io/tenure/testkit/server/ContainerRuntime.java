@@ -9,7 +9,10 @@ import java.util.OptionalLong;
 import org.testcontainers.containers.ContainerLaunchException;
 import org.testcontainers.containers.GenericContainer;
 
-/** A container as a node; its data exist as long as the container, running or not. */
+/**
+ * Runs a node in a container. The node's data lasts as long as the container exists, even while it
+ * is stopped.
+ */
 final class ContainerRuntime implements NodeRuntime {
   private static final int END_SECONDS = 30;
 
@@ -23,7 +26,7 @@ final class ContainerRuntime implements NodeRuntime {
   @Override
   public void start() {
     if (isRunning()) {
-      throw new IllegalStateException(container.getDockerImageName() + " runs already");
+      throw new IllegalStateException(container.getDockerImageName() + " is already running");
     }
     try {
       if (isCreated()) {

@@ -22,13 +22,16 @@ import org.testcontainers.images.builder.Transferable;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * Nodes in containers. Clients connect at ports that this class chooses, since an engine would
- * choose others when a container is restarted.
+ * Runs nodes in containers. This class chooses the client ports itself, because an engine would
+ * choose new ports whenever a container restarts.
  */
 final class Containers {
   private static final Logger log = LoggerFactory.getLogger(Containers.class);
 
-  /** The same in every container, because each has its own network. */
+  /**
+   * The ports inside a container. They are the same in every container, because each container has
+   * its own network.
+   */
   private static final Map<Port, Integer> INSIDE =
       new EnumMap<>(Map.of(Port.CLIENT, 7001, Port.STATUS, 7002, Port.PEER, 7003, Port.VOTE, 7004));
 
@@ -50,12 +53,15 @@ final class Containers {
     this.host = DockerClientFactory.instance().dockerHostIpAddress();
   }
 
-  /** Whether Testcontainers works with the engine, which may fail without local images. */
+  /**
+   * Returns whether Testcontainers works with the engine. The check may fail if the engine has no
+   * local images.
+   */
   static boolean usable() {
     try {
       return DockerClientFactory.instance().isDockerAvailable();
     } catch (RuntimeException e) {
-      log.warn("a container engine answers but is of no use; doing without", e);
+      log.warn("Testcontainers cannot use the container engine, so no containers are used", e);
       return false;
     }
   }
@@ -80,7 +86,7 @@ final class Containers {
         new GenericContainer<>(DockerImageName.parse(image))
             .withCommand(launch.arguments().toArray(String[]::new))
             .withCreateContainerCmdModifier(command -> prepare(command, place, outside))
-            .waitingFor(new NotAtAll());
+            .waitingFor(new NoWait());
     launch
         .files()
         .forEach(
@@ -127,9 +133,10 @@ final class Containers {
   }
 
   /**
-   * A node of a cluster serves only when the others run, so the cluster waits for them all later.
+   * Skips the wait for a container. A node serves only when the other nodes run, so the cluster
+   * waits for all nodes later.
    */
-  private static final class NotAtAll extends AbstractWaitStrategy {
+  private static final class NoWait extends AbstractWaitStrategy {
     @Override
     protected void waitUntilReady() {}
   }

@@ -9,8 +9,9 @@ import java.util.stream.Stream;
 
 /**
  * A server from Debian's package, downloaded and verified by apt and unpacked into the user's
- * cache. Nothing is installed, and the machine's apt is not changed. The mirrors are the machine's
- * own; the suite is the one that has the server, whatever Debian version the machine runs.
+ * cache. Nothing is installed, and the machine's apt is not changed. The package comes from the
+ * machine's own mirrors, and from the Debian suite that has the server, whichever Debian version
+ * the machine runs.
  *
  * <p>The cache is never updated.
  */
@@ -25,9 +26,10 @@ final class DebianPackage {
   }
 
   /**
-   * Fetches nothing yet.
+   * Describes a package without fetching it.
    *
-   * @param packages that of the program, and those of libraries that a machine may lack
+   * @param packages the package of the program, followed by the packages of libraries that a
+   *     machine may lack
    */
   DebianPackage(String name, String suite, List<String> packages) {
     this.name = name;
@@ -102,8 +104,8 @@ final class DebianPackage {
   }
 
   /**
-   * Writes a configuration that is read after the machine's own, so that its proxies apply, and
-   * that redirects all of apt's package files.
+   * Writes an apt configuration that keeps all of apt's package files in the work directory. The
+   * machine's own configuration is read first, so its proxy settings still apply.
    */
   private Path configure(AptSources.Mirror mirror, Path work) throws IOException {
     for (String directory : List.of("lists/partial", "cache/archives/partial", "state")) {

@@ -15,12 +15,15 @@ final class Directories {
 
   private Directories() {}
 
-  /** The directory for all servers, {@code target/servers} unless a property is set. */
+  /** Returns the directory for all servers, {@code target/servers} unless a property is set. */
   static Path servers() {
     return Path.of(System.getProperty("tenure.servers.dir", "target/servers")).toAbsolutePath();
   }
 
-  /** A new directory; the process id separates JVMs that run at the same time. */
+  /**
+   * Creates a new directory. Its name includes the process id, so that concurrent JVMs do not
+   * collide.
+   */
   static Path next(String kind) {
     long pid = ProcessHandle.current().pid();
     Path directory = servers().resolve(kind + "-" + pid + "-" + made.incrementAndGet());

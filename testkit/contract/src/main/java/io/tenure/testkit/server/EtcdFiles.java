@@ -16,7 +16,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** File operations of an operator on one etcd server. Not safe for use by several threads. */
+/**
+ * Starts one etcd server, and lets a test copy, snapshot and restore its data as an operator would.
+ * This class is not thread-safe.
+ */
 public final class EtcdFiles implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Pattern PEER = Pattern.compile("\"peerURLs\":\\[\"([^\"]+)\"");
@@ -37,7 +40,7 @@ public final class EtcdFiles implements AutoCloseable {
   /**
    * Starts a server that keeps its data in a directory.
    *
-   * @param directory an empty one, for the data, copies and snapshots
+   * @param directory an empty directory for the data, copies and snapshots
    * @return the files, to be closed
    * @throws IllegalStateException if etcd is not available or did not start
    */
@@ -48,14 +51,14 @@ public final class EtcdFiles implements AutoCloseable {
   /**
    * Returns the server.
    *
-   * @return the same one through every replacement of its data
+   * @return the same server, even after its data was replaced
    */
   public StoreServer server() {
     return server;
   }
 
   /**
-   * Copies the data of the server, which is stopped meanwhile.
+   * Stops the server, copies its data, and restarts it.
    *
    * @return the copy
    * @throws IOException if it fails
@@ -150,7 +153,7 @@ public final class EtcdFiles implements AutoCloseable {
     return peer.group(1);
   }
 
-  /** The JSON form of etcd's protocol, which needs no client library. */
+  /** Builds a request to etcd's JSON gateway, which needs no client library. */
   private HttpRequest request(String path) {
     return HttpRequest.newBuilder(URI.create(server.url() + path))
         .timeout(TIMEOUT)

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * etcd. Health and leadership are read at its metrics address, which needs neither certificate nor
+ * Runs etcd. Health and leadership are read from the metrics address, which needs no certificate or
  * password.
  */
 final class EtcdType implements StoreType {
@@ -39,7 +39,7 @@ final class EtcdType implements StoreType {
   public void check(Options options) {
     if (options.isolatable()) {
       throw new IllegalArgumentException(
-          "etcd's members use one address for each other, so there can be no proxies: pause one instead");
+          "etcd's members use one address for each other, so proxies cannot isolate a member: pause it instead");
     }
     if (!options.configuration().isEmpty()) {
       throw new IllegalArgumentException(
@@ -87,7 +87,7 @@ final class EtcdType implements StoreType {
     arguments.add("--cert-file=" + self.conf() + "/" + TlsFiles.CERTIFICATE);
     arguments.add("--key-file=" + self.conf() + "/" + TlsFiles.KEY);
     if (tls.clientsMustAuthenticate()) {
-      // The first implies the second: with an authority, etcd requires certificates.
+      // A trusted CA file alone already makes etcd require client certificates.
       arguments.add("--trusted-ca-file=" + self.conf() + "/" + TlsFiles.AUTHORITY);
       arguments.add("--client-cert-auth=true");
     }

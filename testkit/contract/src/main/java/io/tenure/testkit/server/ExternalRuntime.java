@@ -70,7 +70,7 @@ final class ExternalRuntime implements NodeRuntime {
     return "its log is elsewhere";
   }
 
-  /** Leaves it running, since it is external. */
+  /** Leaves the external server running. */
   @Override
   public void discard() {}
 }

@@ -9,13 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Server programs that Go builds from published modules. A folder of the class path has their
- * {@code go.mod}, which names the programs with {@code tool} and pins every version, and their
- * {@code go.sum}; a program of one's own is its {@code main.go}.
+ * Builds server programs from published Go modules. A folder on the class path has the {@code
+ * go.mod}, which names the programs with {@code tool} and pins every version, and the {@code
+ * go.sum}. For a custom program, the folder also has a {@code main.go}.
  *
- * <p>What is built stays in the user's cache, where JVMs that want the same programs build them
- * once. Go 1.21 or newer must be on the {@code PATH}; it fetches the version that {@code go.mod}
- * asks for.
+ * <p>The programs stay in the user's cache, so all JVMs share one build. Go 1.21 or newer must be
+ * on the {@code PATH}. Go then downloads the toolchain version that {@code go.mod} asks for.
  */
 public final class GoPrograms {
   private static final String MAIN = "main.go";
@@ -27,8 +26,9 @@ public final class GoPrograms {
    *
    * @param owner a class of the package that the folder is in
    * @param folder its name, for example {@code etcd-3.7.4}
-   * @return the directory with the programs, each called like the last part of its package's path
-   *     that is not a version; that of {@code main.go} is called like the module
+   * @return the directory with the programs. Each program is named after the last part of its
+   *     package path that is not a version, and the program of {@code main.go} is named after the
+   *     module
    * @throws IOException if there is no such folder, or the programs cannot be built; the message
    *     says why
    */
@@ -38,7 +38,7 @@ public final class GoPrograms {
         .get();
   }
 
-  /** The build of a folder; empty if there is no such folder. */
+  /** Returns the build for a folder, or empty if the folder does not exist. */
   static Optional<ProgramBuild> of(Class<?> owner, String folder) throws IOException {
     Map<String, String> files = new HashMap<>();
     for (String file : List.of("go.mod", "go.sum", MAIN)) {

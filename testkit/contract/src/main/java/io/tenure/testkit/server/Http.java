@@ -20,7 +20,7 @@ final class Http {
     HttpURLConnection connection = (HttpURLConnection) URI.create(url).toURL().openConnection();
     connection.setConnectTimeout(TIMEOUT_MILLIS);
     connection.setReadTimeout(TIMEOUT_MILLIS);
-    // A kept connection would outlive the server and keep a thread.
+    // A keep-alive connection would outlive the server and keep a thread running.
     connection.setRequestProperty("Connection", "close");
     headers.forEach(connection::setRequestProperty);
     try {

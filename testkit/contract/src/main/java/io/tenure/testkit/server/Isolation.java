@@ -15,7 +15,7 @@ import java.util.Optional;
 public final class Isolation {
   static final String NEEDS =
       "the nodes' network needs Linux with ip (iproute2) and unshare, nsenter and setpriv"
-          + " (util-linux), and the right to create namespaces: run it as root, or where the kernel"
+          + " (util-linux), and permission to create namespaces: run it as root, or where the kernel"
           + " lets every user create user namespaces";
 
   private static final String INSIDE = "tenure.isolated";
@@ -35,7 +35,7 @@ public final class Isolation {
   /**
    * Runs a program with this process's standard streams, and waits for its end.
    *
-   * @param main has the main method
+   * @param main the class with the main method
    * @param arguments the program's arguments
    * @return its exit code
    * @throws IllegalStateException if the machine does not allow it; the message says what is needed
@@ -46,10 +46,11 @@ public final class Isolation {
     List<String> command = new ArrayList<>(enter);
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("-D" + INSIDE + "=true");
-    // This user is root in the namespace, and another home directory would mean another cache of
-    // programs.
+    // The user is root in the namespace. With root's home directory, the program would use a
+    // different cache of servers.
     command.add("-Duser.home=" + System.getProperty("user.home"));
-    // The JVM's files are named after process ids, which are unique only in the namespace.
+    // The JVM's performance data files are named after process ids, which are unique only within
+    // the namespace.
     command.add("-XX:-UsePerfData");
     // The program has no network, so it must choose the server version that this JVM has fetched.
     Optional.ofNullable(System.getProperty(SERVER_VERSION))
@@ -69,7 +70,10 @@ public final class Isolation {
     }
   }
 
-  /** The command as root, or else as root of a user namespace. */
+  /**
+   * Returns the command that creates the namespaces. Without root permissions, the command also
+   * creates a user namespace in which the user is root.
+   */
   private static List<String> enter() {
     List<String> enter =
         List.of(

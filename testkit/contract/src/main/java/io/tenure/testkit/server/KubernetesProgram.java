@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Finds {@code kube-apiserver}: on the {@code PATH}, or else built from Kubernetes' Go module. */
+/**
+ * Finds {@code kube-apiserver} on the {@code PATH}, or builds it from the Go module of Kubernetes.
+ */
 final class KubernetesProgram {
   private static final String NAME = "kube-apiserver";
   private static final String BUILT_VERSION = "1.37.3";

@@ -27,15 +27,15 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The real kube-apiserver on an etcd, with RBAC and service account tokens. There are no nodes and
- * no controllers.
+ * Runs the real kube-apiserver on etcd, with RBAC and service account tokens. There are no nodes
+ * and no controllers.
  *
  * <p>The program comes from the {@code PATH}. Otherwise Go builds it once for each user, which can
  * take a quarter of an hour. The server listens on the loopback interface only, and ends with
- * {@link #close()}, at the latest with this JVM. Thread-safe.
+ * {@link #close()}, at the latest with this JVM. This class is thread-safe.
  */
 public final class KubernetesServer implements AutoCloseable {
-  /** As in {@link NeedsStore} and {@code -Dstores}. */
+  /** The store's name in {@link NeedsStore} and {@code -Dstores}. */
   static final String ID = "kubernetes";
 
   static final String TITLE = "Kubernetes API server";
@@ -100,8 +100,9 @@ public final class KubernetesServer implements AutoCloseable {
   }
 
   /**
-   * Starts a server on an etcd that other servers may use too, and waits until it serves. It has a
-   * cache and a certificate of its own, and reconnects as soon as the etcd is back from an outage.
+   * Starts a server on an etcd that other servers may share, and waits until the server is ready.
+   * The server has its own cache and certificate, and reconnects as soon as etcd returns after an
+   * outage.
    *
    * @param etcd a running member without TLS, which is not closed with the server
    * @return the server, to be closed
@@ -126,7 +127,10 @@ public final class KubernetesServer implements AutoCloseable {
     return new KubernetesServer(etcd.nodes().get(0), endpoints, () -> {}, List.of()).started();
   }
 
-  /** After refused connections gRPC pauses ever longer, and a test would blame the client. */
+  /**
+   * Waits until etcd accepts a connection. If the API server saw refused connections, its gRPC
+   * backoff would grow, and a test would blame the delay on the client.
+   */
   private static Socket awaitConnection(StoreServer etcd) {
     List<Socket> connected = new ArrayList<>();
     Poll.holds(
@@ -165,7 +169,7 @@ public final class KubernetesServer implements AutoCloseable {
   }
 
   /**
-   * Returns the store of all its objects.
+   * Returns the etcd in which the API server stores its objects.
    *
    * @return the etcd
    */
@@ -185,10 +189,10 @@ public final class KubernetesServer implements AutoCloseable {
   /**
    * Creates a service account or gives it another Role, and creates the namespace if it is missing.
    *
-   * @param folder gets the files that a pod finds, {@code token}, {@code namespace} and {@code
-   *     ca.crt}; its name identifies the account
-   * @param namespace the pod's
-   * @param role the manifest of the account's only Role there, as YAML
+   * @param folder the folder that receives the files that a pod sees: {@code token}, {@code
+   *     namespace} and {@code ca.crt}. The folder's name identifies the account
+   * @param namespace the pod's namespace
+   * @param role the manifest of the account's only Role in that namespace, as YAML
    */
   public void allow(Path folder, String namespace, String role) {
     try {
@@ -202,11 +206,11 @@ public final class KubernetesServer implements AutoCloseable {
   }
 
   /**
-   * Serves as {@code kubectl proxy} does, without TLS or a token, for a user who may do everything
-   * with the Leases of a namespace.
+   * Provides access like {@code kubectl proxy} does, without TLS or a token. The proxy's user has
+   * full access to the Leases of a namespace.
    *
-   * @param namespace is added to those of earlier calls
-   * @return the port on the address 127.0.0.1, always the same
+   * @param namespace the namespace to allow, in addition to the namespaces of earlier calls
+   * @return the proxy's port on 127.0.0.1, which is the same on every call
    */
   public int proxy(String namespace) {
     String role =
@@ -224,7 +228,10 @@ public final class KubernetesServer implements AutoCloseable {
     return proxyPort;
   }
 
-  /** The client certificate names the user, so the proxy need not understand HTTP. */
+  /**
+   * Opens a TLS connection as the proxy's user. The client certificate identifies the user, so the
+   * proxy does not need to understand HTTP.
+   */
   private Socket connectAsProxyUser() throws IOException {
     try {
       SSLContext tls = SSLContext.getInstance("TLS");
@@ -239,9 +246,9 @@ public final class KubernetesServer implements AutoCloseable {
   }
 
   /**
-   * Ends a service account: its token is no longer accepted.
+   * Deletes a service account, so that its token is no longer accepted.
    *
-   * @param folder as for {@link #allow}
+   * @param folder the folder that was passed to {@link #allow}
    */
   public void revoke(Path folder) {
     try {
@@ -267,7 +274,7 @@ public final class KubernetesServer implements AutoCloseable {
    * @param type the body's content type
    * @param body may be empty
    * @return the answer, whatever its status
-   * @throws IOException if there is none
+   * @throws IOException if the server does not answer
    */
   public HttpResponse<String> send(String method, String path, String type, String body)
       throws IOException {
@@ -315,7 +322,7 @@ public final class KubernetesServer implements AutoCloseable {
     proxy = relay(proxyPort, this::connectAsProxyUser);
   }
 
-  /** Clients of the proxy then see a refused connection, as the clients of the server do. */
+  /** Closes the proxy, so that its clients see refused connections just as direct clients do. */
   private void closeProxy() {
     Relay open = proxy;
     if (open != null) {
@@ -323,21 +330,21 @@ public final class KubernetesServer implements AutoCloseable {
     }
   }
 
-  /** Stops the server in good order (SIGTERM). */
+  /** Stops the server gracefully (SIGTERM). */
   public void stop() {
     closeProxy();
     runtime.stop();
   }
 
-  /** Kills the server (SIGKILL); its etcd goes on. */
+  /** Kills the server (SIGKILL), and leaves its etcd running. */
   public void kill() {
     closeProxy();
     runtime.kill();
   }
 
   /**
-   * Restarts the server with the certificate of a new authority, and waits until it serves. A
-   * service account gets that with its next {@link #allow}.
+   * Restarts the server with a certificate from a new CA, and waits until the server is ready. A
+   * service account gets the new CA certificate with the next call of {@link #allow}.
    */
   public void replaceAuthority() {
     kill();
@@ -352,7 +359,7 @@ public final class KubernetesServer implements AutoCloseable {
 
   /** Stops the server and its etcd, starts both on their data, and waits until they serve. */
   public void restart() {
-    // In good order, it would wait for the end of its clients' watches.
+    // A graceful stop would wait until the clients' watches end.
     kill();
     etcd.restart();
     start();
@@ -373,14 +380,18 @@ public final class KubernetesServer implements AutoCloseable {
             throw new IllegalStateException(
                 this + " has ended; see " + runtime.log().orElseThrow());
           }
-          // The key is written when the certificate is complete.
+          // The server writes the key after the certificate, so the key shows that the certificate
+          // is complete.
           return Files.exists(key())
               && send("GET", "/readyz", "text/plain", "").statusCode() == 200;
         });
     Stores.tested(description());
   }
 
-  /** Stops the server and its own etcd, and deletes their data but not the logs. Idempotent. */
+  /**
+   * Stops the server and its own etcd, and deletes their data but not the logs. Calling this method
+   * again has no effect.
+   */
   @Override
   public void close() {
     closeProxy();

@@ -8,7 +8,7 @@ import java.util.Map;
  *
  * @param arguments the arguments after the program
  * @param files their content, by path below the node's directory
- * @param stop the signal that ends it in good order
+ * @param stop the signal that stops the node gracefully
  */
 record LaunchSpec(List<String> arguments, Map<String, String> files, String stop) {
   LaunchSpec {

@@ -15,7 +15,7 @@ import java.util.List;
  * and mount namespace, with the permissions of root there: {@link Isolation} starts such a program.
  * Nothing has to be closed, since everything ends with the namespace.
  *
- * <p>Needs {@code ip} and {@code nsenter}. Not safe for use by several threads at a time.
+ * <p>This class needs {@code ip} and {@code nsenter}, and is not thread-safe.
  */
 public final class NodeNetwork {
   /** The host of the calling process and of the clients that it starts. */
@@ -40,7 +40,7 @@ public final class NodeNetwork {
   public static NodeNetwork create(int nodes) {
     NodeNetwork network = new NodeNetwork();
     List<String> script = new ArrayList<>();
-    // Named namespaces are files below /run, which is shared with the machine, so it is hidden.
+    // Named namespaces are files below /run. A private mount keeps them out of the machine's /run.
     script.add("mount -t tmpfs tmpfs /run");
     script.add("ip link set lo up");
     script.add("ip link add " + BRIDGE + " type bridge");
@@ -75,13 +75,13 @@ public final class NodeNetwork {
     return "10.0.0." + host;
   }
 
-  /** The command that runs another command on a node's host, in the same process. */
+  /** Returns the command prefix that runs a program on a node's host, without forking. */
   static List<String> enter(int host) {
     return List.of("nsenter", "--net=/run/netns/n" + host);
   }
 
   /**
-   * Drops every packet from some hosts to others from now on. Neither is notified.
+   * Drops every packet from some hosts to others from now on. Neither end is notified.
    *
    * @param from the senders
    * @param to the receivers
@@ -90,12 +90,15 @@ public final class NodeNetwork {
     send(from, to, true);
   }
 
-  /** Delivers every packet again. Idempotent. */
+  /** Delivers every packet again. Does nothing if no packets are being dropped. */
   public void heal() {
     send(hosts, hosts, false);
   }
 
-  /** Packets are routed by hardware address alone, without ARP. */
+  /**
+   * Sets permanent neighbour entries, so that the hosts do not use ARP. Packets are dropped by
+   * mapping the receiver to an unused MAC address.
+   */
   private static void send(List<Integer> from, List<Integer> to, boolean lost) {
     List<String> script = new ArrayList<>();
     for (int sender : from) {
@@ -118,7 +121,7 @@ public final class NodeNetwork {
    * Returns the hosts of the other nodes.
    *
    * @param node a node's number
-   * @return without {@link #CLIENTS}
+   * @return the hosts, without {@link #CLIENTS}
    */
   public List<Integer> peersOf(int node) {
     List<Integer> peers = new ArrayList<>(hosts);

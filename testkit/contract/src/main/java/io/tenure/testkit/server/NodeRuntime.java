@@ -19,7 +19,7 @@ interface NodeRuntime {
    */
   String changeVersion(String version);
 
-  /** Stops the node in good order, and waits for that. */
+  /** Stops the node gracefully, and waits until it has stopped. */
   void stop();
 
   /** Kills the node. */
@@ -32,13 +32,12 @@ interface NodeRuntime {
 
   boolean isRunning();
 
-  /** The node's process, if it runs on this machine. */
+  /** Returns the node's process, if it runs on this machine. */
   OptionalLong pid();
 
-  /** The node's log file, if it is readable. */
+  /** Returns the node's log file, if it is readable. */
   Optional<Path> log();
 
-  /** The node's output. */
   String output();
 
   /** Kills the node and deletes its data. */

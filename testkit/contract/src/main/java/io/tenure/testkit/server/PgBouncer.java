@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** PgBouncer in its transaction mode, from Debian's package, on the loopback interface. */
+/**
+ * Runs PgBouncer from Debian's package, in transaction pooling mode and on the loopback interface.
+ */
 public final class PgBouncer implements AutoCloseable {
-  /** Like the server, it refuses to run as root. */
+  /** The start script. Like PostgreSQL, PgBouncer refuses to run as root. */
   private static final String START =
       PostgresType.WITHOUT_ROOT
           + """
@@ -26,8 +28,8 @@ public final class PgBouncer implements AutoCloseable {
   }
 
   /**
-   * Starts it, and waits until it serves. Its clients take turns on three connections for each
-   * database.
+   * Starts PgBouncer in front of a server, and waits until it is ready. Its clients share three
+   * server connections for each database.
    *
    * @param server a running PostgreSQL
    * @return the pooler, to be closed
@@ -110,7 +112,7 @@ public final class PgBouncer implements AutoCloseable {
     return address;
   }
 
-  /** Stops it. Idempotent. */
+  /** Stops PgBouncer. Calling this method again has no effect. */
   @Override
   public void close() {
     process.discard();

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Polls a server until a condition holds. */
 final class Poll {
-  /** More than a server needs on a heavily loaded machine. */
+  /** A timeout that is longer than a server needs, even on a heavily loaded machine. */
   static final Duration BOUND = Duration.ofSeconds(60);
 
   private static final long STEP_MILLIS = 15;

@@ -2,12 +2,12 @@ package io.tenure.testkit.server;
 
 /** The purpose of a port. */
 enum Port {
-  /** Clients of the store. */
+  /** The port for the store's clients. */
   CLIENT,
-  /** Requests for health and leadership, never encrypted. */
+  /** The port for health and leadership queries, which is never encrypted. */
   STATUS,
-  /** Replication to the other nodes. */
+  /** The port for replication between the nodes. */
   PEER,
-  /** Gossip or votes, if they use a separate port. */
+  /** The port for gossip or votes, if the store uses a separate port for them. */
   VOTE
 }

@@ -16,13 +16,13 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Free ports on the loopback interface, each used once, below the range of ephemeral ports. A port
- * of that range could be taken by any outgoing connection while a server restarts, and a client
- * that reconnects could even connect to itself.
+ * Hands out free ports on the loopback interface, each port only once. The ports lie below the
+ * ephemeral range. An ephemeral port could be taken by any outgoing connection while a server
+ * restarts, and a reconnecting client could even connect to itself.
  *
- * <p>A port is free until its server has started, and again while the server is down. To keep other
- * JVMs from taking it, a JVM locks the byte of that number in a shared file for as long as it
- * lives.
+ * <p>A port is unbound until its server has started, and again while the server is down. To keep
+ * other JVMs from taking the port, a JVM locks the byte at the port's offset in a shared file until
+ * the JVM exits.
  */
 final class Ports {
   private static final int FIRST = 15_000;
@@ -37,17 +37,23 @@ final class Ports {
   /** The ports that this JVM has tried, since a file lock excludes only other JVMs. */
   private final Set<Integer> tried = new HashSet<>();
 
-  /** Never closed: that would release every lock. */
+  /** This channel is never closed, because closing it would release every lock. */
   private @Nullable FileChannel locks;
 
-  /** Ports from the first up to the last, exclusively, shared by all users of the same file. */
+  /**
+   * Hands out ports from {@code first} (inclusive) to {@code last} (exclusive), in coordination
+   * with all JVMs that use the same file.
+   */
   Ports(Path file, int first, int last) {
     this.file = file;
     this.first = first;
     this.last = last;
   }
 
-  /** Not in the temporary directory, since JVMs may have different ones. */
+  /**
+   * Returns the shared lock file. The file is not in the temporary directory, because that
+   * directory may differ between JVMs.
+   */
   private static Path lockFile() {
     try {
       return Cache.ofThisUser().file("ports.lock");
@@ -65,7 +71,7 @@ final class Ports {
   synchronized int next() {
     while (tried.size() < last - first) {
       int port = ThreadLocalRandom.current().nextInt(first, last);
-      // In this order, since the check whether a port is free binds it for a moment.
+      // The lock comes first, because isFree() briefly binds the port and could disturb its owner.
       if (tried.add(port) && lock(port) && isFree(port)) {
         return port;
       }

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A primary of PostgreSQL and a standby. They elect no leader: the test does what an operator
- * would. Not safe for use by several threads at a time.
+ * Runs a PostgreSQL primary and a standby. The servers elect no leader, so the test promotes the
+ * standby as an operator would. This class is not thread-safe.
  */
 public final class PostgresCluster implements Standby, AutoCloseable {
   private final StoreCluster cluster;
@@ -27,8 +27,8 @@ public final class PostgresCluster implements Standby, AutoCloseable {
   }
 
   /**
-   * Starts both as processes of this machine, with asynchronous replication, and waits until they
-   * serve.
+   * Starts both servers as processes of this machine, with asynchronous replication, and waits
+   * until they serve.
    *
    * @return the servers, to be closed
    * @throws IllegalStateException if PostgreSQL is not available or did not start
@@ -61,7 +61,7 @@ public final class PostgresCluster implements Standby, AutoCloseable {
   /**
    * Returns the servers.
    *
-   * @return both; the leader is the primary
+   * @return a cluster of both servers, whose leader is the primary
    */
   public StoreCluster cluster() {
     return cluster;
@@ -83,7 +83,9 @@ public final class PostgresCluster implements Standby, AutoCloseable {
     follows = false;
   }
 
-  /** Copies the data of the stopped primary: Maven's artifact has no {@code pg_basebackup}. */
+  /**
+   * Stops the primary and copies its data, because the Maven artifact has no {@code pg_basebackup}.
+   */
   @Override
   public void rejoin() {
     if (follows) {
@@ -118,7 +120,7 @@ public final class PostgresCluster implements Standby, AutoCloseable {
   private static void await(StoreServer server, String condition) {
     Poll.holds(
         Poll.BOUND,
-        () -> server + " denies " + condition,
+        () -> server + " does not return true for " + condition,
         () -> "t".equals(new PostgresType().ask(server.address(), condition)));
   }
 
@@ -130,7 +132,7 @@ public final class PostgresCluster implements Standby, AutoCloseable {
     }
   }
 
-  /** Stops both, and deletes their data. Idempotent. */
+  /** Stops both servers, and deletes their data. Calling this method again has no effect. */
   @Override
   public void close() {
     cluster.close();

@@ -14,13 +14,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** PostgreSQL, whose state is read with SQL. */
+/** Runs PostgreSQL, and reads its state with SQL. */
 final class PostgresType implements StoreType {
   static final String PROGRAM = "postgres";
 
   /**
-   * The server refuses to run as root: then {@code $run} starts it in a user namespace without one.
-   * There it needs its own request to end with this JVM.
+   * PostgreSQL refuses to run as root. For root, {@code $run} therefore starts the server in a user
+   * namespace in which the user is not root. Inside that namespace, {@code setpriv} must ask again
+   * for the server to be killed with this JVM.
    */
   static final String WITHOUT_ROOT =
       """
@@ -28,7 +29,7 @@ final class PostgresType implements StoreType {
       if [ "$(id -u)" = 0 ]; then run='unshare -U setpriv --pdeathsig KILL'; fi
       """;
 
-  /** Creates the data at the first start. */
+  /** The start script, which creates the data directory on the first start. */
   private static final String START =
       WITHOUT_ROOT
           + """
@@ -44,7 +45,9 @@ final class PostgresType implements StoreType {
   static final String USER = System.getProperty("user.name");
   private static final int TIMEOUT_SECONDS = 5;
 
-  /** The program that starts the server, and creates its data before. */
+  /**
+   * Returns the program that creates the data directory if necessary, and then starts the server.
+   */
   static Program program(Path postgres, String version, String origin) throws IOException {
     Path shell =
         Programs.onPath("sh").orElseThrow(() -> new IOException("there is no sh on the PATH"));
@@ -97,7 +100,7 @@ final class PostgresType implements StoreType {
       arguments.add("--fsync=off");
     }
     arguments.addAll(options.arguments());
-    // Otherwise it would wait until its clients have gone.
+    // With SIGTERM instead of SIGINT, PostgreSQL would wait until its clients disconnect.
     return new LaunchSpec(arguments, Map.of(), "INT");
   }
 
@@ -113,7 +116,7 @@ final class PostgresType implements StoreType {
 
   @Override
   public String version(String statusAddress, Options options) throws IOException {
-    // Debian adds its own version.
+    // Debian appends its package version, which is removed here.
     return ask(statusAddress, "SHOW server_version").replaceFirst(" .*", "");
   }
 

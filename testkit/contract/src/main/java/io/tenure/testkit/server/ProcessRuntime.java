@@ -26,9 +26,9 @@ final class ProcessRuntime implements NodeRuntime {
   /**
    * Describes a node, and finds its program.
    *
-   * @param version what to ask the programs for
-   * @param programs by version
-   * @param launches the node's arguments and files for a program
+   * @param version the version to look up in {@code programs}
+   * @param programs returns the program for a version
+   * @param launches returns the node's arguments and files for a program
    * @param root its directory
    */
   ProcessRuntime(
@@ -46,7 +46,7 @@ final class ProcessRuntime implements NodeRuntime {
   @Override
   public void start() {
     if (isRunning()) {
-      throw new IllegalStateException(root.getFileName() + " runs already");
+      throw new IllegalStateException(root.getFileName() + " is already running");
     }
     LaunchSpec launch = launches.apply(program);
     stop = launch.stop();
@@ -59,8 +59,8 @@ final class ProcessRuntime implements NodeRuntime {
             .directory(root.toFile())
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-    // Both stores also read settings from the environment, and reject a setting that is given
-    // twice.
+    // The stores also read settings from the environment, and etcd and Consul reject a setting that
+    // is given twice.
     builder.environment().keySet().removeIf(ProcessRuntime::isSetting);
     try {
       Files.createDirectories(root);
@@ -115,12 +115,15 @@ final class ProcessRuntime implements NodeRuntime {
         current.destroyForcibly();
       }
       if (!Signals.hasEnded(current)) {
-        throw new IllegalStateException(root.getFileName() + " outlived its killing");
+        throw new IllegalStateException(root.getFileName() + " is still running after SIGKILL");
       }
     }
   }
 
-  /** Those of PostgreSQL would serve for a moment longer, and prevent its next start. */
+  /**
+   * Kills the server's child processes. PostgreSQL's children would otherwise keep serving for a
+   * moment, and prevent the next start.
+   */
   private void killChildren(Process parent) {
     // An interrupted test still has to stop its servers.
     boolean interrupted = Thread.interrupted();
@@ -130,7 +133,7 @@ final class ProcessRuntime implements NodeRuntime {
         parent.children().toList().forEach(Signals::killChildOfPaused);
       }
     } catch (IllegalStateException e) {
-      // Unless it was ending by itself.
+      // The failure is harmless if the server was exiting anyway.
       if (!Signals.hasEnded(parent)) {
         throw e;
       }
@@ -148,7 +151,8 @@ final class ProcessRuntime implements NodeRuntime {
     }
     paused = true;
     Signals.pause(pid().orElseThrow());
-    // Those of PostgreSQL serve its clients. Their parent starts no more.
+    // PostgreSQL serves its clients from child processes. The paused parent cannot start new
+    // children.
     children().forEach(Signals::pause);
   }
 

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Programs that a build tool of this machine makes from a few small files, once for all JVMs of
- * this user. Other files or another command make another item of the cache.
+ * Builds programs from a few small files with a build tool on this machine, once for all JVMs of
+ * this user. The cache key depends on the files and on the command, so a change causes a new build.
  */
 final class ProgramBuild {
   /** Where the command leaves the programs, below the directory of the files. */
@@ -29,9 +29,10 @@ final class ProgramBuild {
   /**
    * Describes a build.
    *
-   * @param name for the cache and for people, for example "etcd-3.7.4"
+   * @param name the name in the cache and in messages, for example "etcd-3.7.4"
    * @param files their content, by name
-   * @param command run in a directory with these files; it writes to {@value #PROGRAMS}
+   * @param command the command that runs in a directory with these files, and writes to {@value
+   *     #PROGRAMS}
    */
   ProgramBuild(String name, Map<String, String> files, List<String> command) {
     this.name = name;
@@ -39,20 +40,20 @@ final class ProgramBuild {
     this.command = List.copyOf(command);
   }
 
-  /** Reads a file of a build; empty if there is none of that name. */
+  /** Reads a file of a build from the class path, and returns empty if the file does not exist. */
   static Optional<String> resource(Class<?> owner, String path) throws IOException {
     try (InputStream in = owner.getResourceAsStream(path)) {
       return in == null ? Optional.empty() : Optional.of(new String(in.readAllBytes(), UTF_8));
     }
   }
 
-  /** The directory of the programs, if they have been built. */
+  /** Returns the directory of the programs, if they have been built. */
   Optional<Path> find() throws IOException {
     return Cache.ofBuilds().find(key()).map(Cache.Item::home);
   }
 
   /**
-   * The directory of the programs, which are built if they are missing.
+   * Returns the directory of the programs, which are built if they are missing.
    *
    * @throws IOException if that fails, with the reason
    */

@@ -19,7 +19,10 @@ import java.util.Set;
 final class RedisType implements StoreType {
   static final String PROGRAM = "redis-server";
 
-  /** Redis records a change of its role in its configuration, so it gets a copy that lasts. */
+  /**
+   * Redis rewrites its configuration when its role changes, so it runs on a copy that survives
+   * restarts.
+   */
   private static final String START =
       """
       [ -f redis.conf ] || cp conf/redis.conf redis.conf

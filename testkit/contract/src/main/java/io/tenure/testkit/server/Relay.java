@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes connections on from a port of the loopback interface. Its threads are daemons. */
+/** Forwards connections from a port on the loopback interface. Its threads are daemons. */
 final class Relay implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Relay.class);
 
@@ -79,7 +79,7 @@ final class Relay implements AutoCloseable {
     DaemonThread.of("testkit-relay", logged).start();
   }
 
-  /** Stops listening, and ends all connections. Idempotent. */
+  /** Stops listening, and ends all connections. Calling this method again has no effect. */
   @Override
   public void close() {
     try {

@@ -13,9 +13,9 @@ public final class SelfSigned {
   private SelfSigned() {}
 
   /**
-   * Creates one with the JDK's keytool.
+   * Creates a certificate with the JDK's keytool.
    *
-   * @param directory for its files
+   * @param directory the directory for the files
    * @return the files, for servers that accept clients without a certificate
    * @throws Exception if it cannot be created
    */

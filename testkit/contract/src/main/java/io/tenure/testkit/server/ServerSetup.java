@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The setup of a store's nodes, which {@link #start()} and {@link #startCluster(int)} start.
- * Obtained from {@link Servers}. Not safe for use by several threads.
+ * Configures the nodes of a store, which {@link #start()} or {@link #startCluster(int)} then
+ * starts. {@link Servers} creates a setup. This class is not thread-safe.
  */
 public final class ServerSetup {
   private final StoreType type;
@@ -33,8 +33,8 @@ public final class ServerSetup {
    * Adds to the command line of every node: flags of etcd, of the Consul agent, or of the JVM that
    * runs ZooKeeper.
    *
-   * @param more each one word, such as {@code --election-timeout=500}; of two conflicting ones the
-   *     store uses the last
+   * @param more the arguments, each a single word such as {@code --election-timeout=500}. If two
+   *     arguments conflict, the store uses the last
    * @return this setup
    */
   public ServerSetup arguments(String... more) {
@@ -46,7 +46,7 @@ public final class ServerSetup {
    * Adds to the configuration of every node: JSON or HCL for Consul, lines of {@code zoo.cfg} for
    * ZooKeeper. etcd takes arguments only.
    *
-   * @param text read after what the setup itself configures
+   * @param text the configuration, which the store reads after the setup's own configuration
    * @return this setup
    */
   public ServerSetup configuration(String text) {
@@ -103,15 +103,16 @@ public final class ServerSetup {
   }
 
   /**
-   * Asks for a version of the store. Servers that the environment names are used whatever their
-   * version; any other source counts only if it has this one. Without this call the source decides.
+   * Selects a version of the store. External servers that an environment variable names are used
+   * regardless of their version. Any other source of servers is used only if it has this version.
+   * Without this call, the first available source determines the version.
    *
-   * @param asked a complete version, such as {@code 3.6.17}; or one of {@link
-   *     Store#testedVersions()} by its beginning, such as {@code 3.6}, or as {@code oldest} or
-   *     {@code newest}; or {@code ready}, the newest that needs neither a build nor a download, and
-   *     any version if there is none
+   * @param asked a complete version such as {@code 3.6.17}, a prefix of one of the {@link
+   *     Store#testedVersions()} such as {@code 3.6}, {@code oldest}, {@code newest}, or {@code
+   *     ready}. {@code ready} selects the newest version that needs neither a build nor a download,
+   *     or any version if no version qualifies
    * @return this setup
-   * @throws IllegalArgumentException if it is none of these
+   * @throws IllegalArgumentException if the text has none of these forms
    */
   public ServerSetup version(String asked) {
     version = Versions.resolve(type.store(), asked);
@@ -131,7 +132,8 @@ public final class ServerSetup {
 
   /**
    * Runs every node as a process on its own host of a {@link NodeNetwork}, which this process has
-   * created. Such a process cannot download a package: see {@link #fetch()}.
+   * created. An isolated process cannot download a package, so call {@link #fetch()} before
+   * isolating it.
    *
    * @return this setup
    */
@@ -154,8 +156,8 @@ public final class ServerSetup {
 
   /**
    * Connects ZooKeeper's followers to their leader through proxies, so that {@link
-   * StoreServer#isolate()} can partition a follower. The other stores' members must use one address
-   * for each other.
+   * StoreServer#isolate()} can partition a follower. The other stores do not support this option,
+   * because all their members must reach a peer at the same address.
    *
    * @return this setup
    */
@@ -172,7 +174,10 @@ public final class ServerSetup {
     return type;
   }
 
-  /** Starts servers, whatever the environment names, for the tests of this package. */
+  /**
+   * Makes this setup start new servers, even if an environment variable names external servers.
+   * Only this package's tests use it.
+   */
   ServerSetup own() {
     own = true;
     return this;

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** The signals to a local process that the JVM cannot send itself. */
+/** Sends the signals that the JVM cannot send itself to a local process. */
 final class Signals {
   static final long END_SECONDS = 30;
 
@@ -27,16 +27,16 @@ final class Signals {
     Poll.holds(
         Poll.BOUND,
         () -> "process " + pid + " did not stop",
-        // Or has ended: a paused parent does not take notice of that.
+        // State Z is a process that has ended, but whose paused parent has not reaped it.
         () -> states(pid).allMatch(state -> state == 'T' || state == 'Z'));
   }
 
-  /** Kills a process and waits for that, though its parent does not take notice. */
+  /** Kills a process, and waits until it is a zombie, because its paused parent cannot reap it. */
   static void killChildOfPaused(ProcessHandle child) {
     child.destroyForcibly();
     Poll.holds(
         Poll.BOUND,
-        () -> "process " + child.pid() + " outlived its killing",
+        () -> "process " + child.pid() + " is still running after SIGKILL",
         () -> states(child.pid()).allMatch(state -> state == 'Z'));
   }
 
@@ -66,7 +66,10 @@ final class Signals {
     }
   }
 
-  /** Waits for the end, uninterruptibly: an interrupted test still has to stop its servers. */
+  /**
+   * Waits for a process to end, and ignores interrupts, because an interrupted test still has to
+   * stop its servers.
+   */
   static boolean hasEnded(Process process) {
     return process
         .onExit()
@@ -76,8 +79,8 @@ final class Signals {
   }
 
   /**
-   * The states of the process's threads, if the machine shows them, since the signal takes effect
-   * with a delay.
+   * Returns the states of a process's threads from /proc, if /proc exists. Callers poll these
+   * states, because a signal takes effect with a delay.
    */
   private static Stream<Character> states(long pid) throws IOException {
     Path tasks = Path.of("/proc", Long.toString(pid), "task");

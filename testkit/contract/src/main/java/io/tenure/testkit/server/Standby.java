@@ -1,13 +1,19 @@
 package io.tenure.testkit.server;
 
-/** What an operator does with a primary and its standby. Each method waits for its effect. */
+/**
+ * The actions of an operator on a primary and its standby. Each method waits until its action has
+ * taken effect.
+ */
 public interface Standby {
   /** Waits until the standby has all that the primary has committed so far. */
   void awaitReplication();
 
-  /** Makes the standby the primary. The former one is left as it is. */
+  /** Promotes the standby to be the primary, and leaves the former primary as it is. */
   void promote();
 
-  /** Makes the former primary a standby, unless it is one. May restart the primary. */
+  /**
+   * Turns the former primary into a standby, unless it already is a standby. This method may
+   * restart the current primary.
+   */
   void rejoin();
 }

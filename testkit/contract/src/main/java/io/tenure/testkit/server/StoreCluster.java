@@ -4,10 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/**
- * The nodes of one cluster, on the loopback interface. Not safe for use by several threads at a
- * time.
- */
+/** The nodes of one cluster, on the loopback interface. This class is not thread-safe. */
 public final class StoreCluster implements AutoCloseable {
   private final List<StoreServer> nodes;
 
@@ -21,7 +18,7 @@ public final class StoreCluster implements AutoCloseable {
   /**
    * Returns the nodes.
    *
-   * @return in the order of their names
+   * @return the nodes, in the order of their names
    */
   public List<StoreServer> nodes() {
     return nodes;
@@ -37,16 +34,17 @@ public final class StoreCluster implements AutoCloseable {
   }
 
   /**
-   * Waits until exactly one of the running nodes claims to lead; paused ones are not asked.
+   * Waits until exactly one of the running nodes claims to lead. Paused nodes are not asked.
    *
    * @return that node
-   * @throws IllegalStateException if none does within a minute, as without a majority
+   * @throws IllegalStateException if there is no single leader within a minute, for example without
+   *     a majority
    */
   public StoreServer leader() {
     List<StoreServer> leaders = new ArrayList<>();
     Poll.holds(
         Poll.BOUND,
-        () -> "of " + nodes + " not one leads, but " + leaders.size(),
+        () -> "expected one leader among " + nodes + ", but found " + leaders.size(),
         () -> {
           leaders.clear();
           nodes.stream().filter(StoreServer::isLeader).forEach(leaders::add);
@@ -71,8 +69,8 @@ public final class StoreCluster implements AutoCloseable {
   }
 
   /**
-   * Restarts the nodes one by one, each when the one before it serves and there is a leader, so
-   * that the store serves throughout.
+   * Restarts the nodes one by one. Each restart waits until the previous node is ready and there is
+   * a leader, so that the store stays available.
    */
   public void restartRolling() {
     for (StoreServer node : nodes) {
@@ -93,7 +91,10 @@ public final class StoreCluster implements AutoCloseable {
     awaitReady();
   }
 
-  /** Stops every node and deletes the data; the logs are kept. Idempotent. */
+  /**
+   * Stops every node and deletes the data; the logs are kept. Calling this method again has no
+   * effect.
+   */
   @Override
   public void close() {
     nodes.forEach(StoreServer::close);

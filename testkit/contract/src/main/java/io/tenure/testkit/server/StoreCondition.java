@@ -7,8 +7,8 @@ import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Disables tests of stores to which the run is not restricted, and those of Kubernetes if the run
- * may not take the time to build its API server: see {@link NeedsStore}.
+ * Disables the tests of stores that the run excludes. It also disables the Kubernetes tests if the
+ * API server is missing and the run may not build it. See {@link NeedsStore}.
  */
 final class StoreCondition implements ExecutionCondition {
   @Override

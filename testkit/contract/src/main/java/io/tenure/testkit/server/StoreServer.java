@@ -10,17 +10,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One node of a store, running or not. Every method that changes it returns when its effect is
- * complete. Not safe for use by several threads at a time.
+ * complete. This class is not thread-safe.
  *
  * <p>Its address and its data stay the same through {@link #stop()}, {@link #kill()} and {@link
  * #restart()}; {@link #close()} deletes the data and keeps the log.
  *
- * <p>An external node that the environment names can only be used: other methods throw {@link
- * UnsupportedOperationException}, and {@code close()} does not stop it.
+ * <p>An external node that an environment variable names cannot be controlled. The methods that
+ * would change it throw {@link UnsupportedOperationException}, and {@code close()} does not stop
+ * it.
  */
 public final class StoreServer implements AutoCloseable {
   private static final int CONNECT_MILLIS = 1_000;
-  private static final int LAST_WORDS = 4_000;
+  private static final int LOG_TAIL_CHARS = 4_000;
 
   private final String name;
   private final StoreType type;
@@ -73,7 +74,7 @@ public final class StoreServer implements AutoCloseable {
   /**
    * Returns the host of {@link #address()}.
    *
-   * @return without the port
+   * @return the host, without the port
    */
   public String host() {
     return address.substring(0, address.lastIndexOf(':'));
@@ -89,7 +90,7 @@ public final class StoreServer implements AutoCloseable {
   }
 
   /**
-   * Returns where clients connect that take a URL.
+   * Returns the node's URL, for clients that take a URL.
    *
    * @return the address with {@code http}, or {@code https} if it is encrypted; for PostgreSQL a
    *     JDBC URL
@@ -124,7 +125,7 @@ public final class StoreServer implements AutoCloseable {
   /**
    * Returns the node's process.
    *
-   * @return the id of the last one; empty if it has none on this machine
+   * @return the id of the latest process, or empty if the node has no process on this machine
    */
   public OptionalLong pid() {
     return runtime.pid();
@@ -149,14 +150,15 @@ public final class StoreServer implements AutoCloseable {
   }
 
   /**
-   * Stops the node in good order (SIGTERM), and waits for that; resumes it first if it is paused.
+   * Stops the node gracefully (SIGTERM), and waits until it has stopped. A paused node is resumed
+   * first.
    */
   public void stop() {
     runtime.stop();
     paused = false;
   }
 
-  /** Kills the node (SIGKILL), which can write nothing more. */
+  /** Kills the node (SIGKILL), so that it cannot write anything more. */
   public void kill() {
     runtime.kill();
     paused = false;
@@ -191,7 +193,10 @@ public final class StoreServer implements AutoCloseable {
     links.cut();
   }
 
-  /** Ends the partition of {@link #isolate()}; what was held arrives late. Idempotent. */
+  /**
+   * Ends the partition of {@link #isolate()}, and delivers the held bytes. Does nothing if the node
+   * is not isolated.
+   */
   public void heal() {
     links.heal();
   }
@@ -200,7 +205,7 @@ public final class StoreServer implements AutoCloseable {
    * Starts a stopped node on its data, and does not wait until it serves: in a cluster without a
    * majority, the first node to return cannot serve yet.
    *
-   * @throws IllegalStateException if it runs
+   * @throws IllegalStateException if the node is already running
    */
   public void start() {
     runtime.start();
@@ -209,7 +214,7 @@ public final class StoreServer implements AutoCloseable {
   /**
    * Stops the node if it runs, starts it on its data, and waits until it serves.
    *
-   * @throws IllegalStateException if it does not
+   * @throws IllegalStateException if the node does not become ready
    */
   public void restart() {
     if (isRunning()) {
@@ -261,11 +266,14 @@ public final class StoreServer implements AutoCloseable {
             throw new IllegalStateException(
                 this + " ended instead of serving; the end of its log:\n" + lastOutput());
           }
-          return type.isReady(statusAddress, options) && isReachable() && knowsVersion();
+          return type.isReady(statusAddress, options) && isReachable() && fetchVersionOnce();
         });
   }
 
-  /** If there is a separate port for clients, a healthy node may not listen there yet. */
+  /**
+   * Connects to the client port, because a healthy node may not listen on a separate client port
+   * yet.
+   */
   private boolean isReachable() throws IOException {
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(host(), port()), CONNECT_MILLIS);
@@ -273,7 +281,7 @@ public final class StoreServer implements AutoCloseable {
     }
   }
 
-  private boolean knowsVersion() throws IOException {
+  private boolean fetchVersionOnce() throws IOException {
     if (productAndVersion == null) {
       productAndVersion = type.product(statusAddress) + " " + type.version(statusAddress, options);
       Stores.tested(description());
@@ -283,9 +291,9 @@ public final class StoreServer implements AutoCloseable {
 
   /**
    * Asks the node whether it leads. A leader that was partitioned or paused may claim so for a
-   * while after another one was elected.
+   * while after another leader was elected.
    *
-   * @return false also if it does not answer
+   * @return true if the node claims to lead, and false if it does not lead or does not answer
    */
   public boolean isLeader() {
     if (paused || !isRunning()) {
@@ -299,8 +307,8 @@ public final class StoreServer implements AutoCloseable {
   }
 
   /**
-   * Like {@link #isLeader()}, but distinguishes a node that does not answer. Safe for use by any
-   * thread.
+   * Like {@link #isLeader()}, but throws if the node does not answer. Any thread may call this
+   * method.
    *
    * @return whether the node claims to lead
    * @throws IOException if it does not answer within a second
@@ -309,17 +317,18 @@ public final class StoreServer implements AutoCloseable {
     return type.isLeader(statusAddress, options);
   }
 
-  /** The node's output. */
   String output() {
     return runtime.output();
   }
 
   private String lastOutput() {
     String output = output();
-    return output.substring(Math.max(0, output.length() - LAST_WORDS));
+    return output.substring(Math.max(0, output.length() - LOG_TAIL_CHARS));
   }
 
-  /** Stops the node and deletes its data; its log is kept. Idempotent. */
+  /**
+   * Stops the node and deletes its data; its log is kept. Calling this method again has no effect.
+   */
   @Override
   public void close() {
     runtime.discard();

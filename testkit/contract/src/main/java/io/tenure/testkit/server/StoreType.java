@@ -9,30 +9,38 @@ import java.util.Set;
 interface StoreType {
   Store store();
 
-  /** The container image to use unless the environment names another; empty if none is used. */
+  /**
+   * Returns the default container image, which an environment variable can override. The result is
+   * empty if the store never runs in a container.
+   */
   Optional<String> image();
 
-  /** The ports that a node needs. */
+  /** Returns the ports that a node needs. */
   Set<Port> ports(Options options);
 
-  /** The command line and files of a node; the version is empty if it is not known beforehand. */
+  /**
+   * Returns the command line and the files of a node. The version is empty if it is not known
+   * beforehand.
+   */
   LaunchSpec launch(NodeAddress self, List<NodeAddress> all, Options options, String version);
 
-  /** Whether the node at this address serves its clients. */
+  /** Returns whether the node at this address serves its clients. */
   boolean isReady(String statusAddress, Options options) throws IOException;
 
-  /** Whether the node at this address claims to lead. */
+  /** Returns whether the node at this address claims to lead. */
   boolean isLeader(String statusAddress, Options options) throws IOException;
 
-  /** The version of the node at this address. */
+  /** Returns the version of the node at this address. */
   String version(String statusAddress, Options options) throws IOException;
 
-  /** The name of the product that runs at this address, which may be a fork of the store. */
+  /**
+   * Returns the name of the product that runs at this address, which may be a fork of the store.
+   */
   default String product(String statusAddress) throws IOException {
     return store().title();
   }
 
-  /** Where clients connect that take a URL. */
+  /** Returns the URL for an address, for clients that take a URL. */
   default String url(String address, Options options) {
     return (options.tls().isPresent() ? "https://" : "http://") + address;
   }

@@ -11,7 +11,7 @@ import java.util.Objects;
  * The files for encrypted client connections, all PEM. Connections between nodes and to the status
  * address are not encrypted.
  *
- * @param authority the certificate that clients' certificates are checked against
+ * @param authority the CA certificate that clients' certificates are checked against
  * @param certificate the servers' certificate, for the address 127.0.0.1
  * @param key its private key, PKCS #8
  * @param clientsMustAuthenticate whether a client without a certificate is refused
@@ -29,7 +29,7 @@ public record TlsFiles(
     Objects.requireNonNull(key, "key");
   }
 
-  /** The files' content, by path in a node's configuration directory. */
+  /** Returns the files' content, by path in a node's configuration directory. */
   Map<String, String> copies() {
     return Map.of(
         "conf/" + AUTHORITY, read(authority),

@@ -1,7 +1,7 @@
 /**
- * Real store servers for tests, benchmarks and examples: {@link io.tenure.testkit.server.Servers}
- * starts etcd, Consul and ZooKeeper on the loopback interface, one node or a cluster, and hands out
- * nodes that can be stopped, killed, paused and restarted on their data.
+ * Real store servers for tests, benchmarks and examples. {@link io.tenure.testkit.server.Servers}
+ * starts a single node or a cluster of a store on the loopback interface. A test can stop, kill and
+ * pause each node, and restart it with its data.
  */
 @NullMarked
 package io.tenure.testkit.server;
