@@ -25,7 +25,8 @@ import java.util.stream.Stream;
  */
 final class Api {
   private static final Path RECORD = Path.of(".ci/api.txt");
-  private static final Set<String> NO_LIBRARIES = Set.of("benchmarks", "cli", "examples", "verification");
+  private static final Set<String> NO_LIBRARIES =
+      Set.of("benchmarks", "cli", "examples", "verification");
   private static final String NO_API = "io\\.tenure\\.(internal|inmemory\\.model)\\..*";
 
   private static final Pattern TYPE =
@@ -77,7 +78,7 @@ final class Api {
     }
   }
 
-  /** Declarations by what a program refers to: an abstract method may become a default one. */
+  /** Indexes declarations without modifiers, since an abstract method may become a default one. */
   private static Map<String, String> byMeaning(List<String> lines) {
     Map<String, String> byMeaning = new TreeMap<>();
     lines.forEach(line -> byMeaning.put(MODIFIER.matcher(line).replaceAll(""), line));
@@ -110,14 +111,16 @@ final class Api {
 
   /** A module has the name of its folder, except that testkit/contract holds tenure-testkit. */
   private static String moduleName(Path folder) {
-    return folder.equals(Path.of("testkit", "contract")) ? "testkit" : folder.getFileName().toString();
+    return folder.equals(Path.of("testkit", "contract"))
+        ? "testkit"
+        : folder.getFileName().toString();
   }
 
   private static void read(Path classes, String module, List<String> lines) throws IOException {
     List<String> arguments =
         new ArrayList<>(List.of("-protected", "-constants", "-cp", classes.toString()));
     try (Stream<Path> paths = Files.walk(classes)) {
-      // Sorted, so that a type comes before those that are nested in it.
+      // The paths are sorted, so that a type comes before its nested types.
       paths
           .map(path -> classes.relativize(path).toString())
           .filter(name -> name.endsWith(".class") && !name.endsWith("-info.class"))

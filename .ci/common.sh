@@ -55,7 +55,8 @@ run_chaos() {
   step_times+=("$(minutes $((SECONDS - start)))  $title")
 }
 
-# Without promtool on the PATH, this unpacks Debian's package, and installs no service.
+# Tests the Prometheus alert rules. If promtool is not on the PATH, it is unpacked from Debian's package, which
+# installs no service.
 test_alert_rules() {
   local home=$cache/tools/prometheus promtool
   promtool=$(command -v promtool) || promtool=$home/usr/bin/promtool
@@ -150,8 +151,8 @@ listed_versions() {
   grep -v '^#' "$versions" | tr -d '=,'
 }
 
-# The name of the file that records that TLC has accepted the present models on this machine. The page beside the
-# models states the expected results, and the Java code compares them, so changes to either count too.
+# Prints the name of the file that records that TLC has accepted the current models on this machine. The checksum also
+# covers the page with the expected results and the Java code that compares them, so changing either reruns TLC.
 models_record() {
   local checksum
   checksum=$(find verification/proofs/spec verification/proofs/src/test/java/io/tenure/spec -type f -print0 |

@@ -22,13 +22,13 @@
   </properties>
 
   <dependencies>
-    <!-- Only for applications that have it. -->
+    <!-- The backend uses consul-api only if the application already has that library. -->
     <dependency>
       <groupId>com.ecwid.consul</groupId>
       <artifactId>consul-api</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- GuardedBy, which Error Prone checks when the build compiles; not needed at run time. -->
+    <!-- Error Prone checks the GuardedBy annotation at compile time. The library is not needed at run time. -->
     <dependency>
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
@@ -38,7 +38,7 @@
       <groupId>io.tenure</groupId>
       <artifactId>tenure-core</artifactId>
     </dependency>
-    <!-- For programs that name only a backend and use the guards, which were a part of the core. -->
+    <!-- Every backend includes the fencing guards, because existing programs depend only on a backend and use them. -->
     <dependency>
       <groupId>io.tenure</groupId>
       <artifactId>tenure-fencing</artifactId>
@@ -60,7 +60,7 @@
       <artifactId>jspecify</artifactId>
     </dependency>
 
-    <!-- Newer than the one that httpclient asks for. -->
+    <!-- This version is newer than the version that httpclient asks for. -->
     <dependency>
       <groupId>commons-codec</groupId>
       <artifactId>commons-codec</artifactId>
@@ -109,7 +109,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- So that ConsulContractTest, which takes longest, begins early. -->
+          <!-- This order starts ConsulContractTest, the slowest test, early. -->
           <runOrder>alphabetical</runOrder>
         </configuration>
       </plugin>

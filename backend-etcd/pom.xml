@@ -22,7 +22,7 @@
   </properties>
 
   <dependencies>
-    <!-- GuardedBy, which Error Prone checks when the build compiles; not needed at run time. -->
+    <!-- Error Prone checks the GuardedBy annotation at compile time. The library is not needed at run time. -->
     <dependency>
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
@@ -36,7 +36,7 @@
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
       <exclusions>
-        <!-- Its annotations are in the sources of generated code only. -->
+        <!-- Only the sources of generated code use these annotations. -->
         <exclusion>
           <groupId>javax.annotation</groupId>
           <artifactId>javax.annotation-api</artifactId>
@@ -47,7 +47,7 @@
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-grpc</artifactId>
       <exclusions>
-        <!-- Its annotations are in the sources of generated code only. -->
+        <!-- Only the sources of generated code use these annotations. -->
         <exclusion>
           <groupId>javax.annotation</groupId>
           <artifactId>javax.annotation-api</artifactId>
@@ -82,7 +82,7 @@
       <groupId>io.tenure</groupId>
       <artifactId>tenure-core</artifactId>
     </dependency>
-    <!-- For programs that name only a backend and use the guards, which were a part of the core. -->
+    <!-- Every backend includes the fencing guards, because existing programs depend only on a backend and use them. -->
     <dependency>
       <groupId>io.tenure</groupId>
       <artifactId>tenure-fencing</artifactId>
@@ -93,8 +93,8 @@
     </dependency>
 
     <!--
-      gRPC asks for Netty 4.1 and Vert.x for 4.2, which do not mix; nobody who depends on this module
-      inherits the versions that we manage. Named here, all of Netty is of one version there as well.
+      gRPC asks for Netty 4.1 and Vert.x asks for 4.2, and the two versions do not work together. Users of this module
+      do not inherit our managed versions, so these direct dependencies give them a single version of Netty.
     -->
     <dependency>
       <groupId>io.netty</groupId>

@@ -20,7 +20,7 @@
   </properties>
 
   <dependencies>
-    <!-- GuardedBy, which Error Prone checks when the build compiles; not needed at run time. -->
+    <!-- Error Prone checks the GuardedBy annotation at compile time. The library is not needed at run time. -->
     <dependency>
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
@@ -30,7 +30,7 @@
       <groupId>io.tenure</groupId>
       <artifactId>tenure-core</artifactId>
     </dependency>
-    <!-- For programs that name only a backend and use the guards, which were a part of the core. -->
+    <!-- Every backend includes the fencing guards, because existing programs depend only on a backend and use them. -->
     <dependency>
       <groupId>io.tenure</groupId>
       <artifactId>tenure-fencing</artifactId>

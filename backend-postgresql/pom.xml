@@ -22,7 +22,7 @@
   </properties>
 
   <dependencies>
-    <!-- GuardedBy, which Error Prone checks when the build compiles; not needed at run time. -->
+    <!-- Error Prone checks the GuardedBy annotation at compile time. The library is not needed at run time. -->
     <dependency>
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
@@ -32,12 +32,12 @@
       <groupId>io.tenure</groupId>
       <artifactId>tenure-core</artifactId>
     </dependency>
-    <!-- Every backend brings the guards along. -->
+    <!-- Every backend includes the fencing guards. -->
     <dependency>
       <groupId>io.tenure</groupId>
       <artifactId>tenure-fencing</artifactId>
     </dependency>
-    <!-- The annotations of PostgreSQL's client, which the compiler looks for. -->
+    <!-- The compiler needs these annotations, which PostgreSQL's driver uses. -->
     <dependency>
       <groupId>org.checkerframework</groupId>
       <artifactId>checker-qual</artifactId>
@@ -118,7 +118,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- So that PostgresContractTest, which takes longest, begins early. -->
+          <!-- This order starts PostgresContractTest, the slowest test, early. -->
           <runOrder>alphabetical</runOrder>
         </configuration>
       </plugin>

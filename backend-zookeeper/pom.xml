@@ -24,7 +24,7 @@
   </properties>
 
   <dependencies>
-    <!-- GuardedBy, which Error Prone checks when the build compiles; not needed at run time. -->
+    <!-- Error Prone checks the GuardedBy annotation at compile time. The library is not needed at run time. -->
     <dependency>
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
@@ -34,7 +34,7 @@
       <groupId>io.tenure</groupId>
       <artifactId>tenure-core</artifactId>
     </dependency>
-    <!-- For programs that name only a backend and use the guards, which were a part of the core. -->
+    <!-- Every backend includes the fencing guards, because existing programs depend only on a backend and use them. -->
     <dependency>
       <groupId>io.tenure</groupId>
       <artifactId>tenure-fencing</artifactId>
@@ -60,7 +60,10 @@
       <artifactId>jspecify</artifactId>
     </dependency>
 
-    <!-- Loaded by the ZooKeeper client: every connection needs the first, its Netty socket (and so TLS) both. -->
+    <!--
+      The ZooKeeper client loads the next two libraries. Every connection needs the first library, and the Netty socket,
+      which TLS uses, needs both.
+    -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
@@ -121,7 +124,7 @@
   <profiles>
     <profile>
       <id>full</id>
-      <!-- The rest of the build waits for this module, which also tests the most versions. -->
+      <!-- This module uses more forks, because the rest of the build waits for it and it tests the most versions. -->
       <properties>
         <surefire.forks>3</surefire.forks>
       </properties>

@@ -16,7 +16,7 @@
   <description>Locks beside those of their peers, and what the guards cost, on real servers.</description>
 
   <properties>
-    <!-- Not published. -->
+    <!-- This module is not published. -->
     <cyclonedx.skip>true</cyclonedx.skip>
     <gpg.skip>true</gpg.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -30,13 +30,13 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- gRPC and Gson, which meet here too, ask for different ones. -->
+      <!-- gRPC and Gson ask for different versions of these annotations. -->
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
         <version>2.48.0</version>
       </dependency>
-      <!-- Spring needs a newer one than Consul's client. -->
+      <!-- Spring needs a newer version than Consul's client does. -->
       <dependency>
         <groupId>commons-logging</groupId>
         <artifactId>commons-logging</artifactId>
@@ -74,7 +74,7 @@
       <groupId>io.tenure</groupId>
       <artifactId>tenure-fencing</artifactId>
     </dependency>
-    <!-- The peers. -->
+    <!-- These are the libraries that Tenure is compared with. -->
     <dependency>
       <groupId>com.ecwid.consul</groupId>
       <artifactId>consul-api</artifactId>
@@ -141,7 +141,7 @@
       <artifactId>spring-integration-jdbc</artifactId>
       <version>${spring-integration.version}</version>
     </dependency>
-    <!-- The servers are those of the tests. -->
+    <!-- The benchmarks start their servers in the same way as the tests. -->
     <dependency>
       <groupId>io.tenure</groupId>
       <artifactId>tenure-testkit</artifactId>
@@ -202,7 +202,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <!-- Writes what runs each benchmark. -->
+          <!-- This annotation processor generates the code that runs each benchmark. -->
           <annotationProcessorPaths combine.children="append">
             <path>
               <groupId>org.openjdk.jmh</groupId>
@@ -217,7 +217,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <!-- Nothing is measured in a test, so others may run beside it. -->
+            <!-- The tests measure nothing, so other JMH runs may happen at the same time. -->
             <jmh.ignoreLock>true</jmh.ignoreLock>
           </systemPropertyVariables>
         </configuration>
@@ -229,7 +229,7 @@
           <execution>
             <id>declared-is-used</id>
             <configuration>
-              <!-- The tests use what the test kit brings anyway. -->
+              <!-- The tests use libraries that the test kit already brings. -->
               <ignoredNonTestScopedDependencies>
                 <dependency>org.junit.jupiter:junit-jupiter-api</dependency>
               </ignoredNonTestScopedDependencies>

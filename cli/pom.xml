@@ -25,7 +25,7 @@
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
     </dependency>
-    <!-- Each store that the command finds here is one that it supports. -->
+    <!-- The CLI supports every store whose backend is on its class path. -->
     <dependency>
       <groupId>io.tenure</groupId>
       <artifactId>tenure-backend-consul</artifactId>
@@ -95,7 +95,7 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The ZooKeeper server, in the tests. -->
+    <!-- The ZooKeeper server in the tests needs these libraries. -->
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
@@ -118,7 +118,10 @@
             <id>declared-is-used</id>
             <configuration>
               <ignoredUsedUndeclaredDependencies combine.children="append">
-                <!-- Only the tests name them. In scope test they would be missing in the command. -->
+                <!--
+                  Only the tests refer to these libraries, but with the scope test they would be missing from the CLI's
+                  jar.
+                -->
                 <dependency>org.apache.zookeeper:zookeeper</dependency>
                 <dependency>org.apache.zookeeper:zookeeper-jute</dependency>
               </ignoredUsedUndeclaredDependencies>
@@ -137,7 +140,7 @@
               <goal>shade</goal>
             </goals>
             <configuration>
-              <!-- Beside the module's own jar, which examples use. -->
+              <!-- The executable jar is a separate file, because the examples use the module's plain jar. -->
               <outputFile>${project.build.directory}/tenure.jar</outputFile>
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <filters>
@@ -153,7 +156,7 @@
                 </filter>
               </filters>
               <transformers>
-                <!-- gRPC, Netty and SLF4J find their parts by these files. -->
+                <!-- gRPC, Netty and SLF4J find their implementations through these service files. -->
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                   <resource>META-INF/LICENSE</resource>
@@ -175,7 +178,7 @@
                   <manifestEntries>
                     <Implementation-Version>${project.version}</Implementation-Version>
                     <Multi-Release>true</Multi-Release>
-                    <!-- Netty's: a newer JVM would say so at each call. -->
+                    <!-- Netty uses native code, and without this entry a newer JVM prints a warning on every start. -->
                     <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                   </manifestEntries>
                 </transformer>

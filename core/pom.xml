@@ -19,14 +19,14 @@
     <module.name>io.tenure.core</module.name>
     <surefire.forks>2</surefire.forks>
     <!--
-      Lincheck attaches an agent to the JVM that it runs in, and rewrites so much code that the optimizing compiler
-      takes more time than it saves: half of all that these tests take.
+      Lincheck attaches an agent to its JVM. It rewrites so much code that the optimizing compiler would use half of the
+      time of these tests, which is more than it saves.
     -->
     <surefire.argLine>-Xmx1g -XX:+EnableDynamicAgentLoading -XX:TieredStopAtLevel=1</surefire.argLine>
   </properties>
 
   <dependencies>
-    <!-- GuardedBy, which Error Prone checks when the build compiles; not needed at run time. -->
+    <!-- Error Prone checks the GuardedBy annotation at compile time. The library is not needed at run time. -->
     <dependency>
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
@@ -83,15 +83,18 @@
 
   <profiles>
     <!--
-      mvn -q -Pstress -pl core process-test-classes: what threads see of one another's writes, with jcstress.
-      It needs some minutes and all processors. Other arguments go into stress.args.
+      mvn -q -Pstress -pl core process-test-classes uses jcstress to test what threads see of one another's writes. The
+      run needs some minutes and all processors. Pass other arguments in stress.args.
     -->
     <profile>
       <id>stress</id>
       <properties>
         <skipTests>true</skipTests>
         <jcstress.version>0.16</jcstress.version>
-        <!-- Each loss is logged. The compiler reorders what it may: on x86 most surprises come from there. -->
+        <!--
+          Logging is off, because each lost lease would be logged. The stress flags make the JIT reorder as much as it
+          may, because on x86 most surprising results come from the JIT.
+        -->
         <stress.jvm>-Dorg.slf4j.simpleLogger.defaultLogLevel=off -XX:+UnlockDiagnosticVMOptions -XX:+StressLCM -XX:+StressGCM -XX:+StressIGVN -XX:+StressCCP</stress.jvm>
         <stress.args>-sc false -f 1 -iters 10 -time 250</stress.args>
       </properties>
@@ -116,7 +119,10 @@
                     <root>${project.basedir}/src/test/java</root>
                     <root>${project.basedir}/src/stress/java</root>
                   </compileSourceRoots>
-                  <!-- Writes what runs each test, with warnings. -->
+                  <!--
+                    This annotation processor generates the code that runs each test, and that code has compiler
+                    warnings.
+                  -->
                   <failOnWarning>false</failOnWarning>
                   <generatedTestSourcesDirectory>${project.build.directory}/generated-sources/stress</generatedTestSourcesDirectory>
                   <annotationProcessorPaths combine.children="append">

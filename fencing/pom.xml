@@ -21,7 +21,7 @@
   </properties>
 
   <dependencies>
-    <!-- GuardedBy, which Error Prone checks when the build compiles; not needed at run time. -->
+    <!-- Error Prone checks the GuardedBy annotation at compile time. The library is not needed at run time. -->
     <dependency>
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
@@ -55,7 +55,7 @@
       <artifactId>slf4j-simple</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Databases for the guards: drivers and servers, connection pools and transaction managers. -->
+    <!-- The guards' tests use these drivers, database servers, connection pools and transaction managers. -->
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
@@ -127,7 +127,7 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- Connection pools need modules of the JDK that this one does not require. -->
+              <!-- Connection pools need JDK modules that this module does not require. -->
               <useModulePath>false</useModulePath>
             </configuration>
           </execution>

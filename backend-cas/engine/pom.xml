@@ -20,7 +20,7 @@
     <module.name>io.tenure.cas</module.name>
   </properties>
 
-  <!-- The test kit depends on this module, so its tests are in verification/proofs. -->
+  <!-- The test kit depends on this module, so this module's tests are in verification/proofs. -->
   <dependencies>
     <dependency>
       <groupId>io.tenure</groupId>

@@ -29,7 +29,7 @@
       <groupId>io.tenure</groupId>
       <artifactId>tenure-core</artifactId>
     </dependency>
-    <!-- Every backend brings the guards along. -->
+    <!-- Every backend includes the fencing guards. -->
     <dependency>
       <groupId>io.tenure</groupId>
       <artifactId>tenure-fencing</artifactId>

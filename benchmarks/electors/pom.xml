@@ -17,11 +17,11 @@
   <description>Elections on Kubernetes beside those of fabric8 and the official client.</description>
 
   <properties>
-    <!-- Not published. -->
+    <!-- This module is not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
     <module.name>io.tenure.benchmarks.electors</module.name>
-    <!-- The peers come with the libraries that their users get. -->
+    <!-- The compared libraries keep the dependency versions that their own users get. -->
     <dependencies.unchecked>true</dependencies.unchecked>
     <mdep.analyze.skip>true</mdep.analyze.skip>
   </properties>

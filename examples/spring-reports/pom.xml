@@ -24,11 +24,13 @@
     <jackson.version>3.1.8</jackson.version>
     <!-- Spring 7's tests do not run on JUnit 5. -->
     <junit.version>6.1.3</junit.version>
-    <!-- Starters have no classes, and applications use what they bring. -->
+    <!--
+      The dependency analysis is off, because starters have no classes, and applications use the starters' dependencies.
+    -->
     <mdep.analyze.skip>true</mdep.analyze.skip>
   </properties>
 
-  <!-- An application of its own gets these versions from spring-boot-starter-parent. -->
+  <!-- A standalone application gets these versions from spring-boot-starter-parent. -->
   <dependencyManagement>
     <dependencies>
       <dependency>

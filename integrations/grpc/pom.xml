@@ -21,7 +21,7 @@
   </properties>
 
   <dependencies>
-    <!-- GuardedBy, which Error Prone checks when the build compiles; not needed at run time. -->
+    <!-- Error Prone checks the GuardedBy annotation at compile time. The library is not needed at run time. -->
     <dependency>
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>

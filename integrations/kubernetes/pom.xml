@@ -55,7 +55,7 @@
       <artifactId>slf4j-simple</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Reads the manifests in the guide. -->
+    <!-- A test uses this library to read the manifests in the guide. -->
     <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
@@ -73,7 +73,7 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- The tests have an HTTP server, in a module of the JDK that this one does not require. -->
+              <!-- The tests use the JDK's HTTP server, whose JDK module this module does not require. -->
               <useModulePath>false</useModulePath>
             </configuration>
           </execution>

@@ -19,7 +19,7 @@
   <properties>
     <module.name>io.tenure.micrometer</module.name>
     <micrometer.version>1.18.0</micrometer.version>
-    <!-- That of Spring Boot 3.5. -->
+    <!-- This is the Micrometer version of Spring Boot 3.5. -->
     <micrometer.oldest>1.15.12</micrometer.oldest>
     <micrometer-tracing.version>1.8.0</micrometer-tracing.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
@@ -131,7 +131,7 @@
           <execution>
             <id>declared-is-used</id>
             <configuration>
-              <!-- The tests use what the bridge to OpenTelemetry brings. -->
+              <!-- The tests use libraries that the OpenTelemetry bridge brings. -->
               <ignoredUsedUndeclaredDependencies combine.children="append">
                 <dependency>io.micrometer:micrometer-tracing</dependency>
                 <dependency>io.opentelemetry:*</dependency>

@@ -84,7 +84,7 @@
           <execution>
             <id>declared-is-used</id>
             <configuration>
-              <!-- tenure-fencing needs it at run time; only the tests name it. -->
+              <!-- tenure-fencing needs the core at run time, although only this module's tests refer to the core. -->
               <ignoredNonTestScopedDependencies>
                 <dependency>io.tenure:tenure-core</dependency>
               </ignoredNonTestScopedDependencies>

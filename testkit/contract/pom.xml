@@ -60,7 +60,7 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- Only for those who have a container engine: see io.tenure.testkit.server. -->
+    <!-- Only users with a container engine need these libraries. See io.tenure.testkit.server. -->
     <dependency>
       <groupId>com.github.docker-java</groupId>
       <artifactId>docker-java-api</artifactId>
@@ -74,7 +74,7 @@
       <optional>true</optional>
     </dependency>
 
-    <!-- Only for the fault-injection test on ZooKeeper: see io.tenure.testkit.chaos. -->
+    <!-- Only the fault-injection test on ZooKeeper needs these libraries. See io.tenure.testkit.chaos. -->
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>

@@ -170,14 +170,14 @@
   </build>
 
   <profiles>
-    <!-- Its slow tests start many JVMs themselves. -->
+    <!-- This module uses one fork, because its slow tests start many JVMs themselves. -->
     <profile>
       <id>full</id>
       <properties>
         <surefire.forks>1</surefire.forks>
       </properties>
     </profile>
-    <!-- For the script examples/drill, which runs this program itself. -->
+    <!-- The script examples/drill uses this profile to get the class path, and then runs the program itself. -->
     <profile>
       <id>drill</id>
       <build>

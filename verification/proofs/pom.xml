@@ -29,19 +29,19 @@
   </properties>
 
   <dependencies>
-    <!-- For the planted defects, which compile files of the core again. -->
+    <!-- The tests with planted defects need this library, because they recompile files of the core. -->
     <dependency>
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Checks verification/proofs/spec, in a JVM of its own. -->
+    <!-- TLC checks the models in verification/proofs/spec, in a separate JVM. -->
     <dependency>
       <groupId>de.hhu.stups</groupId>
       <artifactId>tlatools</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- ZooKeeper's TLS asks for it. -->
+    <!-- ZooKeeper needs this library for TLS. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-classes-epoll</artifactId>
@@ -107,7 +107,10 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Run the tests of the test extension, some of which fail, and the contract on a core with a defect. -->
+    <!--
+      These libraries launch nested test runs that may fail on purpose: the tests of the JUnit extension, and the
+      contract on a core with a defect.
+    -->
     <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-engine</artifactId>
@@ -123,7 +126,7 @@
       <artifactId>slf4j-api</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- PostgreSQL's servers are asked with SQL. -->
+    <!-- The test kit reads the state of a PostgreSQL server through this driver. -->
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
@@ -166,7 +169,7 @@
         <tenure.sim.total>1000000</tenure.sim.total>
         <tenure.sim.first>1</tenure.sim.first>
         <tenure.sim.out>${project.build.directory}/simulation</tenure.sim.out>
-        <!-- One schedule instead, as a failure names it. -->
+        <!-- Set this property to rerun only the schedule that a failure message names. -->
         <tenure.sim.again/>
       </properties>
       <build>

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
  */
 final class QueueObserver implements AutoCloseable {
   /**
-   * Longer than a replica's timeout: this client only has to find out whether there is a store, and
-   * on a busy machine the first connection of a JVM is slow.
+   * The observer's timeout is longer than a replica's, because the observer only has to find out
+   * whether the store is reachable, and a JVM's first connection is slow on a busy machine.
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

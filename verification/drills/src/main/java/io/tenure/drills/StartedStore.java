@@ -22,7 +22,7 @@ final class StartedStore implements ReplicatedStore {
     }
   }
 
-  /** The URI of all servers; for Consul, which accepts one, that of a follower. */
+  /** Returns a URI with all servers. For a Consul cluster, the URI names only one follower. */
   @Override
   public String uri() {
     if (kind == Stores.REDIS) {

@@ -43,13 +43,10 @@ enum Stores {
   /**
    * Reads the URI of a store.
    *
-   * @throws IllegalArgumentException if it contains credentials
+   * @throws IllegalArgumentException if the URI contains credentials
    */
   static StoreAddress parse(String uri) {
-    return StoreAddress.parse(
-        "the store",
-        uri,
-        "use one that asks for none here, and in a program of yours the backend's builder");
+    return StoreAddress.parse("the store", uri, "use a store without authentication for the drill");
   }
 
   /**
@@ -74,7 +71,7 @@ enum Stores {
   /**
    * Returns the store with a name.
    *
-   * @throws IllegalArgumentException if it is not one of these
+   * @throws IllegalArgumentException if none of the given stores has that name
    */
   static Stores named(String name, List<Stores> kinds) {
     return kinds.stream()
@@ -97,7 +94,7 @@ enum Stores {
   /**
    * Starts servers of this kind on this machine's loopback interface, like the tests.
    *
-   * @param size how many
+   * @param size the number of servers
    * @throws DrillFailure if the servers are not available or do not start
    */
   StartedStore start(int size) {
@@ -123,7 +120,7 @@ enum Stores {
     return scheme() + "://" + address;
   }
 
-  /** The first part of the URI, which is also the name. */
+  /** Returns the URI scheme, which is also the store's name on the command line. */
   String scheme() {
     return name().toLowerCase(Locale.ROOT);
   }

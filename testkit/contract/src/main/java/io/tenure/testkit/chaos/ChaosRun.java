@@ -16,12 +16,12 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One run of the fault-injection test: starts a cluster and four client processes, injects one
- * fault after the other with time to recover after each, and checks the histories of the clients.
- * The cluster has three nodes, or for PostgreSQL a primary and a synchronous standby.
+ * One run of the fault-injection test. The run starts a cluster and four client processes, injects
+ * one fault after the other with time to recover after each, and checks the histories of the
+ * clients. The cluster has three nodes, or for PostgreSQL a primary and a synchronous standby.
  */
 public final class ChaosRun {
-  /** How many nodes a cluster has, and so how many the network needs. */
+  /** The number of nodes in a cluster, which is also the number of hosts that the network needs. */
   public static final int NODES = 3;
 
   private static final int CLIENTS = 4;
@@ -41,7 +41,7 @@ public final class ChaosRun {
    * @param traits the traits of the backend
    * @param ttl the TTL of the clients' sessions
    * @param client a program that connects to the store at its first argument, such as {@code
-   *     etcd://host:port,host:port}, and passes the others to {@link Workload#run}
+   *     etcd://host:port,host:port}, and passes its other arguments to {@link Workload#run}
    * @param out prints the faults as they happen
    */
   public ChaosRun(Store store, Traits traits, Duration ttl, Class<?> client, PrintStream out) {
@@ -87,9 +87,9 @@ public final class ChaosRun {
    * Runs the test.
    *
    * @param network the network of the nodes, without faults
-   * @param duration for how long faults are injected; the last one is completed
+   * @param duration for how long faults are injected. The last fault always runs to its end
    * @param seed the seed of the fault plan
-   * @param directory for the clients' histories; created if it is missing
+   * @param directory the directory for the clients' histories, which is created if it is missing
    * @return the result
    * @throws IOException if a history cannot be written or read
    * @throws InterruptedException if the thread is interrupted, after everything has been stopped

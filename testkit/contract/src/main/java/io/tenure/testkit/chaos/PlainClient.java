@@ -22,14 +22,14 @@ import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
 
-/** Writes to one node of a store without Tenure. Used by one thread. */
+/** Writes to one node of a store without Tenure. Only one thread may use an instance. */
 interface PlainClient extends AutoCloseable {
   int TIMEOUT_MILLIS = 1_000;
 
   /**
    * Writes, and returns when the store has acknowledged it.
    *
-   * @throws IOException if it has not
+   * @throws IOException if the store does not acknowledge the write
    */
   void write() throws IOException, InterruptedException;
 
@@ -59,7 +59,10 @@ interface PlainClient extends AutoCloseable {
     };
   }
 
-  /** The message is a write to the WAL, so its commit waits for a synchronous standby. */
+  /**
+   * Commits a logical message. The message is written to the WAL, so the commit waits for a
+   * synchronous standby.
+   */
   private static void commit(String address) throws IOException {
     String url =
         "jdbc:postgresql://%s/postgres?sslmode=disable&connectTimeout=1&socketTimeout=1"
@@ -86,7 +89,10 @@ interface PlainClient extends AutoCloseable {
     }
   }
 
-  /** A new session is opened after each failure, so that no pause of the client is measured. */
+  /**
+   * Writes to ZooKeeper. A new session is opened after each failure, so that the client library's
+   * reconnect delay is not measured.
+   */
   final class OverZooKeeper implements PlainClient {
     private static final int SESSION_MILLIS = 4_000;
 

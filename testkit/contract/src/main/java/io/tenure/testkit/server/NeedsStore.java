@@ -9,9 +9,10 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Marks tests that need one or several stores. They run unless the run is restricted to other
- * stores, see {@link Stores#isSelected}; if a store is not available they fail. Only Kubernetes'
- * API server may be missing in a run that builds no servers, and the end of the run says so.
+ * Marks tests that need one or more stores. The tests run unless the run is restricted to other
+ * stores (see {@link Stores#isSelected}), and they fail if a store is not available. The only
+ * exception is the Kubernetes API server, which may be missing in a run that builds no servers. The
+ * summary at the end of the run then says so.
  */
 @Documented
 @ExtendWith(StoreCondition.class)

@@ -21,12 +21,12 @@ final class Programs {
       Pattern.compile("(?:etcd Version: |Consul v|\\(PostgreSQL\\) | server v=)(\\d+(?:\\.\\d+)+)");
   private static final ReentrantLock lock = new ReentrantLock();
 
-  /** By store and version; guarded by the lock. */
+  /** The programs that were found, by store and version. The lock guards this map. */
   private static final Map<List<Object>, Program> found = new HashMap<>();
 
   private Programs() {}
 
-  /** The program of a complete version, or of {@link Versions#ANY}. */
+  /** Returns the program of a complete version, or of {@link Versions#ANY}. */
   static Program of(Store store, String version) {
     lock.lock();
     try {
@@ -43,7 +43,10 @@ final class Programs {
     }
   }
 
-  /** ZooKeeper needs its own classes and two optional dependencies. */
+  /**
+   * Returns the program that runs ZooKeeper from this JVM's class path, which must have ZooKeeper
+   * and two of its optional dependencies.
+   */
   private static Program java() {
     for (String name :
         new String[] {
@@ -154,8 +157,8 @@ final class Programs {
   }
 
   /**
-   * The versions that need neither a build nor a download; none for ZooKeeper, which always runs
-   * from the class path.
+   * Returns the versions that need neither a build nor a download. The list is empty for ZooKeeper,
+   * which by default runs from the class path.
    */
   static List<String> ready(Store store) {
     List<String> ready = new ArrayList<>();

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** How the versions of the stores are built that the machine does not have. */
+/** Describes how to build or download the server versions that the machine does not have. */
 final class ServerBuilds {
   private ServerBuilds() {}
 
-  /** The build of a version; empty if we have no Go module for it. */
+  /** Returns the build of a version, or empty if the test kit cannot build that version. */
   static Optional<ProgramBuild> of(Store store, String version) throws IOException {
     return switch (store) {
       case ETCD, CONSUL -> GoPrograms.of(ServerBuilds.class, store.id() + "-" + version);
@@ -24,7 +24,7 @@ final class ServerBuilds {
               "-q",
               "-Dzookeeper.version=" + version,
               "dependency:copy-dependencies");
-      // The archive in the jar is of a kind that Maven does not read.
+      // The jar contains a .txz archive, which Maven cannot unpack.
       case POSTGRESQL ->
           fetched(
               store,
@@ -44,7 +44,10 @@ final class ServerBuilds {
         new ProgramBuild(store.id() + "-" + version, Map.of("pom.xml", pom), List.of(command)));
   }
 
-  /** etcd's main package is called after its module: go.etcd.io/etcd/server/v3. */
+  /**
+   * Returns the path of the server program. etcd's program is named after its module,
+   * go.etcd.io/etcd/server/v3.
+   */
   static Path program(Store store, Path directory) {
     return switch (store) {
       case ETCD -> directory.resolve("server");

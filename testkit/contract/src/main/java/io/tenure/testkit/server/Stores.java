@@ -21,10 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The stores that a run selects, and those that it has tested. When the JVM ends, one line lists
- * every store that was used, with its version and origin, and every one that was excluded; another
- * one names a store whose server would first have to be built for minutes. They are written to the
- * standard error stream and appended to {@code target/stores-tested.txt}.
+ * Tracks which stores a run selects and which stores it has tested. When the JVM ends, one line
+ * lists every store that was used, with its version and origin, and every store that was excluded.
+ * A further line names each store that was not tested because its server takes minutes to build.
+ * The lines go to standard error, and are appended to {@code target/stores-tested.txt}.
  */
 public final class Stores {
   private static final Logger log = LoggerFactory.getLogger(Stores.class);
@@ -109,7 +109,7 @@ public final class Stores {
 
   private static void write() {
     String line = report.line();
-    // Not System.err, which Maven attributes to the last test.
+    // System.err is bypassed, because Maven would attribute the line to the last test.
     new PrintStream(new FileOutputStream(FileDescriptor.err), true, UTF_8).println(line);
     Path file = Directories.servers().resolveSibling("stores-tested.txt");
     try {
@@ -124,7 +124,10 @@ public final class Stores {
     }
   }
 
-  /** Without the property, which this project's build sets, the file grows until it is deleted. */
+  /**
+   * Returns whether the file predates this build. This project's build sets the property with its
+   * start time. Without the property, the file grows until it is deleted.
+   */
   private static boolean isOfAnEarlierBuild(Path file) throws IOException {
     String start = System.getProperty("tenure.build.start");
     return start != null

@@ -8,9 +8,12 @@ import java.util.List;
 import java.util.Properties;
 import java.util.regex.Pattern;
 
-/** Which version of a store a test gets. The versions to test are in versions.properties. */
+/**
+ * Decides which version of a store a test gets. The file versions.properties lists the versions to
+ * test.
+ */
 final class Versions {
-  /** Any version: what the machine has. */
+  /** Stands for whichever version the machine has. */
   static final String ANY = "";
 
   private static final String READY = "ready";
@@ -19,7 +22,7 @@ final class Versions {
 
   private Versions() {}
 
-  /** The versions that Tenure is tested on, oldest first. */
+  /** Returns the versions that Tenure is tested on, oldest first. */
   static List<String> tested(Store store) {
     Properties versions = new Properties();
     try (InputStream in = Versions.class.getResourceAsStream("versions.properties")) {
@@ -31,12 +34,18 @@ final class Versions {
     return listed == null ? List.of() : List.of(listed.split(", "));
   }
 
-  /** The version for tests that ask for none: any, unless the build sets the property. */
+  /**
+   * Returns the version for tests that ask for no particular version. It is {@link #ANY}, unless
+   * the build sets the system property.
+   */
   static String ofThisRun(Store store) {
     return resolve(store, System.getProperty(PROPERTY, ANY));
   }
 
-  /** Whether tests may build a server that takes minutes, as opposed to using what is ready. */
+  /**
+   * Returns whether tests may spend minutes on building a server, instead of using only the servers
+   * that are ready.
+   */
   static boolean mayBuild() {
     return !System.getProperty(PROPERTY, ANY).equals(READY);
   }
@@ -44,9 +53,7 @@ final class Versions {
   /**
    * Returns a complete version, or {@link #ANY}.
    *
-   * @param asked a complete version; the beginning of a tested one, such as "3.6"; "oldest" or
-   *     "newest" of the tested ones; or "ready", the newest that needs neither a build nor a
-   *     download, and any if there is none
+   * @param asked a version in any of the forms that {@link ServerSetup#version(String)} accepts
    */
   static String resolve(Store store, String asked) {
     List<String> tested = tested(store);
