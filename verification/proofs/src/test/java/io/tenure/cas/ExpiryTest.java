@@ -10,6 +10,7 @@ import io.tenure.spi.Entry;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.StoreSession;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,21 @@ class ExpiryTest {
 
     assertThat(waiter.predecessorLeft).isFalse();
     assertThat(waiter.client.connection.pendingExpiry(Contender.QUEUE)).isZero();
+  }
+
+  /** The waiter cannot know how old its read is, because it may have been paused since. */
+  @Test
+  void aRenewalThatOvertakesTheEndingKeepsTheEntry() {
+    Contender holder = new Contender(store.client());
+    holder.client.crash();
+    Contender waiter = new Contender(store.client());
+    List<Duration> renewals = new ArrayList<>();
+    store.beforeDelete = () -> renewals.add(answer(holder.session.heartbeat()));
+
+    store.advance(TTL.plusSeconds(5));
+
+    assertThat(renewals).containsExactly(TTL);
+    assertThat(waiter.predecessorLeft).isFalse();
   }
 
   @Test

@@ -40,6 +40,7 @@ final class ManualStore {
   final MapDriver records = new MapDriver();
   boolean notifies;
   int server;
+  Runnable beforeDelete = () -> {};
   boolean delaysNextSwap;
   List<Swap> delayedSwap;
 
@@ -194,6 +195,7 @@ final class ManualStore {
 
     @Override
     public boolean delete(String key, long expectedTag) {
+      beforeDelete.run();
       return records.delete(key, expectedTag);
     }
 

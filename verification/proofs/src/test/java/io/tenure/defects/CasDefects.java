@@ -26,8 +26,6 @@ final class CasDefects {
                   "return put(key, nextNumber(List.of(key)),",
                   "return new Bucket(bucket.number(),")
               .inSchedules("LOCK", "CAS", Set.of(), "no wake-up is lost", "one holder"),
-          defect("A_SESSION_IS_DEAD_ALTHOUGH_A_RENEWAL_CAME_FIRST", "Peers", "if (deleted) {", "{")
-              .inSchedules("LOCK", "CAS", Set.of("SLOW", "PAUSE"), UNSAFE),
           defect(
                   "A_COPY_ANSWERS_WITHOUT_A_READ",
                   "Committer",
