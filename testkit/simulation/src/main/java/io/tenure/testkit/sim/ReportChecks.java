@@ -69,6 +69,17 @@ final class ReportChecks {
             .filter(entry -> entry.session().owner() == owner)
             .map(entry -> new EntryKey(entry.queue(), token.revision()))
             .toList();
+    // A mirrored backend can give two separate locks the same token.
+    List<EntryKey> named =
+        keys.stream()
+            .filter(
+                key ->
+                    key.queue().equals(QueueNames.lock(name))
+                        || key.queue().equals(QueueNames.election(name)))
+            .toList();
+    if (!named.isEmpty()) {
+      return named;
+    }
     return keys.isEmpty() ? List.of(new EntryKey(QueueNames.lock(name), token.revision())) : keys;
   }
 
