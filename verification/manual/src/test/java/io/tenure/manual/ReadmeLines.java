@@ -7,7 +7,6 @@ import io.tenure.Lease;
 import io.tenure.Schedule;
 import io.tenure.SingletonTask;
 import io.tenure.Subscription;
-import io.tenure.etcd.EtcdBackend;
 import io.tenure.zookeeper.ZooKeeperBackend;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,10 +18,7 @@ import java.util.Optional;
  */
 @SuppressWarnings({"try", "unused"})
 abstract class ReadmeLines {
-  void schedule() {
-    var client =
-        CoordinationClient.create(EtcdBackend.connect("http://etcd-1:2379", "http://etcd-2:2379"));
-
+  void schedule(CoordinationClient client) {
     SingletonTask.schedule(
         client.leaderLatch("reports"),
         Schedule.every(Duration.ofHours(1)),

@@ -79,6 +79,8 @@ final class ReadmeTest {
             .matcher(Files.readString(document))
             .results()
             .map((MatchResult block) -> block.group(1))
+            // FirstProgramTest compiles and runs this block.
+            .filter(block -> !block.contains(FirstProgramTest.DECLARATION))
             .flatMap(block -> Stream.of(block.split("\n\n")))
             .map(ReadmeTest::withoutLayout)
             .toList();
