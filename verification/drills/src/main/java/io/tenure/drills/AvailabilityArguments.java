@@ -74,7 +74,7 @@ final class AvailabilityArguments extends Arguments {
     arguments.read(args);
     if (arguments.runs < 1 || arguments.runs > MAX_RUNS) {
       throw new IllegalArgumentException(
-          "the number of runs is 1 to " + MAX_RUNS + ", but this is " + arguments.runs);
+          "the number of runs must be from 1 to " + MAX_RUNS + ", but is " + arguments.runs);
     }
     return arguments;
   }

@@ -36,7 +36,7 @@ final class AvailabilityArgumentsTest {
       textBlock =
           """
           --stores memory | can be started here is one of etcd, consul, zookeeper
-          --runs 0        | the number of runs is 1 to 9999
+          --runs 0        | the number of runs must be from 1 to 9999
           --runs many     | is not an int
           --ttl 4         | a duration must be a number and a unit
           --ttl           | Missing required parameter for option '--ttl'

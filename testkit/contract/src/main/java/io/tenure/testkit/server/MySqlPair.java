@@ -104,7 +104,10 @@ public final class MySqlPair implements Standby, AutoCloseable {
     follows = false;
   }
 
-  /** The former primary has writes that were lost, so it starts empty and replays the whole log. */
+  /**
+   * Restarts the former primary without data, because it has writes that the new primary lacks. The
+   * empty server then replays the whole log.
+   */
   @Override
   public void rejoin() {
     if (!follows) {

@@ -69,7 +69,7 @@ record MySqlType(Store store) implements StoreType {
                 "--innodb-use-native-aio=OFF",
                 "--innodb-buffer-pool-size=64M"));
     if (!options.fsync()) {
-      // The server still calls itself durable, which holds as long as only its process ends.
+      // The server still reports that it is durable, which is true if only its process crashes.
       arguments.add("--innodb-flush-method=nosync");
     }
     arguments.addAll(options.arguments());

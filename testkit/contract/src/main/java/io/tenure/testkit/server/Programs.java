@@ -80,7 +80,7 @@ final class Programs {
       return version.equals(Versions.ANY) ? installed(store) : exactly(store, version);
     } catch (IOException e) {
       throw new IllegalStateException(
-          ("%1$s cannot be had: %2$s is not set; no container engine answers, or Testcontainers is"
+          ("%1$s is not available: %2$s is not set; no container engine answers, or Testcontainers is"
                   + " not on the class path%5$s; and %4$s. Set %2$s=host:port, or put %3$s on the PATH,"
                   + " or start a container engine.")
               .formatted(

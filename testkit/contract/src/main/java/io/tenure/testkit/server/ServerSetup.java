@@ -207,7 +207,8 @@ public final class ServerSetup {
    */
   public StoreCluster startCluster(int size) {
     if (size < 1) {
-      throw new IllegalArgumentException("a cluster has at least one node, was " + size);
+      throw new IllegalArgumentException(
+          "a cluster must have at least one node, but the size is " + size);
     }
     Options options =
         new Options(

@@ -56,8 +56,8 @@ public enum Store {
   /**
    * Returns the versions that Tenure is tested on.
    *
-   * @return the last one of each line, oldest first, for example "3.6.17"; empty if the tests use
-   *     the version that the machine has
+   * @return the latest patch release of each release line, oldest first, for example "3.6.17";
+   *     empty if the tests use the version that the machine has
    */
   public List<String> testedVersions() {
     return Versions.tested(this);

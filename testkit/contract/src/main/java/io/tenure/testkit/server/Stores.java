@@ -48,9 +48,10 @@ public final class Stores {
   private Stores() {}
 
   /**
-   * Tells whether a run includes a store: every store, unless the system property {@code
-   * tenure.stores} restricts the run to some, separated by commas, which the line at the end
-   * reports. This project's build sets it from {@code -Dstores=memory,etcd}.
+   * Returns whether a run includes a store. A run includes every store, unless the system property
+   * {@code tenure.stores} has a comma-separated list of stores. The summary at the end of the run
+   * reports the excluded stores. This project's build sets the property from {@code
+   * -Dstores=memory,etcd}.
    *
    * @param store {@code memory}, {@code etcd}, {@code consul}, {@code zookeeper}, {@code
    *     postgresql}, {@code redis}, {@code mariadb}, {@code mysql}, {@code sqlite}, {@code h2} or
