@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /*
- * Why an answered keep-alive is not enough
+ * Why an answered keep-alive is not enough:
  *
  * The leader renews a lease in its memory, without asking the other members. A leader that was
  * replaced without knowing it (for example because its disk hangs) still answers keep-alives after
@@ -19,14 +19,15 @@ import java.util.concurrent.atomic.AtomicLong;
  * So each keep-alive is sent with a linearizable read of a key that is bound to the lease. A
  * majority confirms the read after it was sent. If the key exists, and the term of the read is not
  * newer than that of the keep-alive, then the renewing leader had not been replaced when the read
- * was sent, which is not before the keep-alive was. A later leader restarts the TTL of every lease.
+ * was sent. The read is never sent before the keep-alive, and a later leader restarts the TTL of
+ * every lease, so the renewal holds.
  *
  * One case remains: the member that forwards the keep-alive to the stale leader may learn the new
  * term meanwhile, and put it into the answer, since an answer has the term of the member that sends
  * it. Therefore the first heartbeat with a newer term extends nothing.
  */
 
-/** Renews a lease and returns for how long that is proved. */
+/** Renews a lease, and works out how long the renewal is guaranteed to last. */
 final class Proof {
   private final Requests requests;
   private final Keys keys;
@@ -48,7 +49,7 @@ final class Proof {
     CompletableFuture<RangeResponse> sighting =
         requests.get("see the session", keys.session(leaseId)).thenApply(this::seen);
     CompletableFuture<Duration> proof = renewal.thenCombine(sighting, this::prove);
-    // Handle the first failure without waiting for the other request.
+    // The heartbeat fails with the first failure, without waiting for the other request.
     failWith(proof, renewal);
     failWith(proof, sighting);
     return proof;
@@ -73,8 +74,8 @@ final class Proof {
 
   private Duration prove(LeaseKeepAliveResponse renewal, RangeResponse sighting) {
     if (renewal.getTTL() <= 0) {
-      // Only the read is linearizable: the leader may have been elected a moment ago, and have yet
-      // to apply the grant of the lease.
+      // The read has found the lease, and only the read is linearizable. The leader may have been
+      // elected a moment ago, and may not have applied the grant of the lease yet.
       throw new StoreException(
           Outcome.NOT_DONE,
           "etcd's leader did not renew the lease " + Long.toHexString(leaseId) + ", which exists");
