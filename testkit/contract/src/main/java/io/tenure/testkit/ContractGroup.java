@@ -23,8 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The common part of the contract's groups: a namespace and clients for each test, a connection to
- * inspect the store, and the check after every test that nothing is left.
+ * The base class of the contract's test groups. It gives each test a namespace, clients and a
+ * connection that inspects the store, and checks after each test that nothing is left behind.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 abstract class ContractGroup {
@@ -66,19 +66,26 @@ abstract class ContractGroup {
   }
 
   /**
-   * Calls {@link BackendFixture#restart()}, and replaces the probe. Its session might expire
-   * meanwhile, and the threads of its next one would look like those of a client.
+   * Calls {@link BackendFixture#restart()}, and replaces the probe. The old probe's session might
+   * expire during the restart, and the threads of its next session would look like leaked client
+   * threads.
    */
   final boolean restartStore() {
     return withNewProbe(fixture::restart);
   }
 
-  /** Takes a backup without the probe's session, which would outlive the test once restored. */
+  /**
+   * Takes a backup while the probe is closed, because the probe's restored session would outlive
+   * the test.
+   */
   final Runnable backUpStore() {
     return withNewProbe(fixture::backUp);
   }
 
-  /** Restores a {@linkplain BackendFixture#backUp backup}, and replaces the probe likewise. */
+  /**
+   * Restores a {@linkplain BackendFixture#backUp backup}, and replaces the probe as {@link
+   * #restartStore} does.
+   */
   final void restoreStore(Runnable backup) {
     withNewProbe(
         () -> {
@@ -99,7 +106,7 @@ abstract class ContractGroup {
     }
   }
 
-  /** The number of sessions of this test's clients. */
+  /** Returns the number of sessions of this test's clients. */
   final int sessions() {
     return fixture.sessions() - sessionsBefore;
   }
@@ -125,12 +132,12 @@ abstract class ContractGroup {
     return new QueueName(namespace + "/election/" + name);
   }
 
-  /** The entries of a queue, read through a separate connection. */
+  /** Returns the entries of a queue, read through a separate connection. */
   final List<Entry> entries(QueueName queue) {
     return Eventually.answer(probe.read(queue, Detail.NAMES)).entries();
   }
 
-  /** The entries with payloads and revisions. */
+  /** Returns the entries of a queue with their payloads and revisions. */
   final List<Entry> payloads(QueueName queue) {
     return Eventually.answer(probe.read(queue, Detail.PAYLOADS)).entries();
   }
@@ -144,19 +151,18 @@ abstract class ContractGroup {
     eventually(() -> assertThat(entries(queue)).hasSize(count));
   }
 
-  /** The ids of candidates, in order. */
   static List<String> ids(List<Candidate> queue) {
     return queue.stream().map(Candidate::id).toList();
   }
 
-  /** Runs a task in several threads, and fails if one of them does. */
+  /** Runs a task in several threads, and fails if the task fails in any thread. */
   static <T> List<T> inParallel(int threads, Callable<T> task) {
     List<Caller<T>> callers =
         IntStream.range(0, threads).mapToObj(i -> Caller.start(task)).toList();
     return callers.stream().map(caller -> Eventually.answer(caller.result())).toList();
   }
 
-  /** Long enough for a defect to show where nothing should happen. */
+  /** Returns how long a test watches for something that must not happen. */
   static Duration aWhile() {
     return Duration.ofMillis(150);
   }

@@ -17,7 +17,7 @@ public final class DiskSnapshot {
     this.copy = data.resolveSibling("snapshot");
   }
 
-  /** Copies the data of a server that runs as a process, which is paused meanwhile. */
+  /** Copies the data of a server that runs as a process. The server is paused during the copy. */
   public static DiskSnapshot of(StoreServer server) {
     DiskSnapshot snapshot = new DiskSnapshot(server);
     server.pause();
@@ -30,7 +30,8 @@ public final class DiskSnapshot {
   }
 
   /**
-   * Kills the server and starts it on the copy, which is used up. Waits until the server serves.
+   * Kills the server, restarts it from the snapshot, and waits until it is ready. A snapshot can be
+   * restored only once.
    */
   public void restore() {
     server.kill();
