@@ -4,16 +4,13 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
@@ -36,7 +33,7 @@ public final class DatabaseComparison {
       DatabaseLock.Client other,
       List<Round> rounds) {
     double median(ToDoubleFunction<Round> figure) {
-      return DatabaseComparison.median(rounds.stream().mapToDouble(figure).toArray());
+      return Turns.median(rounds.stream().mapToDouble(figure).toArray());
     }
   }
 
@@ -62,8 +59,8 @@ public final class DatabaseComparison {
         Measured one =
             new Measured(lock, lock.client.apply(pool), lock.client.apply(pool), new ArrayList<>());
         all.add(one);
-        perSecond(threads, one, THREADS, options.warmUpSeconds() / 2);
-        perSecond(threads, one, 1, options.warmUpSeconds() / 2);
+        Turns.perSecond(threads, one.client, THREADS, options.warmUpSeconds() / 2);
+        Turns.perSecond(threads, one.client, 1, options.warmUpSeconds() / 2);
       }
       for (int round = 0; round < options.rounds(); round++) {
         measureRound(threads, all, jdbc, options.seconds());
@@ -96,14 +93,14 @@ public final class DatabaseComparison {
     setCommitDelay(jdbc, 1_000);
     List<Double> slowCommit = new ArrayList<>();
     for (Measured one : all) {
-      slowCommit.add(perSecond(threads, one, 1, seconds));
+      slowCommit.add(Turns.perSecond(threads, one.client, 1, seconds));
     }
     setCommitDelay(jdbc, 0);
     for (Measured one : all) {
       one.rounds.add(
           new Round(
-              perSecond(threads, one, 1, seconds),
-              perSecond(threads, one, THREADS, seconds),
+              Turns.perSecond(threads, one.client, 1, seconds),
+              Turns.perSecond(threads, one.client, THREADS, seconds),
               slowCommit.remove(0),
               handOverMillis(threads, one)));
     }
@@ -154,54 +151,14 @@ public final class DatabaseComparison {
       List<Measured> rivals,
       ToDoubleFunction<Round> figure,
       Comparator<Double> better) {
-    List<Round> tenure = own.rounds;
     List<Round> best =
         rivals.stream()
             .max(Comparator.comparing(one -> one.median(figure), better))
             .orElseThrow()
             .rounds;
-    double[] ratios =
-        IntStream.range(0, tenure.size())
-            .mapToDouble(
-                i -> figure.applyAsDouble(tenure.get(i)) / figure.applyAsDouble(best.get(i)))
-            .sorted()
-            .toArray();
-    return String.format(
-        Locale.ROOT,
-        "%.2f (%.2f to %.2f)",
-        median(ratios),
-        ratios[ratios.length / 4],
-        ratios[ratios.length - 1 - ratios.length / 4]);
-  }
-
-  private static double median(double... figures) {
-    Arrays.sort(figures);
-    return (figures[(figures.length - 1) / 2] + figures[figures.length / 2]) / 2;
-  }
-
-  /** Measures cycles per second while each thread uses its own lock name. */
-  private static double perSecond(ExecutorService threads, Measured one, int count, double seconds)
-      throws Exception {
-    long begun = System.nanoTime();
-    List<Future<Integer>> running = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      String name = "name-" + i;
-      running.add(
-          threads.submit(
-              () -> {
-                int cycles = 0;
-                do {
-                  one.client.acquire(name).close();
-                  cycles++;
-                } while (System.nanoTime() - begun < seconds * 1e9);
-                return cycles;
-              }));
-    }
-    long cycles = 0;
-    for (Future<Integer> thread : running) {
-      cycles += thread.get();
-    }
-    return cycles * 1e9 / (System.nanoTime() - begun);
+    return Turns.ratio(
+        own.rounds.stream().mapToDouble(figure).toArray(),
+        best.stream().mapToDouble(figure).toArray());
   }
 
   /**
@@ -211,23 +168,9 @@ public final class DatabaseComparison {
   private static double handOverMillis(ExecutorService threads, Measured one) throws Exception {
     double[] millis = new double[HAND_OVERS];
     for (int i = 0; i < HAND_OVERS; i++) {
-      AutoCloseable held = one.client.acquire("passed");
-      Future<Long> next =
-          threads.submit(
-              () -> {
-                AutoCloseable own = one.other.acquire("passed");
-                long now = System.nanoTime();
-                own.close();
-                return now;
-              });
-      Thread.sleep(DatabaseLock.POLL_MILLIS * (2 * i + 1) / (2 * HAND_OVERS));
-      long released = System.nanoTime();
-      held.close();
-      millis[i] = (next.get() - released) / 1e6;
-      if (millis[i] < 0) {
-        throw new IllegalStateException(one.lock.title + " had two holders");
-      }
+      long waitMillis = DatabaseLock.POLL_MILLIS * (2 * i + 1) / (2 * HAND_OVERS);
+      millis[i] = Turns.handOverMillis(threads, one.client, one.other, waitMillis);
     }
-    return median(millis);
+    return Turns.median(millis);
   }
 }

@@ -11,6 +11,7 @@ import com.github.kagkarlsson.scheduler.task.helper.Tasks;
 import com.zaxxer.hikari.HikariDataSource;
 import io.tenure.CoordinationClient;
 import io.tenure.postgres.PostgresBackend;
+import io.tenure.spi.Backend;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -131,15 +132,17 @@ enum DatabaseLock {
     };
   }
 
-  private static Client shedLock(DataSource pool) {
+  static Client shedLock(DataSource pool) {
     LockProvider provider =
         new JdbcTemplateLockProvider(
             JdbcTemplateLockProvider.Configuration.builder()
                 .withJdbcTemplate(new JdbcTemplate(pool))
                 .usingDbTime()
                 .build());
+    // ShedLock does not renew a lock, and some locks are held for a whole run.
+    Duration atMost = Duration.ofDays(1);
     return name ->
-        poll(() -> provider.lock(new LockConfiguration(Instant.now(), name, TTL, Duration.ZERO)))
+        poll(() -> provider.lock(new LockConfiguration(Instant.now(), name, atMost, Duration.ZERO)))
             ::unlock;
   }
 
@@ -183,7 +186,7 @@ enum DatabaseLock {
     };
   }
 
-  private static Client tenure(PostgresBackend backend) {
+  static Client tenure(Backend backend) {
     CoordinationClient client =
         CoordinationClient.builder(backend).leaseTtl(TTL).requestTimeout(TTL.dividedBy(3)).build();
     return new Client() {

@@ -1,0 +1,209 @@
+package io.tenure.benchmarks.locks;
+
+import io.tenure.benchmarks.locks.ComparedStore.Library;
+import io.tenure.benchmarks.locks.DatabaseLock.Client;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Measures Tenure in turns with its peers on Redis and MariaDB, prints a table for each store, and
+ * draws a chart. It takes {@code --stores}, {@code --warm-up}, {@code --seconds} and {@code
+ * --rounds}, and {@code --locks} for the number of other locks that each library holds meanwhile.
+ */
+public final class CasComparison {
+  static final int THREADS = 16;
+
+  private static final Path CHART = Path.of("target", "throughput.svg");
+
+  private enum Column {
+    ONE_THREAD("1 thread", 1, 0),
+    MANY_THREADS("16 threads", THREADS, 0),
+    SHORT_WAIT("Hand-over after 10 ms", 0, 10),
+    MEDIUM_WAIT("Hand-over after 150 ms", 0, 150),
+    LONG_WAIT("Hand-over after 2 s", 0, 2_050);
+
+    final String title;
+    final int threads;
+
+    /**
+     * No wait is a multiple of the peers' poll interval, which would be their best or worst case.
+     */
+    final long waitMillis;
+
+    Column(String title, int threads, long waitMillis) {
+      this.title = title;
+      this.threads = threads;
+      this.waitMillis = waitMillis;
+    }
+
+    boolean isThroughput() {
+      return threads > 0;
+    }
+  }
+
+  /** The clients of one library, and their figures in each round. */
+  private static final class Entrant implements AutoCloseable {
+    final String title;
+    final Client client;
+    final Client waiter;
+    final Client holder;
+    final Map<Column, List<Double>> figures = new EnumMap<>(Column.class);
+
+    Entrant(Library library) {
+      title = library.title();
+      client = library.clients().get();
+      waiter = library.clients().get();
+      holder = library.holders().get();
+    }
+
+    List<Double> figures(Column column) {
+      return figures.computeIfAbsent(column, key -> new ArrayList<>());
+    }
+
+    double[] rounds(Column column) {
+      return figures(column).stream().mapToDouble(Double::doubleValue).toArray();
+    }
+
+    double median(Column column) {
+      return Turns.median(rounds(column));
+    }
+
+    @Override
+    public void close() {
+      List.of(client, waiter, holder).forEach(Client::close);
+    }
+  }
+
+  private final Options options;
+  private final ExecutorService threads;
+  private final ThroughputChart chart;
+
+  private CasComparison(Options options, ExecutorService threads, ThroughputChart chart) {
+    this.options = options;
+    this.threads = threads;
+    this.chart = chart;
+  }
+
+  /** Prints the tables, and writes the chart to {@code target/throughput.svg}. */
+  public static void main(String... args) throws Exception {
+    Options options = Options.parse(args);
+    ThroughputChart chart = new ThroughputChart();
+    for (String store : options.stores()) {
+      System.out.println(table(store, options, chart));
+    }
+    Files.createDirectories(CHART.toAbsolutePath().getParent());
+    System.out.println("Chart: " + Files.writeString(CHART, chart.draw()).toAbsolutePath());
+  }
+
+  /** Measures one store, and adds its throughput to the chart. */
+  static String table(String name, Options options, ThroughputChart chart) throws Exception {
+    ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+    try (ComparedStore store = ComparedStore.start(name)) {
+      return new CasComparison(options, threads, chart).measure(store);
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  private String measure(ComparedStore store) throws Exception {
+    List<Entrant> peers = store.peers().stream().map(Entrant::new).toList();
+    Entrant tenure = new Entrant(store.tenure());
+    List<Entrant> all = Stream.concat(peers.stream(), Stream.of(tenure)).toList();
+    try {
+      for (Entrant entrant : all) {
+        prepare(entrant);
+      }
+      for (int round = 0; round < options.rounds(); round++) {
+        for (Column column : Column.values()) {
+          for (Entrant entrant : all) {
+            entrant.figures(column).add(measure(entrant, column));
+          }
+        }
+      }
+    } finally {
+      all.forEach(Entrant::close);
+    }
+    String server = store.server().description();
+    addToChart(server.replaceFirst(" .*", ""), all, tenure);
+    return format(server, all, tenure, peers);
+  }
+
+  /** Acquires the other locks, and warms up. */
+  private void prepare(Entrant entrant) throws Exception {
+    List<Future<AutoCloseable>> held = new ArrayList<>();
+    for (int i = 0; i < options.locks(); i++) {
+      String name = "held-" + i;
+      held.add(threads.submit(() -> entrant.holder.acquire(name)));
+    }
+    for (Future<AutoCloseable> lock : held) {
+      lock.get();
+    }
+    long begun = System.nanoTime();
+    double third = options.warmUpSeconds() / 3;
+    do {
+      Turns.handOverMillis(threads, entrant.client, entrant.waiter, 2);
+    } while (System.nanoTime() - begun < third * 1e9);
+    Turns.perSecond(threads, entrant.client, THREADS, third);
+    Turns.perSecond(threads, entrant.client, 1, third);
+  }
+
+  private double measure(Entrant entrant, Column column) throws Exception {
+    return column.isThroughput()
+        ? Turns.perSecond(threads, entrant.client, column.threads, options.seconds())
+        : Turns.handOverMillis(threads, entrant.client, entrant.waiter, column.waitMillis);
+  }
+
+  private void addToChart(String store, List<Entrant> all, Entrant tenure) {
+    for (Column column : List.of(Column.ONE_THREAD, Column.MANY_THREADS)) {
+      for (Entrant entrant : all) {
+        chart.add(
+            store + ", " + column.title, entrant.title, entrant.median(column), entrant == tenure);
+      }
+    }
+  }
+
+  private String format(String server, List<Entrant> all, Entrant tenure, List<Entrant> peers) {
+    StringBuilder table = new StringBuilder();
+    table.append(
+        String.format(Locale.ROOT, "%s, %,d other locks held%n%n", server, options.locks()));
+    table.append(row("", column -> column.title));
+    table.append("|---|" + "--:|".repeat(Column.values().length) + "\n");
+    for (Entrant entrant : all) {
+      table.append(row(entrant.title, column -> cell(column, entrant.median(column))));
+    }
+    table.append(
+        row(
+            "**Tenure ÷ the best peer**",
+            column -> Turns.ratio(tenure.rounds(column), best(peers, column).rounds(column))));
+    return table.toString();
+  }
+
+  private static String cell(Column column, double figure) {
+    return column.isThroughput()
+        ? String.format(Locale.ROOT, "%,.0f", figure)
+        : String.format(Locale.ROOT, "%.1f ms", figure);
+  }
+
+  private static String row(String title, Function<Column, String> cell) {
+    return Stream.of(Column.values())
+        .map(cell)
+        .collect(Collectors.joining(" | ", "| " + title + " | ", " |\n"));
+  }
+
+  private static Entrant best(List<Entrant> peers, Column column) {
+    Comparator<Entrant> byFigure = Comparator.comparingDouble(peer -> peer.median(column));
+    return peers.stream().max(column.isThroughput() ? byFigure : byFigure.reversed()).orElseThrow();
+  }
+}

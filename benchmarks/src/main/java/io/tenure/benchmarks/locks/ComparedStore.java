@@ -1,0 +1,124 @@
+package io.tenure.benchmarks.locks;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.tenure.benchmarks.locks.DatabaseLock.Client;
+import io.tenure.jdbc.JdbcBackend;
+import io.tenure.redis.RedisBackend;
+import io.tenure.spi.Backend;
+import io.tenure.testkit.server.Servers;
+import io.tenure.testkit.server.StoreServer;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.redisson.Redisson;
+import org.redisson.api.RLock;
+import org.redisson.api.RedissonClient;
+import org.redisson.config.Config;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/**
+ * A running server with the libraries that {@link CasComparison} measures on it. Tenure's
+ * quarantine is off, because it only delays the first request.
+ *
+ * @param peers the libraries that Tenure is compared with
+ * @param closePool closes the connections that the libraries share
+ */
+record ComparedStore(StoreServer server, Library tenure, List<Library> peers, Runnable closePool)
+    implements AutoCloseable {
+  /**
+   * A lock of some library.
+   *
+   * @param clients creates a client that is measured
+   * @param holders creates a client whose locks are held for the whole run
+   */
+  record Library(String title, Supplier<Client> clients, Supplier<Client> holders) {
+    Library(String title, Supplier<Client> clients) {
+      this(title, clients, clients);
+    }
+  }
+
+  static ComparedStore start(String name) {
+    return switch (name) {
+      case "redis" -> redis();
+      case "mariadb" -> mariaDb();
+      default ->
+          throw new IllegalArgumentException(
+              "--stores must name redis, mariadb or both, but names '" + name + "'");
+    };
+  }
+
+  /** The server saves nothing, as most installations of Redis do not sync each write. */
+  private static ComparedStore redis() {
+    StoreServer server = Servers.redis().unsafeNoFsync().start();
+    Backend backend = RedisBackend.builder(server.url()).allowTwoHoldersAfterDataLoss().build();
+    return new ComparedStore(
+        server,
+        new Library("Tenure", () -> DatabaseLock.tenure(backend)),
+        List.of(
+            redisson("RLock", server, RedissonClient::getLock),
+            redisson("RFencedLock", server, RedissonClient::getFencedLock)),
+        () -> {});
+  }
+
+  /** The held locks get a fixed lease, so that their renewals do not disturb the measurements. */
+  private static Library redisson(
+      String type, StoreServer server, BiFunction<RedissonClient, String, RLock> locks) {
+    BiFunction<RedissonClient, String, RLock> separate =
+        (client, name) -> locks.apply(client, type + ":" + name);
+    return new Library(
+        "Redisson " + type,
+        () -> redissonClient(server, separate, RLock::lock),
+        () -> redissonClient(server, separate, lock -> lock.lock(1, TimeUnit.DAYS)));
+  }
+
+  private static Client redissonClient(
+      StoreServer server,
+      BiFunction<RedissonClient, String, RLock> locks,
+      Consumer<RLock> acquire) {
+    Config config = new Config();
+    config.useSingleServer().setAddress(server.url());
+    RedissonClient redisson = Redisson.create(config);
+    return new Client() {
+      @Override
+      public AutoCloseable acquire(String name) {
+        RLock lock = locks.apply(redisson, name);
+        acquire.accept(lock);
+        return lock::unlock;
+      }
+
+      @Override
+      public void close() {
+        redisson.shutdown();
+      }
+    };
+  }
+
+  /** The server syncs each commit, and both libraries use the same pool. */
+  private static ComparedStore mariaDb() {
+    StoreServer server = Servers.mariadb().start();
+    HikariDataSource pool = new HikariDataSource();
+    pool.setJdbcUrl(server.url());
+    // Each of Tenure's three clients may use two connections.
+    pool.setMaximumPoolSize(CasComparison.THREADS + 6);
+    new JdbcTemplate(pool)
+        .execute(
+            """
+            CREATE TABLE shedlock (name VARCHAR(64) PRIMARY KEY, locked_by VARCHAR(255),
+              locked_at DATETIME(3), lock_until DATETIME(3))""");
+    Backend backend = JdbcBackend.builder(pool).allowTwoHoldersAfterDataLoss().build();
+    return new ComparedStore(
+        server,
+        new Library("Tenure", () -> DatabaseLock.tenure(backend)),
+        List.of(new Library("ShedLock", () -> DatabaseLock.shedLock(pool))),
+        pool::close);
+  }
+
+  @Override
+  public void close() {
+    try (server) {
+      closePool.run();
+    }
+  }
+}

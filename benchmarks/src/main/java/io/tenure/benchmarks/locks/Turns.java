@@ -1,0 +1,84 @@
+package io.tenure.benchmarks.locks;
+
+import io.tenure.benchmarks.locks.DatabaseLock.Client;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+
+/** The measurements and statistics of the comparisons in which libraries take turns. */
+final class Turns {
+  private Turns() {}
+
+  /** Returns how often per second some threads acquire and release a lock of their own. */
+  static double perSecond(ExecutorService threads, Client client, int count, double seconds)
+      throws Exception {
+    long begun = System.nanoTime();
+    List<Future<Integer>> running = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      String name = "name-" + i;
+      running.add(
+          threads.submit(
+              () -> {
+                int cycles = 0;
+                do {
+                  client.acquire(name).close();
+                  cycles++;
+                } while (System.nanoTime() - begun < seconds * 1e9);
+                return cycles;
+              }));
+    }
+    long cycles = 0;
+    for (Future<Integer> thread : running) {
+      cycles += thread.get();
+    }
+    return cycles * 1e9 / (System.nanoTime() - begun);
+  }
+
+  /** Returns the time from the beginning of a release until a waiting client holds the lock. */
+  static double handOverMillis(
+      ExecutorService threads, Client holder, Client waiter, long waitMillis) throws Exception {
+    AutoCloseable held = holder.acquire("passed");
+    Future<Long> next =
+        threads.submit(
+            () -> {
+              AutoCloseable own = waiter.acquire("passed");
+              long now = System.nanoTime();
+              own.close();
+              return now;
+            });
+    Thread.sleep(waitMillis);
+    long released = System.nanoTime();
+    held.close();
+    long granted = next.get();
+    if (granted - released < 0) {
+      throw new IllegalStateException("a lock had two holders");
+    }
+    return (granted - released) / 1e6;
+  }
+
+  /**
+   * Compares two series of figures within each round, because the machine's speed varies.
+   *
+   * @return the median of the ratios, and their quartiles
+   */
+  static String ratio(double[] own, double[] other) {
+    double[] ratios =
+        IntStream.range(0, own.length).mapToDouble(i -> own[i] / other[i]).sorted().toArray();
+    return String.format(
+        Locale.ROOT,
+        "%.2f (%.2f to %.2f)",
+        median(ratios),
+        ratios[ratios.length / 4],
+        ratios[ratios.length - 1 - ratios.length / 4]);
+  }
+
+  static double median(double... figures) {
+    double[] sorted = figures.clone();
+    Arrays.sort(sorted);
+    return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+  }
+}
