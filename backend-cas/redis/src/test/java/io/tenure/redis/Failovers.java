@@ -1,6 +1,5 @@
 package io.tenure.redis;
 
-import io.tenure.internal.testkit.RedisCommands;
 import static io.tenure.testkit.Eventually.answer;
 import static io.tenure.testkit.Eventually.until;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.CoordinationClient;
 import io.tenure.CoordinationException;
 import io.tenure.Lease;
+import io.tenure.internal.testkit.RedisCommands;
 import io.tenure.internal.testkit.SentinelGroup;
 import io.tenure.spi.DaemonThread;
 import io.tenure.testkit.server.NodeNetwork;
@@ -22,9 +22,10 @@ import java.util.concurrent.TimeUnit;
  * Makes the Sentinels replace the primary again and again, while clients compete for locks. The
  * program runs in a network of its own, and its argument is the number of failovers.
  *
- * <p>Each round cuts the primary's host off from the other hosts, but not from the clients. A client
- * then acquires a lock of which no replica hears. In every second round the primary is killed, and
- * in the other rounds it lives on. A new client finally asks the new primary for the same lock.
+ * <p>Each round cuts the primary's host off from the other hosts. A stranded client, which knows
+ * only that host's Sentinel and so cannot learn of the failover, then acquires a lock of which no
+ * replica hears. In every second round the primary is killed, and in the other rounds it lives on.
+ * A new client finally asks the new primary for the same lock.
  */
 final class Failovers {
   private static final int HOSTS = 3;
@@ -50,7 +51,7 @@ final class Failovers {
 
   private void run(int rounds) throws InterruptedException {
     for (int host = 0; host < HOSTS; host++) {
-      CoordinationClient client = connect(host);
+      CoordinationClient client = connect(group.uri(host));
       clients.add(client);
       compete(client, "short", HOLD_MILLIS);
       compete(client, "long", Long.MAX_VALUE);
@@ -68,9 +69,8 @@ final class Failovers {
         rounds, grants.count(), forgottenLeases);
   }
 
-  /** Creates a client that first asks the Sentinel of a host. */
-  private CoordinationClient connect(int host) {
-    return CoordinationClient.builder(RedisBackend.connect(group.uri(host)))
+  private static CoordinationClient connect(String uri) {
+    return CoordinationClient.builder(RedisBackend.connect(uri))
         .leaseTtl(SentinelGroup.MAX_TTL)
         .build();
   }
@@ -106,11 +106,13 @@ final class Failovers {
     int host = group.servers().nodes().indexOf(old);
     List<Integer> peers = network.peersOf(host + 1);
     String name = "round-" + round;
+    CoordinationClient stranded = connect(group.uriOfHost(host));
+    answer(stranded.lock("probe").acquireAsync()).close();
     network.drop(List.of(host + 1), peers);
     network.drop(peers, List.of(host + 1));
     long cutNanos = System.nanoTime();
 
-    acquireWithoutReplicas(clients.get(host), name);
+    acquireWithoutReplicas(stranded, name);
     if (kills) {
       old.kill();
     }
@@ -119,7 +121,9 @@ final class Failovers {
     StoreServer sentinel = group.sentinels().nodes().get(otherHost);
     until(
         "a Sentinel names another primary",
-        () -> !RedisCommands.run(sentinel, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", SentinelGroup.NAME).startsWith(old.host()));
+        () ->
+            !RedisCommands.run(sentinel, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", SentinelGroup.NAME)
+                .startsWith(old.host()));
     acquireAsNewcomer(otherHost, name);
     System.out.printf(
         "failover %d: the primary was %s, and a new client held its lock after %d ms%n",
@@ -129,6 +133,7 @@ final class Failovers {
     if (kills) {
       old.start();
     }
+    stranded.close();
   }
 
   /** Keeps the lease until it is lost. On a slow machine, the primary may stop writing first. */
@@ -144,7 +149,7 @@ final class Failovers {
   }
 
   private void acquireAsNewcomer(int host, String name) {
-    try (CoordinationClient newcomer = connect(host)) {
+    try (CoordinationClient newcomer = connect(group.uri(host))) {
       grants.record(answer(newcomer.lock(name).acquireAsync())).close();
     }
   }

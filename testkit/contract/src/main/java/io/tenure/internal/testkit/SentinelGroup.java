@@ -71,9 +71,17 @@ public record SentinelGroup(StoreCluster servers, StoreCluster sentinels) implem
     List<String> known =
         new ArrayList<>(sentinels.nodes().stream().map(StoreServer::address).toList());
     Collections.rotate(known, -client);
+    return uriOfSentinels(String.join(",", known));
+  }
+
+  /** Returns the address for a client that can reach only the Sentinel of one host. */
+  public String uriOfHost(int index) {
+    return uriOfSentinels(sentinels.nodes().get(index).address());
+  }
+
+  private static String uriOfSentinels(String addresses) {
     return "redis://%s?sentinelMaster=%s&maxTtl=%ds&oldPrimaryTimeout=%ds"
-        .formatted(
-            String.join(",", known), NAME, MAX_TTL.toSeconds(), OLD_PRIMARY_TIMEOUT.toSeconds());
+        .formatted(addresses, NAME, MAX_TTL.toSeconds(), OLD_PRIMARY_TIMEOUT.toSeconds());
   }
 
   /** Waits until the primary has two replicas, and every Sentinel knows all other processes. */
