@@ -188,8 +188,8 @@ final class ReferenceTest {
             ConsulBackend.connect("http://localhost:1"),
             InMemoryBackend.create(),
             StoreAddress.parse("store", "postgresql://localhost:1/a", "").connect(StoreAccess.NONE),
-            StoreAddress.parse("store", "kubernetes://localhost:1/a", "")
-                .connect(StoreAccess.NONE));
+            StoreAddress.parse("store", "kubernetes://localhost:1/a", "").connect(StoreAccess.NONE),
+            StoreAddress.parse("store", "redis://localhost:1", "").connect(StoreAccess.NONE));
     for (int store = 0; store < stores.size(); store++) {
       Traits traits = stores.get(store).traits();
       String takeover =
