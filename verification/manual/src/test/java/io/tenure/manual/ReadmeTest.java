@@ -33,6 +33,7 @@ final class ReadmeTest {
     "docs/backends/memory.md, manual/StorePageLines",
     "docs/backends/postgresql.md,"
         + " backend-postgresql/src/test/java/io/tenure/postgres/PageLines.java",
+    "docs/backends/redis.md, backend-cas/redis/src/test/java/io/tenure/redis/PageLines.java",
     "docs/backends/kubernetes.md,"
         + " backend-kubernetes/src/test/java/io/tenure/kubernetes/backend/PageLines.java",
     "docs/backends/your-own-store.md,"
