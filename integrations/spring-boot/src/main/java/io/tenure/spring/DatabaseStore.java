@@ -1,42 +1,119 @@
 package io.tenure.spring;
 
+import io.tenure.jdbc.JdbcBackend;
 import io.tenure.postgres.PostgresBackend;
 import io.tenure.spi.Backend;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import javax.sql.DataSource;
 
 /** Uses the application's database as the store, if no other store is configured. */
-record DatabaseStore(DataSource source) {
+final class DatabaseStore {
   static final String BEAN = "tenureDatabaseStore";
 
-  private static final String PRODUCT = "PostgreSQL";
+  private final DataSource source;
+  private final List<Kind> available;
+  private volatile boolean isPostgres;
+
+  /** A kind of database whose backend is on the class path. */
+  interface Kind {
+    /** Returns whether this is the kind for a product name that a JDBC driver reports. */
+    boolean serves(String product);
+
+    Backend backend(DataSource source, StoreUri.Database settings, Optional<Duration> leaseTtl);
+  }
+
+  DatabaseStore(DataSource source, List<Kind> available) {
+    this.source = source;
+    this.available = available;
+  }
 
   /**
    * Creates the backend. It asks the database for its product name, because a test may have
-   * replaced PostgreSQL with another database.
+   * replaced the database with an embedded one, which other replicas would not share.
    *
-   * @throws IllegalArgumentException if the database is not PostgreSQL
+   * @throws IllegalArgumentException if no backend on the class path supports the database
    */
-  Backend backend(StoreUri.Database settings) {
-    String product;
+  Backend backend(StoreUri.Database settings, Optional<Duration> leaseTtl) {
+    Kind kind;
     try (Connection connection = source.getConnection()) {
-      product = connection.getMetaData().getDatabaseProductName();
+      kind = kindOf(connection.getMetaData().getDatabaseProductName());
     } catch (SQLException e) {
-      // The database is down, so assume PostgreSQL. The client keeps retrying, and its health
+      // The database is down, so the dependencies decide. The client keeps retrying, and its health
       // report shows the reason.
-      product = PRODUCT;
+      kind = available.get(0);
     }
-    if (!product.equals(PRODUCT)) {
-      throw new IllegalArgumentException(
-          "tenure.store is not set, and the application's database is "
-              + product
-              + ", which cannot keep leases: name a store, or for a test set tenure.store=memory:"
-              + " and add the dependency io.tenure:tenure-backend-inmemory");
+    isPostgres = kind.serves("PostgreSQL");
+    return kind.backend(source, settings, leaseTtl);
+  }
+
+  private Kind kindOf(String product) {
+    return available.stream()
+        .filter(kind -> kind.serves(product))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "tenure.store is not set, and the application's database is "
+                        + product
+                        + remedy(product)));
+  }
+
+  private static String remedy(String product) {
+    return switch (product) {
+      case "PostgreSQL" -> ": add the dependency io.tenure:tenure-backend-postgresql";
+      case "MySQL", "MariaDB" -> ": add the dependency io.tenure:tenure-backend-jdbc";
+      default ->
+          ", which cannot keep leases: name a store, or for a test set tenure.store=memory:"
+              + " and add the dependency io.tenure:tenure-backend-inmemory";
+    };
+  }
+
+  /** Returns whether the leases are in this database, and its transactions can require them. */
+  boolean isPostgres() {
+    return isPostgres;
+  }
+
+  /** Loaded only with {@code tenure-backend-postgresql}. */
+  static final class Postgres implements Kind {
+    @Override
+    public boolean serves(String product) {
+      return product.equals("PostgreSQL");
     }
-    PostgresBackend.Builder builder = PostgresBackend.builder(source);
-    settings.schema().ifPresent(builder::schema);
-    settings.pollEvery().ifPresent(builder::pollEvery);
-    return builder.build();
+
+    @Override
+    public Backend backend(
+        DataSource source, StoreUri.Database settings, Optional<Duration> leaseTtl) {
+      PostgresBackend.Builder builder = PostgresBackend.builder(source);
+      settings.schema().ifPresent(builder::schema);
+      settings.pollEvery().ifPresent(builder::pollEvery);
+      return builder.build();
+    }
+  }
+
+  /** Loaded only with {@code tenure-backend-jdbc}. */
+  static final class MySql implements Kind {
+    @Override
+    public boolean serves(String product) {
+      return product.equals("MySQL") || product.equals("MariaDB");
+    }
+
+    /** A long TTL raises the backend's limit, because no property sets that limit. */
+    @Override
+    public Backend backend(
+        DataSource source, StoreUri.Database settings, Optional<Duration> leaseTtl) {
+      if (settings.pollEvery().isPresent()) {
+        throw new IllegalArgumentException(
+            "tenure.poll-every is a setting of PostgreSQL, but the store is MySQL or MariaDB");
+      }
+      JdbcBackend.Builder builder = JdbcBackend.builder(source);
+      settings.schema().ifPresent(builder::schema);
+      Duration limit = builder.build().traits().maxTtl();
+      leaseTtl.filter(ttl -> ttl.compareTo(limit) > 0).ifPresent(builder::maxTtl);
+      return builder.build();
+    }
   }
 }

@@ -76,7 +76,8 @@ final class FencedRun {
     SpringLeaseGuard leaseGuard = leaseGuard(beans);
     // The DatabaseStore bean is created only if the application's database is the store.
     boolean sameDatabase =
-        beans.containsSingleton(DatabaseStore.BEAN)
+        (beans.getSingleton(DatabaseStore.BEAN) instanceof DatabaseStore store
+                && store.isPostgres())
             || (leaseGuard != null && leases.values().stream().allMatch(leaseGuard::canRequire));
     if (leaseGuard == null || !sameDatabase) {
       return admit(beans, leases);

@@ -68,16 +68,20 @@ final class PresentTransaction {
    * that transaction ends.
    */
   private boolean isOurs() {
+    return isLocal()
+        || jta.stream()
+            .flatMap(ObjectProvider::stream)
+            .anyMatch(PresentTransaction::hasTransaction);
+  }
+
+  /** Tells whether the transaction belongs to this data source alone, as opposed to JTA. */
+  boolean isLocal() {
     ConnectionHolder bound =
         (ConnectionHolder) TransactionSynchronizationManager.getResource(dataSource);
     // Only the transaction managers of JPA and Hibernate bind a connection without marking it as
     // synchronized.
     boolean boundByJpa = bound != null && !bound.isSynchronizedWithTransaction();
-    return boundByJpa
-        || hasTransaction(manager)
-        || jta.stream()
-            .flatMap(ObjectProvider::stream)
-            .anyMatch(PresentTransaction::hasTransaction);
+    return boundByJpa || hasTransaction(manager);
   }
 
   private static boolean hasTransaction(PlatformTransactionManager manager) {

@@ -4,6 +4,7 @@ import io.tenure.Lease;
 import io.tenure.fencing.JdbcFencingGuard;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
@@ -33,6 +34,7 @@ public final class SpringFencingGuard implements BeanFactoryAware {
   private final String table;
   private final PresentTransaction transaction;
   private final JdbcFencingGuard guard;
+  private volatile Optional<IdleTransactions> idle = Optional.empty();
 
   /**
    * Creates a guard without doing any I/O.
@@ -55,6 +57,7 @@ public final class SpringFencingGuard implements BeanFactoryAware {
   @Override
   public void setBeanFactory(BeanFactory beans) {
     transaction.findJtaIn(beans);
+    idle = Optional.ofNullable(beans.getBeanProvider(IdleTransactions.class).getIfUnique());
   }
 
   /**
@@ -63,6 +66,10 @@ public final class SpringFencingGuard implements BeanFactoryAware {
    *
    * <p>If a newer holder has already been admitted, this method throws, and Spring rolls the
    * transaction back.
+   *
+   * <p>With {@code tenure-backend-jdbc} on the class path, MySQL and MariaDB end the transaction if
+   * it sends no statement for {@code tenure.lease-ttl}, so that a frozen holder cannot block its
+   * successor. That needs this guard to be a bean.
    *
    * @param lease the lease under which the transaction writes
    * @throws io.tenure.fencing.StaleTokenException if there is a newer holder
@@ -77,6 +84,9 @@ public final class SpringFencingGuard implements BeanFactoryAware {
   void admit(String resource, Lease lease) {
     transaction.execute(
         (Connection tx) -> {
+          if (idle.isPresent()) {
+            idle.get().limit(tx, transaction.isLocal());
+          }
           guard.admit(tx, resource, lease.token());
           return true;
         });

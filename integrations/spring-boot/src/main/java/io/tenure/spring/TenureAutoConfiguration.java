@@ -5,6 +5,7 @@ import io.tenure.ClientBuilder;
 import io.tenure.CoordinationClient;
 import io.tenure.SingletonTask;
 import io.tenure.internal.support.SetupWarnings;
+import io.tenure.jdbc.JdbcBackend;
 import io.tenure.micrometer.TenureMetrics;
 import io.tenure.postgres.PostgresBackend;
 import io.tenure.spi.Backend;
@@ -19,6 +20,7 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -29,9 +31,11 @@ import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitializat
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.annotation.Order;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -93,7 +97,9 @@ public class TenureAutoConfiguration {
       Consumer<String> warnings) {
     boolean isClear = properties.hasNoStore() && source.getIfUnique() != null;
     DatabaseStore own = isClear ? database.getIfAvailable() : null;
-    return own == null ? properties.backend(warnings) : own.backend(properties.database(warnings));
+    return own == null
+        ? properties.backend(warnings)
+        : own.backend(properties.database(warnings), properties.parsedLeaseTtl());
   }
 
   @Bean
@@ -185,18 +191,50 @@ public class TenureAutoConfiguration {
   }
 
   /**
-   * Keeps the leases in the application's database if {@code tenure-backend-postgresql} is on the
-   * class path and no other store is configured. The bean is created only in that case, after the
-   * database migrations have run.
+   * Keeps the leases in the application's database if its backend is on the class path and no other
+   * store is configured. The bean is created only in that case, after the database migrations have
+   * run.
    */
   @Configuration(proxyBeanMethods = false)
-  @ConditionalOnClass(PostgresBackend.class)
+  @Conditional(AnyDatabaseBackend.class)
   static class DatabaseConfiguration {
     @Bean(DatabaseStore.BEAN)
     @Lazy
     @DependsOnDatabaseInitialization
-    DatabaseStore tenureDatabaseStore(DataSource dataSource) {
-      return new DatabaseStore(dataSource);
+    DatabaseStore tenureDatabaseStore(DataSource dataSource, List<DatabaseStore.Kind> kinds) {
+      return new DatabaseStore(dataSource, kinds);
+    }
+  }
+
+  static final class AnyDatabaseBackend extends AnyNestedCondition {
+    AnyDatabaseBackend() {
+      super(ConfigurationPhase.PARSE_CONFIGURATION);
+    }
+
+    @ConditionalOnClass(PostgresBackend.class)
+    static final class OnPostgres {}
+
+    @ConditionalOnClass(JdbcBackend.class)
+    static final class OnMySql {}
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(PostgresBackend.class)
+  static class PostgresConfiguration {
+    /** Comes first, and is therefore assumed if the database is down at the start. */
+    @Bean
+    @Order(0)
+    DatabaseStore.Kind tenurePostgres() {
+      return new DatabaseStore.Postgres();
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(JdbcBackend.class)
+  static class MySqlConfiguration {
+    @Bean
+    DatabaseStore.Kind tenureMySql() {
+      return new DatabaseStore.MySql();
     }
   }
 
@@ -210,6 +248,13 @@ public class TenureAutoConfiguration {
     @ConditionalOnMissingBean
     SpringFencingGuard springFencingGuard(DataSource dataSource) {
       return new SpringFencingGuard(dataSource, SpringFencingGuard.DEFAULT_TABLE).withTable();
+    }
+
+    @Bean
+    @Lazy
+    @ConditionalOnClass(name = "io.tenure.jdbc.IdleTimeout")
+    IdleTransactions tenureIdleTransactions(TenureProperties properties) {
+      return new IdleTransactions(properties.parsedLeaseTtl().orElse(Duration.ofSeconds(15)));
     }
   }
 

@@ -19,13 +19,13 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * ClientBuilder}. Durations are bound as text, so that they are parsed in the same way as in the
  * annotations and the CLI.
  *
- * @param store where the leases are kept: {@code etcd://host:port,host:port}, {@code
- *     zookeeper://host:port,host:port}, {@code consul://host:port}, {@code
- *     postgresql://host:port/database} or {@code memory:}. The default is the application's
- *     database, if it is PostgreSQL and {@code tenure-backend-postgresql} is on the class path
- * @param username the user name for etcd or PostgreSQL
+ * @param store where the leases are kept: a URI such as {@code etcd://host:port,host:port}, {@code
+ *     postgresql://host:port/database}, {@code mysql://host:port/database}, {@code sqlite:file} or
+ *     {@code memory:}. The default is the application's database, if it is PostgreSQL, MySQL or
+ *     MariaDB and its backend is on the class path
+ * @param username the user name for the store
  * @param password the user's password, or the token for Consul
- * @param schema the schema of Tenure's tables in PostgreSQL
+ * @param schema the schema of Tenure's tables in PostgreSQL, MySQL or MariaDB
  * @param pollEvery how often waiting clients poll PostgreSQL's tables instead of listening for
  *     notifications
  * @param namespace the prefix of all names
@@ -79,6 +79,11 @@ record TenureProperties(
         .filter(not(String::isEmpty))
         .map(Path::of)
         .ifPresent(builder::crashDirectory);
+  }
+
+  /** Returns the TTL without warnings, which {@link #applyTo} reports. */
+  Optional<Duration> parsedLeaseTtl() {
+    return duration("lease-ttl", leaseTtl, warning -> {});
   }
 
   private static Optional<Duration> duration(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.tenure.CoordinationClient;
+import io.tenure.jdbc.JdbcBackend;
 import io.tenure.postgres.PostgresBackend;
 import io.tenure.spi.Backend;
 import io.tenure.testkit.server.NeedsStore;
@@ -194,7 +195,8 @@ class DatabaseStoreTest {
   @Test
   void withoutTheArtifactOrWithTwoDatabasesTheStoreMustBeNamed() {
     List.of(
-            application(H2).withClassLoader(new FilteredClassLoader(PostgresBackend.class)),
+            application(H2)
+                .withClassLoader(new FilteredClassLoader(PostgresBackend.class, JdbcBackend.class)),
             application(H2).withBean("other", DataSource.class, () -> pool(H2)),
             application(H2).withPropertyValues("tenure.username=a", "tenure.password=b"))
         .forEach(

@@ -1,0 +1,81 @@
+package io.tenure.spring;
+
+import io.tenure.internal.support.Causes;
+import io.tenure.jdbc.IdleTimeout;
+import io.tenure.spi.ClientLog;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Makes MySQL and MariaDB end a fenced transaction that has been idle for a TTL, so that a frozen
+ * leader cannot block its successor. This bean exists only with {@code tenure-backend-jdbc}.
+ */
+final class IdleTransactions {
+  private static final ClientLog log = ClientLog.of(SpringFencingGuard.class);
+
+  private final Duration limit;
+
+  IdleTransactions(Duration limit) {
+    this.limit = limit;
+  }
+
+  /**
+   * Sets the limit until the present transaction ends. Does nothing on other databases.
+   *
+   * @param outlivesCommit whether the connection can still be used after the commit
+   */
+  void limit(Connection proxy, boolean outlivesCommit) throws SQLException {
+    Connection connection = DataSourceUtils.getTargetConnection(proxy);
+    if (IdleTimeout.isSupported(connection) && !isLimited(connection)) {
+      TransactionSynchronizationManager.registerSynchronization(
+          new Restoration(connection, IdleTimeout.set(connection, limit), outlivesCommit));
+    }
+  }
+
+  /** A second limit would later restore the first limit instead of the original setting. */
+  private static boolean isLimited(Connection connection) {
+    return TransactionSynchronizationManager.getSynchronizations().stream()
+        .anyMatch(
+            known ->
+                known instanceof Restoration restoration && restoration.connection() == connection);
+  }
+
+  /** Restores the timeout as late as possible, because the leader may freeze at any moment. */
+  private record Restoration(Connection connection, IdleTimeout timeout, boolean outlivesCommit)
+      implements TransactionSynchronization {
+    /** Runs before Spring releases the connection. */
+    @Override
+    public int getOrder() {
+      return DataSourceUtils.CONNECTION_SYNCHRONIZATION_ORDER - 500;
+    }
+
+    @Override
+    public void beforeCompletion() {
+      if (!outlivesCommit) {
+        restore();
+      }
+    }
+
+    @Override
+    public void afterCompletion(int status) {
+      if (outlivesCommit) {
+        restore();
+      }
+    }
+
+    private void restore() {
+      try {
+        timeout.close();
+      } catch (SQLException e) {
+        log.warn(
+            "wait_timeout could not be restored after a fenced transaction, so the database may"
+                + " close this connection early: {}",
+            Causes.message(e));
+      }
+    }
+  }
+}
