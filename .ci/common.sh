@@ -4,6 +4,7 @@
 readonly test_command=(mvn -B -ntp -T 2C verify)
 readonly newer_jdk=25
 readonly packaged_kubernetes=1.34.3
+readonly packaged_mysql=9.6.0
 readonly packaged_valkey=9.1.0
 readonly versions=testkit/contract/src/main/resources/io/tenure/testkit/server/versions.properties
 readonly cache=$HOME/.cache/tenure
@@ -35,6 +36,26 @@ provide_kube_apiserver() {
     micromamba create -q -y -p "$home" -c conda-forge "kubernetes-server=$packaged_kubernetes" ||
     die "kubernetes-server $packaged_kubernetes could not be installed; put kube-apiserver on the PATH."
   PATH=$PATH:$home/bin
+}
+
+# Puts conda-forge's MySQL on the PATH. It comes first, because MariaDB also installs a program named mysqld.
+provide_mysql() {
+  local home=$cache/tools/mysql-$packaged_mysql
+  [[ -x $home/bin/mysqld ]] ||
+    micromamba create -q -y -p "$home" -c conda-forge "mysql-server=$packaged_mysql" ||
+    die "mysql-server $packaged_mysql could not be installed; put micromamba on the PATH."
+  # A directory with only this program, so that the package's other programs hide nothing.
+  mkdir -p "$home/server"
+  ln -sf ../bin/mysqld "$home/server/mysqld"
+  PATH=$home/server:$PATH
+}
+
+# Fails unless the JDBC backend was tested on each of the given databases.
+require_databases() {
+  local database
+  for database in "$@"; do
+    grep -qF "$database " backend-cas/jdbc/target/stores-tested.txt || die "$database was not tested."
+  done
 }
 
 # Runs a command with conda-forge's Valkey on the PATH, where the test kit finds it under the name redis-server.

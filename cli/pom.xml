@@ -38,6 +38,11 @@
     </dependency>
     <dependency>
       <groupId>io.tenure</groupId>
+      <artifactId>tenure-backend-jdbc</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tenure</groupId>
       <artifactId>tenure-backend-kubernetes</artifactId>
       <scope>runtime</scope>
     </dependency>
@@ -64,6 +69,15 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
+    <!--
+      SQLite's driver has the Apache licence, so the executable jar may contain it. The drivers of MariaDB (LGPL) and
+      MySQL (GPL) are left out, and users name one of them in TENURE_CLASSPATH.
+    -->
+    <dependency>
+      <groupId>org.xerial</groupId>
+      <artifactId>sqlite-jdbc</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
@@ -88,6 +102,11 @@
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.mariadb.jdbc</groupId>
+      <artifactId>mariadb-java-client</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -73,6 +73,16 @@
     </dependency>
     <dependency>
       <groupId>io.tenure</groupId>
+      <artifactId>tenure-backend-jdbc</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.xerial</groupId>
+      <artifactId>sqlite-jdbc</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tenure</groupId>
       <artifactId>tenure-backend-postgresql</artifactId>
       <scope>runtime</scope>
     </dependency>

@@ -32,12 +32,15 @@ final class Usage {
                               consul://host:8500,host:8500
                               kubernetes://127.0.0.1:8001/namespace (through "kubectl proxy")
                               kubernetes: (inside a pod)
+                              mysql://host:3306/database, or mariadb://host:3306/database
                               postgresql://host:5432/database
                               redis://host:6379, or rediss://host:6379 with TLS
+                              sqlite:path/to/tenure.db
                               zookeeper://host:2181,host:2181/chroot
                             For ZooKeeper, append the servers' tickTime if it is not 3 s, as in
                             ?tick=2s. The default is the environment variable TENURE_STORE, in
-                            which a PostgreSQL or Redis address may contain the password.
+                            which the address of a database or Redis may contain the password.
+                            For MySQL and MariaDB, set TENURE_CLASSPATH to the JDBC driver's jar.
         --namespace NAME    the clients' namespace. The default is TENURE_NAMESPACE, or else
                             "default". "generation raise" requires an explicit namespace.
         --root PATH         the clients' root path, if they set one. On etcd, put the backend's
@@ -76,7 +79,7 @@ final class Usage {
       program that "exec" runs can outlive the CLI.
 
       Authentication and TLS:
-        --user NAME             the user for etcd, PostgreSQL, Redis or ZooKeeper (digest scheme)
+        --user NAME             the user for etcd, a database, Redis or ZooKeeper (digest scheme)
         --password-file FILE    a file with the user's password; or set TENURE_PASSWORD
         --token-file FILE       a file with the token for Consul or a Kubernetes API server; or
                                 set TENURE_TOKEN

@@ -29,6 +29,8 @@ class AddressesTest {
           consul://https://a                 | ConsulBackend[[https://a:8501] tenure]
           consul:a                           | ConsulBackend[[http://a:8500] tenure]
           postgresql://a:1,b/app?ssl         | PostgresBackend[a:1,b/app]
+          mysql://me@a/app?ssl-mode=REQUIRED | JdbcBackend[jdbc:mariadb://a/app]
+          jdbc:sqlite:tenure.db              | JdbcBackend[jdbc:sqlite:tenure.db]
           postgres://a                       | PostgresBackend[a/postgres]
           jdbc:postgresql://a/app            | PostgresBackend[a/app]
           redis://a, b:1/2?sentinelMaster=m  | RedisBackend[a:26379, b:1]
@@ -46,7 +48,7 @@ class AddressesTest {
       textBlock =
           """
           a:2379                         | TENURE_STORE 'a:2379' must begin with consul://
-          mysql://a                      | TENURE_STORE 'mysql://a' must begin with consul://
+          mongo://a                      | TENURE_STORE 'mongo://a' must begin with consul://
           etcd://a:99999                 | TENURE_STORE 'etcd://a:99999': the servers must be
           zookeeper://a?tick=2           | TENURE_STORE 'zookeeper://a…': after the servers
           etcd://a#canary                | TENURE_STORE 'etcd://a…': the servers must be

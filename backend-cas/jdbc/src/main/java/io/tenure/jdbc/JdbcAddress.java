@@ -219,7 +219,7 @@ final class JdbcAddress {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "the JDBC driver for %s is missing: add %s to the class path"
+                    "the JDBC driver for %s is missing: add %s to the class path, which for the CLI is TENURE_CLASSPATH"
                         .formatted(product.title(), product.driverArtifact())));
   }
 

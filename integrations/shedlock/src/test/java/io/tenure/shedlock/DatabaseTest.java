@@ -4,12 +4,14 @@ import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
+import io.tenure.jdbc.JdbcBackend;
 import io.tenure.postgres.PostgresBackend;
 import io.tenure.redis.RedisBackend;
 import io.tenure.spi.Backend;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -17,6 +19,7 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.mariadb.jdbc.MariaDbDataSource;
 
 /** The database that ShedLock's own provider has used keeps the locks. */
 @Tag("full")
@@ -47,6 +50,17 @@ class DatabaseTest {
     try (StoreServer server = Servers.redis().start()) {
       assertOneReplicaAtATime(
           RedisBackend.builder(server.url()).allowTwoHoldersAfterDataLoss().build());
+    }
+  }
+
+  @Test
+  @NeedsStore("mariadb")
+  void aJobRunsInOneReplicaAtATimeOnMariaDb() throws SQLException {
+    try (StoreServer server = Servers.mariadb().unsafeNoFsync().start()) {
+      assertOneReplicaAtATime(
+          JdbcBackend.builder(new MariaDbDataSource(server.url()))
+              .maxTtl(Duration.ofMinutes(10))
+              .build());
     }
   }
 

@@ -74,19 +74,29 @@ final class StoreUri {
               username != null || password != null,
               provider.scheme() + " uses neither tenure.username nor tenure.password");
     }
-    if (!database.equals(Database.NONE) && !provider.scheme().startsWith("postgres")) {
-      throw new IllegalArgumentException(
-          "tenure.schema and tenure.poll-every are settings of PostgreSQL, but the store is "
-              + provider.scheme());
+    if (!provider.scheme().startsWith("postgres")) {
+      refuseSettings(database, provider.scheme());
     }
     return store.connect(
         new Access(Optional.ofNullable(username), Optional.ofNullable(password), database));
+  }
+
+  private static void refuseSettings(Database database, String scheme) {
+    boolean hasSchemas = scheme.equals("mysql") || scheme.equals("mariadb");
+    if (database.pollEvery().isPresent() || (database.schema().isPresent() && !hasSchemas)) {
+      throw new IllegalArgumentException(
+          "tenure.schema and tenure.poll-every are settings of PostgreSQL, and tenure.schema also of MySQL and MariaDB, but the store is "
+              + scheme);
+    }
   }
 
   /** These backends read a login from the address, so they must be missing if it is refused. */
   private static String remedyForCredentials(String uri) {
     if (uri.contains("postgres")) {
       return "for PostgreSQL, add the dependency io.tenure:tenure-backend-postgresql";
+    }
+    if (uri.contains("mysql:") || uri.contains("mariadb:")) {
+      return "for MySQL and MariaDB, add the dependency io.tenure:tenure-backend-jdbc";
     }
     if (uri.strip().startsWith("redis")) {
       return "for Redis, add the dependency io.tenure:tenure-backend-redis";
@@ -96,14 +106,15 @@ final class StoreUri {
 
   private static IllegalArgumentException missing(StoreAddress store, String uri) {
     IllegalArgumentException unknown = store.unknown(any -> true);
-    boolean isMemory = store.scheme().equals("memory");
-    if (!isMemory && !uri.contains("://")) {
+    boolean hasNoHost = store.scheme().equals("memory") || store.scheme().equals("sqlite");
+    if (!hasNoHost && !uri.contains("://")) {
       return unknown;
     }
     String artifact =
         switch (store.scheme()) {
           case "memory" -> "inmemory";
           case "postgres" -> "postgresql";
+          case "mysql", "mariadb", "sqlite" -> "jdbc";
           case "rediss" -> "redis";
           default -> store.scheme();
         };

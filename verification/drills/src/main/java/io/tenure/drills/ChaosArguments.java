@@ -31,8 +31,8 @@ final class ChaosArguments extends Arguments {
       paramLabel = "NAME",
       split = ",",
       description =
-          "The stores to test one after the other: etcd, consul, zookeeper, postgresql or"
-              + " redis. The default is all of them.")
+          "The stores to test one after the other: etcd, consul, zookeeper, postgresql,"
+              + " redis or mariadb. The default is all of them.")
   private Set<Stores> stores = new LinkedHashSet<>(Stores.clusters());
 
   @Option(

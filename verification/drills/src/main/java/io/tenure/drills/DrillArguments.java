@@ -29,8 +29,10 @@ final class DrillArguments extends Arguments {
         "  etcd://127.0.0.1:2379,127.0.0.1:22379",
         "  consul://127.0.0.1:8500",
         "  kubernetes://127.0.0.1:8001/namespace (kubectl proxy)",
+        "  mariadb://user@127.0.0.1:3306/database (also for MySQL)",
         "  postgresql://127.0.0.1:5432/database",
         "  redis://127.0.0.1:6379",
+        "  sqlite:tenure.db",
         "  zookeeper://127.0.0.1:2181",
         "Add ?tick=2s if ZooKeeper's tickTime is not the usual 3 s."
       })
@@ -40,8 +42,9 @@ final class DrillArguments extends Arguments {
       names = "--start",
       paramLabel = "NAME",
       description =
-          "Start a server for this run: etcd, consul, zookeeper, postgresql, redis or kubernetes."
-              + " The drill finds it as the tests do: through a variable such as TENURE_ETCD, in a"
+          "Start a server for this run: etcd, consul, zookeeper, postgresql, redis, mariadb or"
+              + " kubernetes. With sqlite, a temporary file is the store."
+              + " The drill finds a server as the tests do: through a variable such as TENURE_ETCD, in a"
               + " container, on the PATH, or in Debian's package, which it unpacks but does not"
               + " install. Go builds the API server of Kubernetes, which takes ten minutes the"
               + " first time.")

@@ -18,6 +18,13 @@ enum Stores {
   ZOOKEEPER(Servers::zookeeper),
   POSTGRESQL(Servers::postgresql),
   REDIS(Servers::redis),
+  MARIADB(Servers::mariadb),
+
+  /** A temporary file. */
+  SQLITE(
+      () -> {
+        throw new IllegalStateException("SQLite has no server");
+      }),
 
   /** An API server in front of an etcd. */
   KUBERNETES(Servers::etcd);
@@ -60,7 +67,7 @@ enum Stores {
 
   /** Returns the stores that the chaos test can disturb. */
   static List<Stores> clusters() {
-    return List.of(ETCD, CONSUL, ZOOKEEPER, POSTGRESQL, REDIS);
+    return List.of(ETCD, CONSUL, ZOOKEEPER, POSTGRESQL, REDIS, MARIADB);
   }
 
   /** Returns the stores whose availability can be measured. */
@@ -112,12 +119,16 @@ enum Stores {
 
   /** Starts a single server, like {@link #start(int)}. */
   RunningStore startOne() {
-    return this == KUBERNETES ? StartedApiServer.start() : start(1);
+    return switch (this) {
+      case KUBERNETES -> StartedApiServer.start();
+      case SQLITE -> SqliteFile.create();
+      default -> start(1);
+    };
   }
 
   /** Returns the URI of a store of this kind at an address. */
   String uri(String address) {
-    return scheme() + "://" + address;
+    return scheme() + "://" + address + (this == MARIADB ? "/tenure?user=tenure" : "");
   }
 
   /** Returns the URI scheme, which is also the store's name on the command line. */

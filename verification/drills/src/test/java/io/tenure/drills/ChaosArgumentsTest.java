@@ -14,7 +14,13 @@ class ChaosArgumentsTest {
   @Test
   void withoutOptionsEveryStoreWithALeaderIsTested() {
     assertThat(ChaosArguments.parse().stores())
-        .containsExactly(Store.ETCD, Store.CONSUL, Store.ZOOKEEPER, Store.POSTGRESQL, Store.REDIS);
+        .containsExactly(
+            Store.ETCD,
+            Store.CONSUL,
+            Store.ZOOKEEPER,
+            Store.POSTGRESQL,
+            Store.REDIS,
+            Store.MARIADB);
   }
 
   @Test

@@ -80,6 +80,21 @@ final class StoresSideBySideTest {
   }
 
   @Test
+  @Tag("release")
+  @NeedsStore("mariadb")
+  @Execution(ExecutionMode.CONCURRENT)
+  void theDrillPassesOnAMariaDbThatItStarts() throws IOException, InterruptedException {
+    assertThatTheDrillPasses("Store: mariadb://127.0.0.1:", "--start", "mariadb", "--ttl", "10s");
+  }
+
+  @Test
+  @NeedsStore("sqlite")
+  @Execution(ExecutionMode.CONCURRENT)
+  void theDrillPassesOnASqliteFile() throws IOException, InterruptedException {
+    assertThatTheDrillPasses("Store: sqlite:", "--start", "sqlite", "--ttl", "10s");
+  }
+
+  @Test
   @NeedsStore("kubernetes")
   @Execution(ExecutionMode.CONCURRENT)
   void theDrillPassesOnAKubernetesThatItStarts() throws IOException, InterruptedException {
