@@ -10,8 +10,8 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -151,7 +151,7 @@ final class BucketCache {
   }
 
   /** Replaces buckets, all or none, if the store still has the copies that they were made from. */
-  CompletableFuture<Boolean> swap(SortedMap<String, Bucket> changed) {
+  CompletableFuture<Boolean> swap(NavigableMap<String, Bucket> changed) {
     long number = ++lastRequest;
     long sentNanos = context.ticker.read();
     List<Swap> swaps = new ArrayList<>(changed.size());

@@ -184,11 +184,12 @@ final class CasSession implements StoreSession {
     return whileLive(
             List.of(Row.nameOf(own.queue())),
             change -> Operations.changeEntry(change, own, Optional.of(payload)))
-        .thenAccept(
+        .<@Nullable Void>thenApply(
             changed -> {
               if (!changed) {
                 throw new StoreException(Outcome.NOT_DONE, "the entry " + own + " is gone");
               }
+              return null;
             });
   }
 

@@ -10,8 +10,8 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -22,7 +22,7 @@ final class Change {
   private final BucketCache cache;
   private final Peers peers;
   private long storeMicros;
-  private final SortedMap<String, Bucket> changed = new TreeMap<>();
+  private final NavigableMap<String, Bucket> changed = new TreeMap<>();
 
   /** The sessions on whose rows the answers depend. */
   private final Set<String> sessionsToCheck = new LinkedHashSet<>();
@@ -34,7 +34,7 @@ final class Change {
     this.storeMicros = storeMicros;
   }
 
-  SortedMap<String, Bucket> changed() {
+  NavigableMap<String, Bucket> changed() {
     return changed;
   }
 
@@ -111,12 +111,16 @@ final class Change {
     edit(row.name(), rows -> rows.add(row));
   }
 
-  /** Removes a row from a bucket that has been touched. */
+  /**
+   * Removes a row. The caller must first give the row's bucket a new number with {@link #touch}.
+   */
   void remove(Row row) {
     edit(row.name(), rows -> rows.remove(row));
   }
 
-  /** Replaces a row in a bucket that has been touched. */
+  /**
+   * Replaces a row. The caller must first give the row's bucket a new number with {@link #touch}.
+   */
   void replace(Row row, Row next) {
     edit(row.name(), rows -> rows.set(rows.indexOf(row), next));
   }
