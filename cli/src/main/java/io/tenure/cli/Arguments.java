@@ -147,8 +147,8 @@ record Arguments(
             "give the application's crash directory: tenure sidecar DIR");
       }
       if (action == Action.GENERATION_RAISE && !store.hasNamespace()) {
-        // Require an explicit namespace. In the wrong namespace the command would succeed, and the
-        // clients' tokens would still repeat.
+        // Require an explicit namespace. In the wrong namespace the command would succeed without
+        // raising the clients' generation, so their tokens would still repeat.
         throw new IllegalArgumentException(
             "give --namespace, with the clients' namespace: \"default\" if they set none");
       }

@@ -87,8 +87,9 @@ final class Execution {
       kept = awaitEnd(group, lease, reserve);
     }
     // Stop the group even if the program ended by itself, because it may have left background
-    // processes. If the lease is already lost, halve the grace period: the entry of a revoked lease
-    // stays only for the safety margin, which is longer than a twelfth of the lease.
+    // processes. The grace period is a sixth of the lease, or a twelfth if the lease is already
+    // lost. The entry of a revoked lease blocks the next holder only for the safety margin, and a
+    // twelfth of the lease is shorter than that margin.
     group.stop(lease.isHeld() ? part : part.dividedBy(2));
     int code = group.leader().waitFor();
     if (!kept) {

@@ -58,8 +58,9 @@ public final class TenureCommand {
   }
 
   /**
-   * Runs the invocation. JDK 22 to 24 report a console even without a terminal, so on those
-   * versions the remark is always printed to standard error.
+   * Runs the invocation. A hint for the user ({@link Answer#remark}) goes to standard error only if
+   * there is a console. JDK 22 to 24 report a console even without a terminal, so those versions
+   * always print the hint.
    */
   @SuppressWarnings("SystemConsoleNull")
   private static int run(PrintStream out, PrintStream err, Invocation invocation)
@@ -89,7 +90,8 @@ public final class TenureCommand {
       Sidecar.run(arguments);
       return DONE;
     }
-    // For exec and sidecar, the client logs this warning.
+    // Warn about a suspicious namespace. The commands exec and sidecar do not need this warning
+    // here, because they create a client, which logs it.
     SettingText.suspiciousName("the namespace", arguments.namespace())
         .ifPresent(warning -> err.println(NAME + ": " + warning));
     if (arguments.action() == Action.STATUS) {

@@ -38,7 +38,9 @@ public final class CasComparison {
     final int threads;
 
     /**
-     * No wait is a multiple of the peers' poll interval, which would be their best or worst case.
+     * How long a client waits for the lock before the holder releases it. No value is a multiple of
+     * the other libraries' polling interval, because such a wait would measure their best or worst
+     * case.
      */
     final long waitMillis;
 
@@ -140,7 +142,10 @@ public final class CasComparison {
     return format(server, all, tenure, peers);
   }
 
-  /** Acquires the other locks, and warms up. */
+  /**
+   * Acquires the locks that the library holds during the measurement ({@code --locks}), and warms
+   * the library up.
+   */
   private void prepare(Entrant entrant) throws Exception {
     List<Future<AutoCloseable>> held = new ArrayList<>();
     for (int i = 0; i < options.locks(); i++) {

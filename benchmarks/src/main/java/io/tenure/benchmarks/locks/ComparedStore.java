@@ -20,7 +20,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * A running server with the libraries that {@link CasComparison} measures on it. Tenure's
- * quarantine is off, because it only delays the first request.
+ * quarantine, the time in which it grants no lock because the store may have lost writes, is turned
+ * off, because here it would only delay the first request.
  *
  * @param peers the libraries that Tenure is compared with
  * @param closePool closes the connections that the libraries share
@@ -62,7 +63,10 @@ record ComparedStore(StoreServer server, Library tenure, List<Library> peers, Ru
         () -> {});
   }
 
-  /** The held locks get a fixed lease, so that their renewals do not disturb the measurements. */
+  /**
+   * Describes a lock type of Redisson. The locks that are held for the whole run get a fixed lease
+   * time, so that Redisson sends no renewals for them that would disturb the measurements.
+   */
   private static Library redisson(
       String type, StoreServer server, BiFunction<RedissonClient, String, RLock> locks) {
     BiFunction<RedissonClient, String, RLock> separate =

@@ -22,7 +22,10 @@ import java.util.concurrent.TimeUnit;
  * </ul>
  */
 public final class LockComparison {
-  /** These scenarios run the code of all scenarios often enough for the JIT to compile it. */
+  /**
+   * The scenarios of the warm-up. They run the code that any scenario uses often enough for the JIT
+   * to compile it.
+   */
   private static final List<Scenario> WARM_UP = List.of(Scenario.MANY_NAMES, Scenario.MANY_CLIENTS);
 
   private final long warmUpNanos;

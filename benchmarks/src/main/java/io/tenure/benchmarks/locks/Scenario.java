@@ -11,7 +11,10 @@ enum Scenario {
   final int clients;
   final int threadsPerClient;
 
-  /** Whether all threads use the same name. The baseline's threads then take turns too. */
+  /**
+   * Whether all threads use the same lock name. The baseline, a plain create and delete, cannot
+   * wait for a holder, so in that case the benchmark makes its threads take turns.
+   */
   final boolean contended;
 
   Scenario(String title, int clients, int threadsPerClient, boolean contended) {

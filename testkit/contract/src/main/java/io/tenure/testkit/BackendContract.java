@@ -74,8 +74,8 @@ public abstract class BackendContract {
     probe =
         backend.open(
             new ClientSpec("probe", ttl, renewEvery, fixture.safetyMargin(), Eventually.BOUND));
-    // The probe connects now, so that no test counts its connection. A restarted store may fail at
-    // first.
+    // This read makes the probe connect now, so that no test counts the probe's connection as a
+    // client's. The read is repeated, because a restarted store may fail at first.
     QueueName queue = new QueueName("contract/probe");
     Eventually.eventually(
         () -> assertThat(probe.read(queue, Detail.NAMES)).succeedsWithin(Eventually.BOUND));

@@ -156,7 +156,8 @@ abstract class CancelContract extends ContractGroup {
       HeldAnswer departure = a.faults().next(StoreCall.WATCH_ENTRY).holdAnswer();
       Attempt attempt = Attempt.start(a, means, timeout);
       departure.awaitCall();
-      // The client's own entry may be watched first.
+      // Hold the answer of a second watch too, because the first watch may have been on the
+      // client's own entry rather than on the holder's entry.
       HeldAnswer other = a.faults().next(StoreCall.WATCH_ENTRY).holdAnswer();
       held.close();
       Caller<Boolean> granting =

@@ -167,7 +167,8 @@ public abstract class ClusterContract {
   @Test
   void theHolderKeepsItsLeaseWhenTheLeaderIsKilledUnlessAStandbyIsPromoted() {
     if (!hasQuorum()) {
-      // Without a quorum, only the standby can fail without ending the lease.
+      // This store has a primary and a standby instead of a quorum. The lease survives the failure
+      // of the standby, but not the failure of the primary.
       assertKeptThroughout(cluster.followers().get(0)::kill);
       repairCluster();
       assertFailOver(StoreServer::kill);
@@ -214,8 +215,9 @@ public abstract class ClusterContract {
       waiting.thenAccept(second);
       probe.awaitRenewal(BOUND);
       victims.forEach(StoreServer::kill);
-      // The store's leader may confirm renewals until it notices the failure. The safety margin
-      // covers that moment.
+      // The loss must be reported within a TTL from now. The store's leader may still confirm
+      // renewals until it notices that it has lost its majority, but the safety margin makes up for
+      // that short time.
       long endedNanos = System.nanoTime();
 
       Moment<LossReason> reported = probe.reported().await("the loss", reason -> true);
@@ -233,7 +235,8 @@ public abstract class ClusterContract {
 
   @Test
   void afterAnOutageANameIsFreeBeforeTheSessionsFromBeforeItCouldExpire() {
-    // A store that restarts also restarts the TTL of every session.
+    // A store that restarts also restarts the TTL of every session. The old sessions would
+    // therefore block the lock for a whole TTL after the outage, unless their clients close them.
     Duration ttl = fixture.ttl().multipliedBy(3);
     List<StoreServer> members = followersFirst();
     Lease first = granted(get(acquire(joinFor(ttl, "a", members))));
@@ -243,7 +246,8 @@ public abstract class ClusterContract {
       cluster.nodes().forEach(StoreServer::kill);
       probe.reported().await("the loss", reason -> true);
       long lostNanos = System.nanoTime();
-      // The clients close their sessions after the margin, but cannot reach the store.
+      // Keep the store down for longer than the safety margin. The clients try to close their lost
+      // sessions after that margin, so their first attempts cannot reach the store.
       Duration margin = fixture.safetyMargin().multipliedBy(2);
       eventually(
           BOUND, () -> assertThat(System.nanoTime() - lostNanos).isGreaterThan(margin.toNanos()));
@@ -273,8 +277,8 @@ public abstract class ClusterContract {
   void theClientOfAPausedFollowerLosesItsLeaseBeforeAnotherClientAcquires() {
     StoreServer victim = cluster.followers().get(0);
     if (!hasQuorum()) {
-      // A standby server grants no lease that could be lost, and the primary works without the
-      // standby.
+      // The paused follower is a standby, so the test checks two other things: a client of only the
+      // standby gets no lease, and a client of the primary keeps its lease.
       Recorder<CoordinationEvent> events = new Recorder<>();
       CompletableFuture<Lease> never = acquire(join("c", List.of(victim), events));
       events.await("a retry", CoordinationEvent.Retrying.class::isInstance);

@@ -54,7 +54,8 @@ abstract class ContractGroup {
     eventually(
         bound,
         () -> {
-          // The threads come first, because the other checks cost requests.
+          // Check the threads first, because the other checks send requests to the store on every
+          // attempt.
           assertThat(newThreads()).as("threads of closed clients").isEmpty();
           assertThat(fixture.keys(namespace)).as("keys left in the store").isEmpty();
           assertThat(fixture.watches()).as("watches left in the store").isZero();

@@ -89,7 +89,8 @@ abstract class CostContract extends ContractGroup {
     eventually(() -> assertThat(a.faults().calls(StoreCall.HEARTBEAT)).isGreaterThan(beats + 5));
 
     assertThat(fixture.writes()).isEqualTo(writes);
-    // The bound counts all heartbeats, because an earlier heartbeat may have been written only now.
+    // The upper bound is the number of all heartbeats since the client's start, because a heartbeat
+    // that was sent before the measurement may have been written during it.
     assertThat(fixture.heartbeatWrites() - beatWrites)
         .isLessThanOrEqualTo(a.faults().calls(StoreCall.HEARTBEAT));
     assertThat(lease.isHeld()).isTrue();
@@ -135,8 +136,8 @@ abstract class CostContract extends ContractGroup {
       waiting.add(waiter.lock("x").acquireAsync());
       awaitEntries(lockQueue("x"), i + 1);
     }
-    // The first waiter gets the lock as soon as the holder leaves, so it also watches its own
-    // entry.
+    // The first waiter has two watches. It watches the holder's entry, and already watches its own
+    // entry because it gets the lock as soon as the holder leaves.
     eventually(() -> assertThat(waiters.get(0).faults().openWatches()).isEqualTo(2));
     waiters.stream()
         .skip(1)
@@ -146,7 +147,8 @@ abstract class CostContract extends ContractGroup {
       long before = wakeUps(waiters);
       holder.close();
       holder = answer(waiting.get(i));
-      // There is no wake-up if the waiter's periodic read notices the release first.
+      // A release notifies at most one waiter through a watch. It notifies no waiter if the next
+      // waiter's periodic read of the queue notices the release first.
       assertThat(wakeUps(waiters) - before).isLessThanOrEqualTo(1);
     }
     assertThat(wakeUps(waiters)).isGreaterThan(waiters.size() / 2);
@@ -172,7 +174,8 @@ abstract class CostContract extends ContractGroup {
     assertThat(a.client().health().held()).isEqualTo(LOCKS + 1);
     assertThat(sessions()).isOne();
     assertThat(a.faults().calls(StoreCall.OPEN_SESSION)).isOne();
-    // The two pools of four callback threads exist only while there are callbacks.
+    // The limit allows 8 more threads for the client's two pools of four callback threads, which
+    // exist only while there are callbacks.
     assertThat(threadsOf("a")).isLessThanOrEqualTo(threads + 8);
   }
 

@@ -135,7 +135,10 @@ abstract class CrashContract extends ContractGroup {
     return socket.getFileName().toString().substring(0, TAG_LENGTH);
   }
 
-  /** A client that looks crashed as soon as its dead socket is moved into the directory. */
+  /**
+   * A client that looks crashed as soon as its socket, on which no process listens any more, is
+   * moved into the crash directory.
+   */
   private final class Victim {
     private final Path deadSocket;
     private final TestClient client;
@@ -144,8 +147,8 @@ abstract class CrashContract extends ContractGroup {
       TestClient owner = joinWithDirectory("owner of the socket");
       assertThat(directory.files()).as("%s", owner.client().health().problems()).hasSize(1);
       Path socket = directory.files().get(0);
-      // The socket's name contains a checksum of its inode. The hard link keeps that inode after
-      // the owner deletes its file.
+      // The socket's name contains a checksum of its inode, so the dead socket must keep that
+      // inode. A hard link keeps the inode after the owner has closed and deleted its file.
       deadSocket = Files.createLink(elsewhere.path().resolve(socket.getFileName()), socket);
       owner.close();
       client = clients.join("victim", settings -> settings.scheduler(new Tagging(tag(socket))));

@@ -57,7 +57,8 @@ abstract class FaultContract extends ContractGroup {
     if (call == StoreCall.OPEN_SESSION) {
       return clients.joinShortLived("a");
     }
-    // REMOVE needs the long timeout, because an entry whose enqueue timed out is withdrawn instead.
+    // A test of REMOVE needs the long timeout too. If an enqueue request timed out, the client
+    // would delete the entry with WITHDRAW instead of REMOVE.
     return NOT_RETRIED.contains(call) || call == StoreCall.REMOVE
         ? clients.joinWithFrequentRenewals("a", it -> it.requestTimeout(LONG_REQUEST_TIMEOUT))
         : withShortTimeout("a");
@@ -99,7 +100,10 @@ abstract class FaultContract extends ContractGroup {
     assertThat(a.faults().pending(call)).as("the fault took place").isZero();
   }
 
-  /** Provokes a withdrawal if the test needs one, by leaving an enqueue unanswered. */
+  /**
+   * Makes the client call {@code WITHDRAW} if the test needs that call. The method leaves an
+   * enqueue request unanswered, because a client withdraws only the entries of such requests.
+   */
   private static void prepare(TestClient a, StoreCall call) {
     if (call == StoreCall.WITHDRAW) {
       a.faults().next(StoreCall.ENQUEUE).neverAnswer();
@@ -122,7 +126,8 @@ abstract class FaultContract extends ContractGroup {
     Lease blocker = b.lock("x").acquire();
     CompletableFuture<Lease> waiting = a.lock("x").acquireAsync();
     awaitEntries(lockQueue("x"), 2);
-    // An entry that is alone when the client reads the queue is granted without a watch.
+    // Wait for the watch before the blocker releases the lock. If the waiter's entry were alone
+    // when the client reads the queue, the client would get the lock without calling WATCH_ENTRY.
     eventually(() -> assertThat(a.faults().calls(StoreCall.WATCH_ENTRY)).isPositive());
     if (faulty == StoreCall.HEARTBEAT) {
       long beats = a.faults().calls(StoreCall.HEARTBEAT);
@@ -262,7 +267,8 @@ abstract class FaultContract extends ContractGroup {
 
   @Test
   void anAcquireOutlastsAnUnreachableStore() throws InterruptedException {
-    // The store may still open a session that this client gives up on, and it has to expire.
+    // The store may still open a session after this client has given up on the request. Only expiry
+    // ends such a session, so this client does not get the usual long TTL.
     TestClient a =
         clients.joinWithFrequentRenewals(
             "a", it -> it.leaseTtl(traits.defaultTtl()).requestTimeout(REQUEST_TIMEOUT));
@@ -275,7 +281,8 @@ abstract class FaultContract extends ContractGroup {
 
   @Test
   void tryAcquireOnAnUnreachableStoreFailsInsteadOfReturningEmpty() {
-    // The store may still open the session that this client gives up on, and it has to expire.
+    // The store may still open a session after this client has given up on the request. Only expiry
+    // ends such a session, so this client gets a short TTL.
     TestClient a = clients.joinShortLived("a", it -> it.requestTimeout(REQUEST_TIMEOUT));
     a.cutOff();
     assertThatExceptionOfType(BackendUnavailableException.class)

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch on a queue with scripted faults. A fault affects only the start of the watch. The newest
- * view is held back until the start has been answered.
+ * A watch on a queue with scripted faults. A fault affects only the call that starts the watch.
+ * Until that call has been answered, the watch holds back the newest view of the queue.
  */
 final class FaultyWatch implements Subscription {
   private final CallInterceptor interceptor;
@@ -67,8 +67,8 @@ final class FaultyWatch implements Subscription {
   }
 
   private synchronized void view(QueueView view) {
-    // Views are dropped while the client is cut off. The watch fails afterwards, so no view arrives
-    // late.
+    // Views are dropped while the client is cut off. The watch fails when the connection is
+    // restored, so no dropped view arrives late.
     if (!over && !interceptor.isCut()) {
       waiting = view;
       deliver();

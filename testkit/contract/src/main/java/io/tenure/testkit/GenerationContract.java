@@ -208,7 +208,10 @@ abstract class GenerationContract extends ContractGroup {
     assertThat(cell().orElseThrow().text()).isEqualTo("9");
   }
 
-  /** This behaviour is the reason why clients must be stopped before the generation is raised. */
+  /**
+   * An open session keeps its old generation, which is why clients must be stopped before the
+   * generation is raised.
+   */
   @Test
   void aSessionKeepsTheGenerationThatItWasOpenedWith() throws InterruptedException {
     TestClient a = clients.join("a");

@@ -105,7 +105,8 @@ abstract class LatchContract extends ContractGroup {
     latchEvents.reported().await("the second election", ("elected " + second.token())::equals);
     List<String> all = latchEvents.reported().all();
     assertThat(all).hasSize(3).startsWith("elected " + first.token());
-    // The client may see the deletion of the entry before the end of the session.
+    // The reason is REVOKED instead of SESSION_LOST if the client sees the deletion of its entry
+    // before it sees the end of its session.
     assertThat(all.get(1))
         .isIn("lost " + first.token() + " SESSION_LOST", "lost " + first.token() + " REVOKED");
     assertThat(all.get(2)).isEqualTo("elected " + second.token());

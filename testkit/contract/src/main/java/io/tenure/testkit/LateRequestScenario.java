@@ -53,7 +53,8 @@ abstract class LateRequestScenario extends FencingScenario {
     LeaderLatch latchOfA = a.latch(NAME).start();
     Lease first = answer(latchOfA.awaitAsync());
     LeaderLatch latchOfB = b.latch(NAME).start();
-    // Otherwise A may enqueue again before B.
+    // Wait until B is in the queue. Otherwise A could enqueue again ahead of B after A's session
+    // has ended.
     eventually(() -> assertThat(b.election(NAME).queue()).hasSize(2));
     try (TcpProxy proxy = TcpProxy.to("127.0.0.1", register.port())) {
       proxy.cut();

@@ -113,7 +113,8 @@ abstract class LockContract extends ContractGroup {
     List<CompletableFuture<Lease>> waiting = new ArrayList<>();
     for (int i = 1; i <= 3; i++) {
       int place = i;
-      // thenApply records the grant before the future completes for the test.
+      // The test waits for the future that thenApply returns, so each grant is recorded before the
+      // test sees it.
       waiting.add(
           a.lock("x")
               .acquireAsync()
@@ -143,7 +144,8 @@ abstract class LockContract extends ContractGroup {
 
     first.close();
 
-    // The clients take turns, so the latecomer passes the callers that wait behind their client.
+    // The clients take turns, so the other client's caller gets the lock before the busy client's
+    // second and third callers, although they asked earlier.
     for (CompletableFuture<Lease> next : List.of(latecomer, second, third)) {
       answer(next).close();
     }

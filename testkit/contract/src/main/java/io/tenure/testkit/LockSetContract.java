@@ -172,7 +172,10 @@ abstract class LockSetContract extends ContractGroup {
     assertThat(revision("x")).isEqualTo(revision("y"));
   }
 
-  /** The first answer is lost, and one entry is deleted before the request is repeated. */
+  /**
+   * The answer to the request that enqueues both names is lost, and one of its two entries is
+   * deleted before the client repeats the request.
+   */
   @Test
   void whatIsLeftOfALostRequestIsReplacedByAWholeOne() {
     TestClient a = clients.join("a");
@@ -236,8 +239,9 @@ abstract class LockSetContract extends ContractGroup {
   }
 
   /**
-   * A guard that accepted the combined name would compare a stale write only with writes under
-   * exactly the same set of names.
+   * A lease on several locks has a name that combines their names. A guard must refuse that name,
+   * because it would compare a stale write only with writes under exactly the same set of locks,
+   * and miss newer holders of any single lock.
    */
   @Test
   @Tag("core")

@@ -78,7 +78,10 @@ abstract class LongQueueContract extends SpiGroup {
     assertThat(read(waiter)).containsExactly(ahead.get(LENGTH - 2).id(), waiter.self().id());
   }
 
-  /** Entries that are created together may have the same order. */
+  /**
+   * Entries that one request creates in different queues may have the same order number. A backend
+   * must not mistake the removal of the other queue's first entry for a removal from this queue.
+   */
   @Test
   void theHeadOfAnotherQueueDoesNotCount() {
     List<Entry> ahead = fill(queue);

@@ -114,8 +114,8 @@ abstract class LossContract extends ContractGroup {
   void aLeaseIsNotHeldAfterItsDeadlineAlthoughNoTimerRuns() throws InterruptedException {
     TestScheduler scheduler = TestScheduler.create();
     TestClient a = clients.joinShortLived("a", settings -> settings.scheduler(scheduler));
-    // The timers stop before the first renewal, which would start a watch that detects the
-    // deletion.
+    // Stop the timers before the first renewal. That renewal would start a watch on the lease's
+    // entry, and the watch would report the loss when the store deletes the entry.
     scheduler.stall();
     Lease lease = a.lock("x").acquire();
     try {
@@ -182,7 +182,8 @@ abstract class LossContract extends ContractGroup {
     Lease y = a.lock("y").acquire();
     fixture.expireSession(a.session());
 
-    // The client may see the deletion of an entry before the end of the session.
+    // The reason is REVOKED instead of SESSION_LOST if the client sees the deletion of its entry
+    // before it sees the end of its session.
     assertThat(answer(x.lost())).isIn(LossReason.SESSION_LOST, LossReason.REVOKED);
     assertThat(answer(y.lost())).isIn(LossReason.SESSION_LOST, LossReason.REVOKED);
     assertThat(x.isHeld()).isFalse();
@@ -327,7 +328,8 @@ abstract class LossContract extends ContractGroup {
   void clientsThatDieTogetherDelayTheFailoverNoMoreThanOneClient() throws InterruptedException {
     List<TestClient> dying =
         IntStream.range(0, 6).mapToObj(i -> clients.joinShortLived("dying-" + i)).toList();
-    // The bystanders matter on Kubernetes, where a waiter reads all sessions only if there are few.
+    // Add unrelated clients so that there are many sessions. On Kubernetes, a waiter reads all
+    // sessions only if there are few, and the test must not depend on that shortcut.
     for (int i = 0; i < 6; i++) {
       clients.joinWithFrequentRenewals("bystander-" + i).lock("y" + i).acquire();
     }

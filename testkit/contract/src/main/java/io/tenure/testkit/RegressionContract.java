@@ -74,7 +74,8 @@ abstract class RegressionContract extends ContractGroup {
     AtomicLong nowNanos = new AtomicLong();
     Lease holder = clients.join("a").lock("x").acquire();
     TestClient b = clients.join("b", settings -> settings.scheduler(timers).ticker(nowNanos::get));
-    // Neither a timer nor the answer to a renewal may notice the deadline.
+    // Renewals stay unanswered, because neither a timer nor the answer to a renewal may make the
+    // client notice that its deadline has passed before the grant is due.
     b.faults().each(StoreCall.HEARTBEAT).neverAnswer();
     HeldAnswer departure = b.faults().each(StoreCall.WATCH_ENTRY).holdAnswer();
     CompletableFuture<Lease> waiting = b.lock("x").acquireAsync();
@@ -96,7 +97,8 @@ abstract class RegressionContract extends ContractGroup {
 
     Lease next = answer(behind);
     throughout(aWhile(), () -> assertThat(waiting).isNotDone());
-    // The future would hide a wrong grant, because it acquires again if its lease has ended.
+    // Check the events as well as the future. The future would not show a wrong grant, because the
+    // pending call acquires the lock again if the granted lease has already ended.
     assertThat(b.events().all(CoordinationEvent.Acquired.class)).isEmpty();
     assertThat(next.isHeld()).isTrue();
     next.close();
@@ -284,7 +286,8 @@ abstract class RegressionContract extends ContractGroup {
   @Test
   @DisplayName("Tokens do not restart when the queue is emptied, deleted and created again")
   void tokensDoNotRestart() throws InterruptedException {
-    // ZooKeeper's sequence suffix and Consul's LockIndex do restart in this situation.
+    // ZooKeeper's sequence suffix and Consul's LockIndex do restart when a queue is deleted and
+    // created again, so neither can serve as a token.
     List<FencingToken> tokens = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       TestClient member = clients.join("m" + i);

@@ -82,8 +82,9 @@ abstract class TokenContract extends ContractGroup {
   }
 
   /**
-   * If the fixture cannot restart its store, the store and its revisions end with this process, and
-   * so does every client with an older token.
+   * Tokens must grow across a restart. A fixture may be unable to restart its store only if the
+   * store lives in this process. The store's revisions then end with the process, and so does every
+   * client that has an older token.
    */
   @Test
   void tokensGrowAcrossARestartOfTheStore() throws InterruptedException {
@@ -234,8 +235,8 @@ abstract class TokenContract extends ContractGroup {
     Lease lease = owner.lock("x").acquire();
     Runnable backup = backUpStore();
     answer(lease.releaseAsync());
-    // The backup must be older than the last renewal. Two renewals ensure that, because the first
-    // may have been in flight.
+    // The backup must be older than the owner's last renewal. Waiting for two renewals ensures
+    // that, because the first may have been sent before the backup was taken.
     int renewals = owner.events().all(CoordinationEvent.Renewed.class).size();
     eventually(
         () ->
@@ -260,8 +261,9 @@ abstract class TokenContract extends ContractGroup {
   }
 
   /**
-   * The entry's owner stays alive and idle, so without a cleanup the entry would last as long as
-   * the owner's session.
+   * A restored backup brings back an entry that was already released. The entry's owner stays alive
+   * and idle, so without a cleanup the entry would block the lock for as long as the owner's
+   * session lasts.
    */
   @Test
   @Tag("full")

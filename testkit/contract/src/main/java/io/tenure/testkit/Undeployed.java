@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class Undeployed {
   private Undeployed() {}
 
-  /** See {@link #forgetRecords}. */
+  /** A record class that {@link #forgetRecords} uses to replace the JDK's cached record types. */
   private record Link(@Nullable Link next) {}
 
   /**
@@ -38,7 +38,8 @@ public final class Undeployed {
    */
   public static void assertLeavesNothing(
       Class<? extends Consumer<String>> application, String argument) throws Exception {
-    // The JDK's timer, which the whole JVM shares, belongs to the class loader that uses it first.
+    // Start the JDK's timer before the application does. The whole JVM shares that timer, and it
+    // would keep the class loader that uses it first reachable.
     CompletableFuture.runAsync(
             () -> {}, CompletableFuture.delayedExecutor(1, TimeUnit.NANOSECONDS, Runnable::run))
         .get();

@@ -84,7 +84,11 @@ public final class WatchedEntry implements Subscription {
     return revoked;
   }
 
-  /** Returns the number that the latest wake-up carried, or 0 if there was no wake-up. */
+  /**
+   * Returns the latest wake mark that the watch has reported, or 0 if there was none. A wake mark
+   * is a number in an entry's payload with which an operator signals a command to the entry's
+   * client.
+   */
   long wakeMark() {
     return wakeMark;
   }

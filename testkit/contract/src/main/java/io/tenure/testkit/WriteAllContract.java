@@ -36,8 +36,8 @@ abstract class WriteAllContract extends ContractGroup {
   }
 
   /**
-   * Deletes the test's cells. Unbound cells outlive the clients, but the check after each test
-   * expects an empty namespace.
+   * Deletes the test's cells. Cells that are not bound to a lease outlive the clients, but the
+   * check after each test expects an empty namespace.
    */
   @AfterEach
   void deleteTheCells() throws InterruptedException {

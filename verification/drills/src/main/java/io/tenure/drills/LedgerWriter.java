@@ -79,7 +79,10 @@ final class LedgerWriter {
     return new Entry(replica, lease.token(), seq.incrementAndGet(), note);
   }
 
-  /** Returns false if the guard refused, which is final for this token. */
+  /**
+   * Appends an entry to the ledger. Returns false if the guard refused it, in which case the guard
+   * also refuses every later write with this token.
+   */
   private boolean append(Entry entry, What applied) throws SQLException {
     try {
       long id = ledger.append(entry);

@@ -58,7 +58,11 @@ final class QueueObserver implements AutoCloseable {
     return new QueueObserver(client, history);
   }
 
-  /** Waits out a quarantine, which can take longer than any step of the drill may. */
+  /**
+   * Waits until the store's quarantine ends, which is the time in which clients grant nothing
+   * because the store may have lost writes. A quarantine can last longer than the timeout of a step
+   * of the drill.
+   */
   private static void awaitStore(CoordinationClient client) throws InterruptedException {
     while (true) {
       try {

@@ -72,7 +72,10 @@ final class ReplicaPair implements AutoCloseable {
     return history.add("store", report);
   }
 
-  /** Waits for a TTL after a fault, and returns the time without a leader. */
+  /**
+   * Waits until one TTL has passed since a fault, and returns the time without a leader, which is
+   * zero if the leader kept its lease.
+   */
   Duration outageSince(TimedReport fault) throws InterruptedException {
     TimedReport before = leader.orElseThrow();
     TimeUnit.NANOSECONDS.sleep(fault.atNanos() + settings.ttl().toNanos() - System.nanoTime());
@@ -123,8 +126,8 @@ final class ReplicaPair implements AutoCloseable {
   private void join(String name) throws IOException, InterruptedException {
     TimedReport started = replicas.start(name);
     TimedReport waits = expect.awaitReplica(name, What.STANDBY, started);
-    // The queue already shows the standby's entry. After one more write by the leader, the standby
-    // has seen its entry too.
+    // The observer has seen the standby's entry in the queue, but the standby itself may not have
+    // seen it yet. Wait for one more write by the leader, which gives the standby time to do so.
     expect.awaitReplica(leader.orElseThrow().replica(), What.APPENDED, waits);
   }
 

@@ -41,8 +41,8 @@ final class Scenario {
   }
 
   /**
-   * Starts the replicas. Like the following steps, this step returns the event in which its last
-   * leader was elected.
+   * Starts the replicas, and returns the event in which the first leader was elected. Each later
+   * step likewise returns the election of the replica that leads at the end of that step.
    */
   private TimedReport begin() throws IOException, InterruptedException {
     timeline.act("Three replicas start, and one of them leads.");

@@ -26,7 +26,8 @@ final class StartedStore implements ReplicatedStore {
   @Override
   public String uri() {
     if (kind == Stores.REDIS) {
-      // The server syncs every write to disk, so the drill need not wait for a quarantine.
+      // The server syncs every write to disk, so the drill can turn off the quarantine, which is
+      // the wait before any grant after the store may have lost writes.
       return kind.uri(cluster.addresses() + "?allowTwoHoldersAfterDataLoss=true");
     }
     boolean single = kind == Stores.CONSUL && cluster.nodes().size() > 1;

@@ -24,7 +24,10 @@ final class TermChecks {
         kill(), freeze(), noticedLoss(), noFailBack(), cleanStop(), greaterTokens(), goodEnd());
   }
 
-  /** Checks a run with a crash directory: it must affect the killed replica and no other. */
+  /**
+   * Checks that in a run with a crash directory, the replicas removed the entries of the killed
+   * replica and of no other replica.
+   */
   Check onlyTheKilledReplicaWasRemoved() {
     List<String> killed =
         moments.stream().filter(m -> m.is(What.KILLED)).map(TimedReport::replica).toList();

@@ -11,7 +11,10 @@ import java.util.stream.Stream;
 
 /** Ends a build with the store versions that its tests used, which each module has recorded. */
 public final class StoresTested {
-  /** The deepest record is in a module of the second level, such as {@code integrations/grpc}. */
+  /**
+   * How deep to search for the files {@code target/stores-tested.txt}. The deepest file is in a
+   * module two directories below the root, such as {@code integrations/grpc}.
+   */
   private static final int MAX_DEPTH = 4;
 
   private StoresTested() {}
@@ -25,7 +28,10 @@ public final class StoresTested {
     }
   }
 
-  /** Reads the records below a directory, except for those that an earlier build left behind. */
+  /**
+   * Reads the files {@code target/stores-tested.txt} below a directory, except for those that an
+   * earlier build left behind.
+   */
   static SortedSet<String> since(Instant start, Path root) throws IOException {
     List<Path> records;
     try (Stream<Path> found =

@@ -58,7 +58,8 @@ final class Election implements AutoCloseable {
     fault.accept(former);
     long electedNanos =
         leader(replicas.stream().filter(other -> other != former).toList()).send("ask");
-    // The question is sent before the repair, like a request that waits for a frozen process.
+    // Ask the former leader whether it still leads. The question is sent before the fault is
+    // repaired, like a request that waits for a frozen process.
     former.process().writeLine("ask");
     repair.accept(former);
     boolean twoLeaders = Long.parseLong(former.process().line()) != 0;

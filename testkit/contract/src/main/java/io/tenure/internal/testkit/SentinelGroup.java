@@ -27,7 +27,10 @@ public record SentinelGroup(StoreCluster servers, StoreCluster sentinels) implem
   private static final Duration MAX_LAG = Duration.ofSeconds(3);
   private static final Duration OLD_PRIMARY_TIMEOUT = MAX_LAG.plusSeconds(2);
 
-  /** The quarantine that results from the {@link #uri}. */
+  /**
+   * The quarantine that results from the {@link #uri}: the time for which clients grant nothing
+   * after the store may have lost writes.
+   */
   public static final Duration QUARANTINE = MAX_TTL.plus(OLD_PRIMARY_TIMEOUT);
 
   /** The name under which the Sentinels monitor the primary. */

@@ -189,7 +189,10 @@ public class DriverFixture implements BackendFixture {
             });
   }
 
-  /** Lets one more client look at all sessions first, because only clients end dead sessions. */
+  /**
+   * Returns the rows that remain after the fixture's own client has checked the sessions that own
+   * rows. That check is needed because only clients end dead sessions, and the store does not.
+   */
   private List<Row> liveRows() {
     Map<String, List<Row>> rows = records.rows();
     List<CompletionStage<Boolean>> visits =
@@ -268,8 +271,9 @@ public class DriverFixture implements BackendFixture {
   }
 
   /**
-   * Copies the records with their tags. The restore writes the buckets first, and then the
-   * sessions.
+   * Copies the records with their tags, which identify each record's last write. The restore first
+   * writes the buckets, which are the records that hold entries and cells, and then the records of
+   * the sessions.
    */
   @Override
   public Runnable backUp() {

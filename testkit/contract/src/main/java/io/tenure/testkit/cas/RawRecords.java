@@ -69,7 +69,10 @@ final class RawRecords implements AutoCloseable {
     return found;
   }
 
-  /** Returns the rows of the buckets that have any. */
+  /**
+   * Returns the rows of each bucket that is not empty. A bucket is a record that holds rows, such
+   * as queue entries and cells.
+   */
   Map<String, List<Row>> rows() {
     Map<String, List<Row>> rows = new TreeMap<>();
     read(keys().buckets())
@@ -78,7 +81,10 @@ final class RawRecords implements AutoCloseable {
     return rows;
   }
 
-  /** Changes the rows of a bucket. The edit receives the rows and the bucket's next number. */
+  /**
+   * Changes the rows of a {@link Bucket}. The edit receives the rows and the number that the bucket
+   * will have after this change, which grows with every change.
+   */
   void edit(String key, BiConsumer<List<Row>, Long> edit) {
     boolean swapped = false;
     while (!swapped) {
@@ -95,7 +101,10 @@ final class RawRecords implements AutoCloseable {
     return call(it -> it.swap(List.of(new Swap(key, present.tag(), next, Set.of()))));
   }
 
-  /** Gives a record exactly this tag and value, or deletes the record if there is no value. */
+  /**
+   * Overwrites a record with exactly the wanted value and tag (the number that identifies a write),
+   * or deletes the record if {@code wanted} is null.
+   */
   void force(String key, @Nullable Stored wanted) {
     while (true) {
       Stored present = read(List.of(key)).get(key);

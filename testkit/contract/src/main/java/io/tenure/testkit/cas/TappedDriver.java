@@ -22,7 +22,10 @@ final class TappedDriver implements CasDriver {
   private final Gate gate;
   private final boolean subscribes;
 
-  /** The swaps that have been applied. */
+  /**
+   * The numbers of successful compare-and-swap writes, counted separately for session records and
+   * for buckets, which hold entries and cells.
+   */
   record Counts(AtomicLong buckets, AtomicLong sessions) {}
 
   /** Lets requests and notifications pass unless it is shut. */

@@ -61,7 +61,8 @@ public final class ChaosRun {
   public static ServerSetup servers(Store store) {
     return switch (store) {
       case ETCD -> Servers.etcd().apart();
-      // Otherwise an unavailable node is removed from the cluster, which changes the majority.
+      // Turn off Consul's cleanup of dead servers. It would remove an unavailable node from the
+      // cluster, which changes how many nodes form a majority.
       case CONSUL ->
           Servers.consul()
               .configuration("{\"autopilot\": {\"cleanup_dead_servers\": false}}")

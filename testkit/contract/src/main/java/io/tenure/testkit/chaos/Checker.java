@@ -91,8 +91,8 @@ final class Checker {
   }
 
   /**
-   * Checks that no write met a newer token while its own lease was still certainly held, whether or
-   * not the write was guarded.
+   * Checks that no write arrived after a write with a newer token while its own lease was still
+   * certainly held, whether or not the write was guarded.
    */
   private void checkWrites() {
     for (StaleWrite stale : StaleWrite.in(history)) {

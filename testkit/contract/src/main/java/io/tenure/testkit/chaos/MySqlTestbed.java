@@ -21,7 +21,10 @@ import java.util.stream.Collectors;
  * last second. Proxies in front of the servers imitate partitions.
  */
 final class MySqlTestbed implements Testbed {
-  /** The TTL of a chaos run. The old primary is killed, so it accepts no writes afterwards. */
+  /**
+   * How long clients grant nothing after a failover. The time equals the TTL of a chaos run, and
+   * needs no allowance for the old primary, which is killed and so accepts no more writes.
+   */
   private static final Duration QUARANTINE = Duration.ofSeconds(5);
 
   private static final Duration LAG = Duration.ofSeconds(1);

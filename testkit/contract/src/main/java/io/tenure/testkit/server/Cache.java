@@ -35,7 +35,8 @@ final class Cache {
 
   /**
    * Returns the cache for programs that are built on this machine. It is separate from {@link
-   * #ofThisUser}, because tests that ask for no version get the newest item of that cache.
+   * #ofThisUser}, because tests that ask for no version get the newest item of that cache, and a
+   * build must not change which version they get.
    */
   static Cache ofBuilds() throws IOException {
     return of("builds", "builds");

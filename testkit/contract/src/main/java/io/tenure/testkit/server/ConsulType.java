@@ -82,9 +82,10 @@ final class ConsulType implements StoreType {
             .map(place -> '"' + place.toPeers(Port.VOTE) + '"')
             .collect(Collectors.joining(", "));
     boolean tls = options.tls().isPresent();
-    // The host-based node id is disabled, because it would be the same for all nodes. Consul still
-    // removes a node that is unavailable for some seconds, but a returning node may vote after 1 s
-    // instead of 10 s.
+    // The host-based node id is disabled, because it would be the same for all nodes. With this
+    // configuration, Consul removes a node that is unavailable for some seconds, as it does by
+    // default. The short server_stabilization_time lets a returning node vote after 1 s instead of
+    // 10 s.
     return """
         {
           "node_name": "%s",

@@ -87,7 +87,8 @@ final class EtcdType implements StoreType {
     arguments.add("--cert-file=" + self.conf() + "/" + TlsFiles.CERTIFICATE);
     arguments.add("--key-file=" + self.conf() + "/" + TlsFiles.KEY);
     if (tls.clientsMustAuthenticate()) {
-      // A trusted CA file alone already makes etcd require client certificates.
+      // Pass the CA file only if clients must authenticate, because that flag alone already makes
+      // etcd require client certificates.
       arguments.add("--trusted-ca-file=" + self.conf() + "/" + TlsFiles.AUTHORITY);
       arguments.add("--client-cert-auth=true");
     }

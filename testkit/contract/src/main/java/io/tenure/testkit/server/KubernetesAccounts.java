@@ -48,8 +48,8 @@ final class KubernetesAccounts {
   void bind(String name, String user, String namespace, String role) throws IOException {
     apply("/api/v1/namespaces/" + namespace, "v1", "Namespace", "");
     grant(name, user, namespace, HEADER.matcher(role).replaceAll(""));
-    // The server applies changes in order, so once this marker Role is in effect, the real Role is
-    // too.
+    // Grant a second Role with a random verb, whose effect is easy to query. The server applies
+    // changes in order, so once that marker Role is in effect, the real Role is too.
     String marker = UUID.randomUUID().toString();
     String rule = "rules: [{apiGroups: [''], resources: [markers], verbs: [%s]}]".formatted(marker);
     grant(marker, user, namespace, rule);

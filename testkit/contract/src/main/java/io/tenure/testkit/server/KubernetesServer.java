@@ -69,7 +69,8 @@ public final class KubernetesServer implements AutoCloseable {
     flags.add("--cert-dir=" + root);
     flags.add("--authorization-mode=RBAC");
     flags.add("--service-cluster-ip-range=10.96.0.0/16");
-    // A loopback address must not be an endpoint of the Service "kubernetes".
+    // Keep the server from publishing its address as an endpoint of the Service "kubernetes",
+    // because a loopback address is not allowed there.
     flags.add("--endpoint-reconciler-type=none");
     arguments.forEach(argument -> flags.addAll(translated(argument)));
     this.runtime =

@@ -20,7 +20,10 @@ final class MySqlPrograms {
       export LD_LIBRARY_PATH="$(echo "${0%/*}"/../lib/*-linux-*)"
       """;
 
-  /** The system tables are sufficient, and take a fraction of the time of mariadb-install-db. */
+  /**
+   * The start script of MariaDB. On the first start it creates only the system tables, which is
+   * sufficient and takes a fraction of the time of mariadb-install-db.
+   */
   private static final String START_MARIADB =
       """
       data=$1 base=${0%/*/*}

@@ -15,7 +15,10 @@ import java.util.Set;
  * have no password, and {@code tenure} may use only that database.
  */
 record MySqlType(Store store) implements StoreType {
-  /** Each server creates the same users by itself, so they are not replicated. */
+  /**
+   * The statements that create the database and the users. Each server runs them by itself, so they
+   * are kept out of the binary log and are not replicated.
+   */
   private static final String SETUP =
       """
       SET sql_log_bin = 0;

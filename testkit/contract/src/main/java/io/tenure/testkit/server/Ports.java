@@ -92,7 +92,7 @@ final class Ports {
 
   private static boolean isFree(int port) {
     InetAddress loopback = InetAddress.getLoopbackAddress();
-    // Consul uses both protocols at this port.
+    // Check both TCP and UDP, because Consul uses both protocols on one port.
     try (ServerSocket tcp = new ServerSocket(port, 1, loopback);
         DatagramSocket udp = new DatagramSocket(port, loopback)) {
       return tcp.isBound() && udp.isBound();

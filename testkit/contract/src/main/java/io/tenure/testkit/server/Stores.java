@@ -126,8 +126,9 @@ public final class Stores {
   }
 
   /**
-   * Returns whether the file predates this build. This project's build sets the property with its
-   * start time. Without the property, the file grows until it is deleted.
+   * Returns whether the file predates this build. This project's build sets the system property
+   * {@code tenure.build.start} to its start time. Without that property, no file counts as old, so
+   * the file grows until it is deleted.
    */
   private static boolean isOfAnEarlierBuild(Path file) throws IOException {
     String start = System.getProperty("tenure.build.start");
@@ -142,21 +143,24 @@ public final class Stores {
     private final Set<String> leftOut = new LinkedHashSet<>();
     private final Set<String> missing = new LinkedHashSet<>();
 
-    /** Adds a used store, and returns whether it is the first entry. */
+    /** Adds a used store, and returns whether the whole report was empty before. */
     synchronized boolean use(String description) {
       boolean first = isEmpty();
       used.add(description);
       return first;
     }
 
-    /** Adds an excluded store, and returns whether it is the first entry. */
+    /** Adds an excluded store, and returns whether the whole report was empty before. */
     synchronized boolean leaveOut(String store) {
       boolean first = isEmpty();
       leftOut.add(store);
       return first;
     }
 
-    /** Adds a store without a server, and returns whether it is the first entry. */
+    /**
+     * Adds a store that was not tested because its server is missing, and returns whether the whole
+     * report was empty before.
+     */
     synchronized boolean miss(String title) {
       boolean first = isEmpty();
       missing.add(title);

@@ -58,7 +58,8 @@ final class Versions {
   static String resolve(Store store, String asked) {
     List<String> tested = tested(store);
     if (tested.isEmpty()) {
-      // A distribution's package changes with each security update, so the machine decides.
+      // This store has no list of tested versions, because a distribution's package changes with
+      // each security update. Tests use whichever version the machine has.
       return ANY;
     }
     return switch (asked) {

@@ -283,8 +283,9 @@ public abstract class StoredDataContract {
 
   /**
    * Checks that this version writes the keys that an earlier client looks for, and saves the data
-   * so that it can be recorded. This test runs last, because it empties a store that an environment
-   * variable names.
+   * in {@code target/stored} so that it can be recorded. This test runs last, because it asks for
+   * an empty store. If an environment variable names an external store, that request deletes the
+   * data that the other tests read.
    */
   @Test
   @Order(Integer.MAX_VALUE)

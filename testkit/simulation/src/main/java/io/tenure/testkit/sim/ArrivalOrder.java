@@ -51,7 +51,8 @@ final class ArrivalOrder {
     void granted(FencingToken token) {
       int place = line.waiting.indexOf(this);
       line.waiting.remove(place);
-      // An earlier grant may be reported later, so only the tokens show the true order.
+      // Remember this token in the earlier calls that still seem to wait. Their grants may have
+      // happened first and only be reported later, so only the tokens show the true order.
       line.waiting.subList(0, place).forEach(earlier -> earlier.overtakers.add(token));
       if (place > 0 || !line.waiting.isEmpty()) {
         world.count("grants in a local queue");
@@ -63,8 +64,9 @@ final class ArrivalOrder {
     }
 
     /**
-     * Calls for shared leases do not wait for each other in their client, so their requests may be
-     * reordered.
+     * Returns whether the tokens of an earlier and a later call are in order. Two shared tokens may
+     * be in any order, because calls for shared leases do not wait for each other in their client,
+     * so their requests may be reordered.
      */
     private static boolean isInOrder(FencingToken token, FencingToken later) {
       return token.value() < later.value() || (token.isShared() && later.isShared());

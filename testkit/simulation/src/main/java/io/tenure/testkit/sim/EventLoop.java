@@ -109,7 +109,8 @@ final class EventLoop {
       }
       if (owner.pausedUntilNanos() > nowNanos) {
         EventQueue.Task later = due.add(nowNanos, owner.pausedUntilNanos(), owner, () -> {});
-        // The caller may still cancel the original task, so the work stays in the original task.
+        // The postponed task takes the work from the original task only when it runs, because the
+        // caller may still cancel the original task until then.
         later.work =
             () -> {
               Runnable still = task.work;

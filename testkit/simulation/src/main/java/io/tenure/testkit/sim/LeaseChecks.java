@@ -107,7 +107,8 @@ final class LeaseChecks implements SimulatedStore.Observer {
         held || !now || owner.pausedUntilNanos() >= world.eventLoop().nowNanos(),
         () -> "lease " + key + " was returned and is not held");
     if (held && mustBeExclusive(tracked)) {
-      // Shared leases overlap, so the store may have answered a later shared request first.
+      // Compare a shared token only with exclusive tokens. Shared leases overlap, so the store may
+      // have answered a later shared request first.
       long before = token.isShared() ? newestExclusive.getOrDefault(queue, 0L) : newest(queue);
       world.require(
           "grants come in order",
@@ -259,7 +260,8 @@ final class LeaseChecks implements SimulatedStore.Observer {
         "entry " + entry.revision() + " of " + entry.queue() + " is deleted by another client");
     deletedExternally.put(
         new EntryKey(entry.queue(), entry.revision()), world.eventLoop().nowNanos());
-    // The entry's client will also remove the entries that it created in the same request.
+    // Treat all entries of the same request as externally deleted, because their client removes the
+    // other entries once it has lost this entry.
     world.store().createdAt(entry.revision()).forEach(arrivalOrder::deletedExternally);
     world.count("external deletions");
   }
@@ -279,7 +281,8 @@ final class LeaseChecks implements SimulatedStore.Observer {
     }
     long slowUntilNanos = SimulatedStore.owner(head.get().session()).slowUntilNanos();
     if (world.eventLoop().nowNanos() <= slowUntilNanos + world.worstExpiryNanos()) {
-      // A delayed heartbeat keeps a session alive even if its process has crashed.
+      // It is too early to expect a grant. A delayed heartbeat may still keep the first entry's
+      // session alive, even if its process has crashed.
       return;
     }
     long since =

@@ -82,7 +82,10 @@ final class NetworkLink {
     limitNanos = nanos;
   }
 
-  /** Sets how long a client keeps an expired entry. */
+  /**
+   * Sets how long a client keeps its entry in the store after the lease has expired, which is the
+   * client's safety margin.
+   */
   void reserve(long nanos) {
     reserveNanos = nanos;
   }

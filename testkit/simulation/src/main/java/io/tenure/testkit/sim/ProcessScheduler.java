@@ -116,7 +116,8 @@ final class ProcessScheduler implements Scheduler {
   }
 
   /**
-   * Runs the tasks of the thread for user code immediately. That thread is allowed to block,
+   * Returns an executor that runs tasks immediately. It stands in for the separate thread on which
+   * the client calls the user's executor and thread factory. That thread is allowed to block,
    * because nothing waits for it.
    */
   @Override

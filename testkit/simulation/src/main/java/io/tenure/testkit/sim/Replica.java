@@ -68,7 +68,8 @@ public final class Replica {
             world.setup().profile(),
             slot.activeFaults(),
             random.split());
-    // This drift is within the margins, because the core shortens each deadline by 0.5 %.
+    // The clock drifts by up to 0.4 %. This drift is safe, because the core shortens each deadline
+    // by 0.5 %.
     long ppm = random.nextLong(8_000) - 4_000;
     this.clock = new ProcessClock(world.eventLoop(), random.nextLong(), ppm);
     this.scheduler = new ProcessScheduler(this, world.eventLoop(), random.split());

@@ -73,8 +73,8 @@ final class ReplicaClient {
   }
 
   private Thread thread(Runnable work) {
-    // In other threads, this fault would make the client start a real thread, which the simulation
-    // does not control.
+    // Inject NO_THREADS only in the client's thread for calls to user code. In other threads, the
+    // failure would make the client start a real thread, which the simulation does not control.
     if (activeFaults.is(FaultKind.NO_THREADS) && scheduler.isInUserCodeThread()) {
       throw new OutOfMemoryError("unable to create native thread, in this simulation");
     }

@@ -69,7 +69,8 @@ final class ReportChecks {
             .filter(entry -> entry.session().owner() == owner)
             .map(entry -> new EntryKey(entry.queue(), token.revision()))
             .toList();
-    // A mirrored backend can give two separate locks the same token.
+    // Prefer the entries with the event's name. If the simulated store repeats the writes of a real
+    // backend (see SimulatedStore.mirror), two separate locks can have the same token.
     List<EntryKey> named =
         keys.stream()
             .filter(

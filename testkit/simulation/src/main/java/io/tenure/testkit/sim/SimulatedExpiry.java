@@ -19,7 +19,8 @@ final class SimulatedExpiry {
   private static final int OBSERVERS = 2;
 
   /**
-   * Together with the drift of a replica, this drift stays within the 0.5 % that a deadline allows.
+   * The maximum clock drift of the clients that end dead sessions. Together with the drift of a
+   * replica's clock, it stays within the 0.5 % by which the core shortens each deadline.
    */
   private static final int MAX_DRIFT_PPM = 1_000;
 

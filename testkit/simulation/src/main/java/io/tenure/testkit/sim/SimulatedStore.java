@@ -100,7 +100,11 @@ final class SimulatedStore extends StoreModel {
     return created.getOrDefault(entryRevision, List.of());
   }
 
-  /** Creates entries with a revision that a real backend has chosen, if this store mirrors one. */
+  /**
+   * Creates entries with a revision that a real backend has chosen. Tests use this method to repeat
+   * ("mirror") that backend's writes in this store, so that the simulation's checks apply to the
+   * real backend.
+   */
   void mirror(StoredSession session, Map<QueueName, EntrySpec> specs, long revision) {
     mirroredRevision = revision;
     enqueueAll(session, specs);

@@ -125,16 +125,17 @@ public enum StoreProfile {
   }
 
   /**
-   * Returns a random amount by which the store backdates a renewal from the heartbeat's arrival.
+   * Returns a random time by which the store's count of a session's TTL starts before the
+   * heartbeat's arrival. The time is zero for all stores except ZooKeeper.
    */
   long lagNanos(SplittableRandom random) {
     return this == ZOOKEEPER ? random.nextLong(ZOOKEEPER_TICK.toNanos() / 2 + 1) : 0;
   }
 
   /**
-   * Returns how long after its TTL an abandoned session expires, which is zero in half of the
-   * cases. For stores on which clients end sessions, the result is the latest possible delay, which
-   * models a waiting client that is never paused.
+   * Returns how long after its TTL an abandoned session expires. If the store expires sessions
+   * itself, the delay is random, and zero in half of the cases. If other clients end the sessions,
+   * the result is the longest delay that a waiting client needs if it is never paused.
    */
   long lateExpiryNanos(long ttlNanos, SplittableRandom random) {
     if (isExpiredByClients()) {

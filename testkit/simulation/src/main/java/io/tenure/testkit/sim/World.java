@@ -307,7 +307,8 @@ final class World {
           && eventLoop.nowNanos() > sinceNanos + CLOSING_FORMER_NANOS) {
         require(
             "a session that expired is closed",
-            // The id of a mirrored session is the backend's id, followed by a number.
+            // If the simulated store repeats the writes of a real backend, its session id is the
+            // backend's session id, followed by "#" and a number.
             owner.session().filter(id -> (session.id() + "#").startsWith(id + "#")).isPresent(),
             () -> session.id() + " has entries, but its client relies on " + owner.session());
       }
