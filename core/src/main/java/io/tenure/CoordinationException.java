@@ -27,9 +27,10 @@ public class CoordinationException extends RuntimeException {
   }
 
   /**
-   * Tells whether a guarded resource has refused a lease's token because the resource has seen a
-   * newer token. If that lease is still held, no newer holder exists, which means that the store
-   * has lost its history.
+   * Tells whether this exception means that a fencing guard refused a lease's token, because the
+   * guarded resource has already seen a newer token. Normally the newer token belongs to a later
+   * holder. If the refused lease is still held, however, there is no later holder, so the newer
+   * token must have been issued before the store lost its history.
    *
    * @return true only for a refusal by a fencing guard
    */

@@ -95,7 +95,8 @@ public record FencingToken(long value) implements Comparable<FencingToken> {
    *
    * @param generation the operator's generation, 0 to {@link #MAX_GENERATION}
    * @param revision the store's revision, 1 to 2^{@value #REVISION_BITS} - 1
-   * @return the token, greater than every token of a smaller generation or revision
+   * @return the token. It is greater than every token of a smaller generation, and greater than
+   *     every token of the same generation that has a smaller revision
    * @throws IllegalArgumentException if either number is out of its range
    */
   public static FencingToken ofShared(int generation, long revision) {

@@ -44,8 +44,9 @@ public record Health(
     SUSPECT,
     /**
      * The client needs something from the store and cannot get it: a session, a place in a queue,
-     * the removal of an entry, or a schedule's record. A missing session or a refusal by the store
-     * is reported at once. Any other failure is reported after one request timeout.
+     * the removal of an entry, or the stored progress of a scheduled job. A missing session or a
+     * refusal by the store is reported at once. Any other failure is reported after one request
+     * timeout.
      */
     DOWN,
     /** The client is closed. */

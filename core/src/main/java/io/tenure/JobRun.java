@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * One attempt of a scheduled job that has ended. An attempt whose process died leaves no record.
  * One finished attempt of a scheduled job. An attempt whose process died leaves no record. All
  * times come from the clock of the replica that ran the attempt.
  *

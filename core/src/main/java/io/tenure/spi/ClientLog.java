@@ -24,7 +24,8 @@ public final class ClientLog {
 
   /**
    * The resource that names the SLF4J provider. It exists even if the application deliberately
-   * chose a provider that logs nothing.
+   * chose a provider that logs nothing, so the warning about a missing provider is printed only if
+   * this resource is missing.
    */
   private static final String PROVIDER = "META-INF/services/org.slf4j.spi.SLF4JServiceProvider";
 
@@ -185,8 +186,8 @@ public final class ClientLog {
       return true;
     }
     CountDownLatch written = new CountDownLatch(1);
-    // The marker bypasses the capacity limit, because this thread waits for it and it must not be
-    // dropped.
+    // Queue a task behind all earlier lines that signals when they are written. Unlike a line, this
+    // task is queued even if the queue is full, because this thread waits for it.
     waiting.incrementAndGet();
     enqueue(written::countDown);
     try {

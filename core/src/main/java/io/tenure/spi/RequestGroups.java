@@ -63,8 +63,8 @@ public final class RequestGroups<Q, A> {
   private int inFlightCount;
 
   /**
-   * In lockstep mode, the most recently answered group, which holds back the next group until
-   * enough requests are waiting.
+   * The most recently answered group, which holds back the next group until enough requests are
+   * waiting. Only an instance from {@link #inLockstep} uses this field.
    */
   @GuardedBy("lock")
   private @Nullable Lingering lingering;
@@ -89,14 +89,14 @@ public final class RequestGroups<Q, A> {
   private record InFlight(int count, CompletableFuture<@Nullable Void> over) {}
 
   /**
-   * The settings of {@link #inLockstep}. The executor {@code linger} runs a short task after the
-   * linger time.
+   * The settings of {@link #inLockstep}. The executor {@code linger} runs a short task after a
+   * delay, which is the longest time that the next group waits for new requests.
    */
   record Lockstep<Q>(Function<Q, ?> kind, Executor linger) {}
 
   /**
-   * An answered group that stops holding back the next group as soon as {@code awaited} requests
-   * are waiting.
+   * An answered group that holds back the next group so that more requests can join it. It stops
+   * doing so as soon as {@code awaited} requests are waiting.
    */
   private record Lingering(int awaited, CompletableFuture<@Nullable Void> over) {}
 
@@ -243,8 +243,8 @@ public final class RequestGroups<Q, A> {
   }
 
   /**
-   * Removes and returns all waiting requests. In lockstep mode, it takes only the requests of the
-   * same kind as the oldest request.
+   * Removes and returns all waiting requests. An instance from {@link #inLockstep} takes only the
+   * requests of the same kind as the oldest request.
    */
   @GuardedBy("lock")
   private List<Request<Q, A>> takeWaiting() {
@@ -336,8 +336,9 @@ public final class RequestGroups<Q, A> {
                   request.answer().completeExceptionally(error);
                 }
               }
-              // End the group only after completing the answers, so that the follow-up requests
-              // that they trigger form one group.
+              // Completing an answer may make its caller send another request. Let the next group
+              // start only after all answers are completed, so that these new requests are sent
+              // together.
               if (lingers && !over.isDone()) {
                 lockstep.orElseThrow().linger().execute(() -> over.complete(null));
               } else {
@@ -347,8 +348,9 @@ public final class RequestGroups<Q, A> {
   }
 
   /**
-   * Starts lingering for the follow-up requests that these answers will trigger. Returns false if
-   * only one request is expected, because lingering would then gain nothing.
+   * Holds back the next group for the new requests that callers are expected to send once they have
+   * these answers. Returns false, and holds nothing back, if the next group is expected to have
+   * only one request, because waiting would then gain nothing.
    */
   private boolean linger(int answers, CompletableFuture<@Nullable Void> over) {
     lock.lock();

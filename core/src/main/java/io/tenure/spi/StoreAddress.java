@@ -147,8 +147,9 @@ public final class StoreAddress {
   /** Returns the setting's name and its value, with anything that may be a secret hidden. */
   @Override
   public String toString() {
-    // An "@" after a "?" may be inside the password or inside a parameter, so both sides are
-    // hidden.
+    // An "@" after a "?" is ambiguous: either the "?" is part of a password before the "@", or the
+    // "@" is part of a parameter. A secret could be on either side, so everything after the scheme
+    // is hidden.
     String shown =
         text.replaceFirst("(?s)^([^:/]*://)?.*\\?.*@.*", "$1…")
             .replaceFirst("(?s)^([^:/]*://)?.*@", "$1…@")

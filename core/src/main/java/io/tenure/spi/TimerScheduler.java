@@ -35,7 +35,8 @@ final class TimerScheduler implements Scheduler {
       return () -> {};
     } catch (OutOfMemoryError e) {
       log.error("cannot start the timer thread; will try again for the next scheduled task", e);
-      // The task is in the queue and runs when a thread can be started.
+      // The executor queued the task before it failed to start its thread, so the task still runs
+      // once a thread can be started.
       return () -> {};
     }
   }

@@ -7,7 +7,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A resource that is closed together with its client. The lane calls all methods. */
+/**
+ * A resource that is closed together with its client. All methods are called in the client's {@link
+ * Lane}, which runs one task at a time.
+ */
 public interface ClientResource {
   /**
    * Begins a graceful shutdown, if the resource has any. The future completes in the lane and never

@@ -11,11 +11,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 
 /**
- * The runtime of one client: its settings, lane, timers, events and callbacks. {@code
- * SessionContext} adds the store, and {@code QueueContext} adds the contenders.
+ * The runtime of one client: its settings, {@link Lane}, timers, events and callbacks. The subclass
+ * {@code SessionContext} adds the access to the store, and its subclass {@code QueueContext} adds
+ * the contenders for locks and elections.
  */
 public class Context {
-  /** A timer is set again if setting it took more than the safety margin divided by this number. */
+  /**
+   * Limits how late the timer of {@link #atDeadline} may be. If more than the safety margin divided
+   * by this number passes between reading the clock and setting the timer, the timer is set again.
+   */
   private static final int TIMER_DELAY_DIVISOR = 10;
 
   private static final long EXIT_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);

@@ -47,7 +47,8 @@ public final class Dispatcher implements AutoCloseable {
   private static final ThreadLocal<@Nullable Object> CALLING_FOR = new ThreadLocal<>();
 
   /**
-   * Maps each thread whose call an owner waits for to the action to run if the call never returns.
+   * The threads that are running user code in {@link #callFor}. Each thread is mapped to the action
+   * to run if its call is blocked in {@link System#exit}, and so never returns.
    */
   private final Map<Thread, Runnable> waitedFor = new ConcurrentHashMap<>();
 
@@ -125,7 +126,8 @@ public final class Dispatcher implements AutoCloseable {
   private void submit(Executor executor, String where, Runnable call) {
     HandOver handOver = new HandOver(where, call);
     if (!own.isEmpty() && own.get(0).isShutdown()) {
-      // The client is closed, but its futures must still complete.
+      // The client is closed and its pools accept no more calls. The call may complete a future
+      // that a user waits for, so it still has to run.
       fallback.execute(handOver::callOnce);
       return;
     }
@@ -168,7 +170,7 @@ public final class Dispatcher implements AutoCloseable {
 
     /**
      * Runs the call at most once. An executor that cannot start a thread may throw and still run
-     * the task later.
+     * the call later, although the exception has already sent the call to the fallback thread.
      */
     private void callOnce() {
       if (begun.compareAndSet(false, true)) {
@@ -203,7 +205,8 @@ public final class Dispatcher implements AutoCloseable {
   }
 
   /**
-   * Like {@link #callHere}, but for an owner that waits for the call to return.
+   * Like {@link #callHere}, but on behalf of an owner, such as a latch, that waits for the call to
+   * return.
    *
    * @param exits runs if the call turns out to be blocked in {@link System#exit}, and so never
    *     returns
@@ -255,7 +258,10 @@ public final class Dispatcher implements AutoCloseable {
     return new Serial(owner, where, exits);
   }
 
-  /** Returns whether the current thread is running a call for this owner. */
+  /**
+   * Returns whether the current thread is running user code on behalf of the given owner, such as a
+   * latch; see {@link #callFor}.
+   */
   public boolean isCallingFor(Object owner) {
     return CALLING_FOR.get() == owner;
   }
@@ -296,7 +302,11 @@ public final class Dispatcher implements AutoCloseable {
       add(new Call(results, call));
     }
 
-    /** Adds a call that waits only for the earlier calls of this queue, and for other reports. */
+    /**
+     * Adds a call that reports news such as a loss, as in {@link Dispatcher#report}. The call waits
+     * only for the earlier calls of this queue and for other reports, not for the user's work
+     * elsewhere.
+     */
     public void report(Runnable call) {
       add(new Call(reports, call));
     }
@@ -329,7 +339,10 @@ public final class Dispatcher implements AutoCloseable {
       }
     }
 
-    /** Returns the next call, and removes it only if it belongs to this executor. */
+    /**
+     * Returns the next call, or null if there is none. A call that must run on another executor
+     * than the given executor stays in the queue, so that the other executor can take it.
+     */
     private @Nullable Call next(Executor executor) {
       synchronized (calls) {
         Call call = calls.peek();

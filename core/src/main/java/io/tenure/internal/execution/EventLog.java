@@ -56,7 +56,8 @@ public final class EventLog {
     if (event instanceof CoordinationEvent.SessionOpened) {
       refusals.clear();
     }
-    // A full store refuses writes but still renews sessions, so a renewal alone proves no recovery.
+    // A store that has run out of space refuses writes but still renews sessions. A renewal
+    // therefore counts as a recovery only if no other request is still failing.
     if (event instanceof CoordinationEvent.SessionOpened
         || (event instanceof CoordinationEvent.Renewed && !isAnyMissing.getAsBoolean())) {
       int before = failures.getAndSet(0);

@@ -40,8 +40,8 @@ public final class Events {
     this.dispatcher = dispatcher;
     this.eventLog = new EventLog(isAnyMissing);
     listeners.forEach(this::add);
-    // A failure of an event listener is only logged, since reporting it would cause an endless
-    // loop.
+    // A failure of an event listener is only logged. An event about that failure would go to the
+    // same listener, which could fail again, in an endless loop.
     dispatcher.onFailure(
         (where, cause) -> {
           if (!where.equals(WHERE)) {

@@ -47,7 +47,8 @@ public final class FallbackThread implements Executor, AutoCloseable {
       stranded.add(call);
       scheduler.schedule(this::retryStranded, TimeUnit.SECONDS.toNanos(RETRY_SECONDS));
       if (pool.isShutdown()) {
-        // The scheduler may be closed too, in which case it never runs the retry.
+        // The client is closing, so its scheduler may be closed and never run the retry. Try to
+        // give each waiting call a new thread now.
         rescue();
       }
     }

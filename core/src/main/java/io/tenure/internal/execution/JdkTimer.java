@@ -25,8 +25,8 @@ public final class JdkTimer {
     CountDownLatch started = new CountDownLatch(1);
     CompletableFuture<Void> begin = new CompletableFuture<>();
     begin
-        // The pool is wrapped because CompletableFuture would replace it with new threads on a
-        // machine with few cores.
+        // The common pool is wrapped in a lambda. If it were passed directly, CompletableFuture
+        // would ignore it on a machine with few cores, and start a new thread instead.
         .thenRunAsync(() -> {}, task -> ForkJoinPool.commonPool().execute(task))
         .thenRunAsync(
             started::countDown,

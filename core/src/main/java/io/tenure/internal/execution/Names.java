@@ -44,7 +44,9 @@ public final class Names {
         Stream.of(trimmed.split("/", -1))
             .map(segment -> segment(segment, "a namespace's segment"))
             .toList();
-    // The namespace "a/cell" would keep its locks and its generation among the cells of "a".
+    // These words are reserved, because the keys of two namespaces could collide otherwise. For
+    // example, all keys of the namespace "a/cell" would lie under "a/cell/", where the namespace
+    // "a" keeps its cells.
     if (segments.stream().skip(1).anyMatch(KINDS::contains)) {
       throw new IllegalArgumentException(
           "only the first segment of a namespace may be 'lock', 'election', 'cell' or"

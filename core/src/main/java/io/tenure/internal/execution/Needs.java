@@ -24,8 +24,9 @@ public final class Needs {
   public static final int MAX_SENTENCES = 10;
 
   /**
-   * A request that is not vital is forgotten after this time without a failure. The time is longer
-   * than any pause between two attempts.
+   * A request that was recorded with {@link #failing} is forgotten after this time without a new
+   * failure. The time is longer than any pause between two attempts, so a request that still fails
+   * is not forgotten.
    */
   private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -89,7 +90,8 @@ public final class Needs {
   }
 
   private boolean isShown(Missing it, long nowNanos) {
-    // A single failure is not reported unless the client is still waiting for the answer.
+    // A vital request, whose answer the client still waits for, counts as failing until now. Any
+    // other request counts only until its latest failure, so a single failure is not reported.
     long lastedNanos = (it.vital() ? nowNanos : it.newestNanos()) - it.sinceNanos();
     return !isOver(it, nowNanos) && lastedNanos >= context.config.requestTimeoutNanos();
   }

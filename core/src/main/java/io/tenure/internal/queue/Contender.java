@@ -113,14 +113,20 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
      */
     default void left() {}
 
-    /** Reports that an operator may have stored a command for this contender. */
+    /**
+     * Reports that an operator may have stored a command, such as a pause, for the job that this
+     * contender belongs to.
+     */
     default void woken() {}
 
     /** Reports that the client is closing before a lease was granted. */
     default void clientClosing() {}
   }
 
-  /** Replaces the listener after the grant, when no entry can be ahead any more. */
+  /**
+   * The listener that ignores all events, which {@link #detach} installs after the grant. No entry
+   * can be ahead by then, so the result of {@code blocked} does not matter.
+   */
   private static final Listener NONE =
       new Listener() {
         @Override
@@ -161,7 +167,10 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
     this.payload = context.config.payload();
   }
 
-  /** Drops the listener. A caller uses this when the lease itself reports all later events. */
+  /**
+   * Drops the reference to the listener, which gets no further events. The caller of a lock does
+   * this after the grant, because the lease itself reports all later events.
+   */
   public void detach() {
     listener = NONE;
   }
@@ -361,7 +370,8 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
 
   @Override
   public void removed(QueueEntry entry) {
-    // A lost entry may already have been replaced by a new entry.
+    // Ignore the removal of an entry that was lost earlier. The contender may already have enqueued
+    // a new entry, which must not be forgotten.
     if (!entries.contains(entry)) {
       return;
     }

@@ -26,7 +26,10 @@ final class EntryGroup implements EntryOwner {
   private final Contender contender;
   final List<QueueEntry> entries;
 
-  /** Whether any entry was ever blocked, in which case the allowed entries must be watched. */
+  /**
+   * Whether any entry of the group was ever blocked. If so, the entries that are already allowed to
+   * hold their locks must be watched, because they could be deleted while the group waits.
+   */
   private boolean waited;
 
   private boolean lost;
@@ -76,7 +79,11 @@ final class EntryGroup implements EntryOwner {
     }
   }
 
-  /** Returns whether all entries may hold their locks and none can have been deleted unnoticed. */
+  /**
+   * Returns whether all entries may hold their locks and none can have been deleted unnoticed. If
+   * the group has waited, every entry except {@code allowed}, which has just reported that it may
+   * hold its lock, must therefore have a watch.
+   */
   private boolean areAllAllowedWith(QueueEntry allowed) {
     for (QueueEntry entry : entries) {
       if (!entry.isAllowed() || (waited && entry != allowed && !entry.isWatched())) {

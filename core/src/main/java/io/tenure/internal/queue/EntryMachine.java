@@ -12,9 +12,9 @@ import java.util.List;
 final class EntryMachine {
   /** What has happened to the entry. */
   enum Input {
-    /** The store shows the entry, and the grant rule allows it to hold the lock. */
+    /** The store shows the entry, and {@link GrantRule} allows it to hold the lock. */
     ALLOWED,
-    /** The store shows the entry, and the grant rule blocks it. */
+    /** The store shows the entry, and {@link GrantRule} makes it wait for entries ahead of it. */
     BLOCKED,
     /**
      * The last view of the queue is outdated, because an entry ahead was deleted or a watch failed.
@@ -28,7 +28,9 @@ final class EntryMachine {
     UNCERTAIN,
     /** The session was renewed. */
     RENEWED,
-    /** The session will end as soon as no lease needs it. */
+    /**
+     * The session is retired: it gets no new entries, and will end as soon as no lease needs it.
+     */
     RETIRED,
     /** The entry is no longer wanted. */
     UNWANTED,
@@ -122,8 +124,9 @@ final class EntryMachine {
           switch (input) {
             case RENEWED, ALLOWED -> to(State.ALLOWED, Output.WATCH);
             case OUTDATED -> to(State.ALLOWED, Output.READ);
-            // No entry can be inserted ahead of a holder, so a store that shows such an entry has
-            // lost its order. The lease ends first, and then asks for the removal of its entry.
+            // BLOCKED counts as a loss, like DELETED: no entry can be inserted ahead of a holder,
+            // so a store that shows such an entry has lost its order. The state stays ALLOWED,
+            // because the lease has to end first, and then asks for the removal of its entry.
             case DELETED, BLOCKED -> to(State.ALLOWED, Output.LOSE);
             case UNWANTED -> to(State.REMOVING, Output.REMOVE);
             default -> to(state);

@@ -26,7 +26,7 @@ final class EntryWatch implements EntryListener {
     /** An operator has revoked the client's own entry. */
     default void revoked() {}
 
-    /** An operator has a command for the owner of the entry. */
+    /** An operator has stored a command, such as a pause, for the job that owns the entry. */
     default void woken() {}
   }
 
@@ -52,7 +52,8 @@ final class EntryWatch implements EntryListener {
     try {
       started.watch = begin.apply(started);
     } catch (RuntimeException | Error e) {
-      // Errors are caught too, because a backend may be unable to start a thread.
+      // Errors are caught as well as exceptions, because a backend that cannot start a thread
+      // throws an OutOfMemoryError.
       started.failed(
           new StoreException(
               Outcome.NOT_DONE, "the watch of " + entry + " could not be started", e));
@@ -84,7 +85,8 @@ final class EntryWatch implements EntryListener {
     report(
         () -> {
           over = true;
-          // Check the deadline first, so that an entry of an expired session is not granted.
+          // The event may unblock a waiting entry. End expired sessions first, so that an entry
+          // whose session has passed its deadline is not granted the lock.
           context.sessions.endExpiredSessions();
           event.run();
         });

@@ -55,9 +55,11 @@ public final class GrantRule {
    * Returns the entries that a blocked entry must watch. It cannot be granted before one of them is
    * deleted.
    *
-   * <p>The blocking limit is that of the last entry ahead whose limit is exceeded, or else the
-   * blocked entry's own limit. The result has as many entries as that limit allows, and includes
-   * the entry ahead that sets the limit.
+   * <p>An entry's limit is the number of simultaneous holders that it allows. This method finds the
+   * last entry ahead whose limit would be exceeded if the blocked entry held the lock too. If there
+   * is no such entry, the blocked entry's own limit blocks it. For a limit of n, the result is the
+   * last n entries ahead. If the entry that sets the limit is further ahead than those entries, it
+   * replaces the first of them.
    */
   static List<Entry> blockers(String kind, List<Entry> ahead) {
     int blocking = ahead.size() - 1;

@@ -42,7 +42,9 @@ public final class HeldLease implements Lease {
   }
 
   /**
-   * Gives all callers the same stage, because each new stage would stay in memory until the loss.
+   * The future of the lease's loss, and the read-only stage that {@link #lost()} returns. All
+   * callers get the same stage, because the future would keep each new stage in memory until the
+   * loss.
    */
   private static final class LossFuture {
     final CompletableFuture<LossReason> completed = new CompletableFuture<>();
@@ -63,8 +65,9 @@ public final class HeldLease implements Lease {
   final long grantedAtNanos;
   private volatile State state = State.HELD;
 
-  // These futures are created on first use, to save memory. The entry serves as their lock because
-  // users may synchronize on the lease, but never see the entry.
+  // The next two futures are created on first use, to save memory. They are guarded by the monitor
+  // of the entry, which users never see. The lease's own monitor would be unsafe, because users may
+  // synchronize on the lease.
   @GuardedBy("entry")
   private @Nullable LossFuture loss;
 
@@ -110,7 +113,8 @@ public final class HeldLease implements Lease {
             this::limitLeftNanos,
             () -> {
               limitPassed();
-              // Measured with the client's ticker, the timer may have fired early.
+              // If the lease is still held, the timer has fired before the client's ticker reached
+              // the time limit, so set the timer again.
               if (state == State.HELD) {
                 watchLimit();
               }
@@ -247,7 +251,8 @@ public final class HeldLease implements Lease {
       context.sessions.endExpiredSessions();
       limitPassed();
     }
-    // After loseWithGrace the entry stays for a grace period. Closing the lease ends that period.
+    // After loseWithGrace, the entry stays in the store for a grace period so that the holder can
+    // stop. A holder that closes the lease has stopped, so the entry is removed now.
     if (state == State.LOST) {
       removeEntries();
     }
@@ -267,8 +272,10 @@ public final class HeldLease implements Lease {
   }
 
   /**
-   * Returns how long a holder has to stop after its time limit or a revocation. The store's clock
-   * plays no part here, so the period is a tenth of the limit, and at most the safety margin.
+   * Returns how long a holder has to stop after its time limit or a revocation, before its entry is
+   * removed. The period is a tenth of the time limit, and at most the safety margin. It need not
+   * allow for clock drift, because this client removes the entry itself and does not wait for an
+   * expiry in the store.
    */
   private long graceNanos() {
     return Math.min(context.config.safetyMarginNanos(), terms.limitNanos() / GRACE_DIVISOR);

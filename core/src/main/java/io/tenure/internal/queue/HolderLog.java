@@ -53,7 +53,8 @@ final class HolderLog {
           context.queueReader.first(entry.queue()),
           (candidate, error) -> {
             logged = false;
-            // If the read failed or is outdated, the next view of the queue leads to the line.
+            // If the read failed, or the holder has changed in the meantime, nothing is logged now.
+            // The next view of the queue causes another attempt to log the holder.
             if (error == null && holder == first) {
               candidate.filter(this::isOther).ifPresent(this::logHolder);
             }
@@ -61,7 +62,10 @@ final class HolderLog {
     }
   }
 
-  /** Returns false for this client's own entry, which may be about to be granted. */
+  /**
+   * Returns whether the first candidate in the queue is someone other than the waiting entry. The
+   * waiting entry may itself have become the first, just before it is granted the lock.
+   */
   private boolean isOther(Candidate first) {
     return first.token().revision() != entry.revision().orElse(0);
   }

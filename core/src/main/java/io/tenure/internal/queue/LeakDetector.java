@@ -74,8 +74,10 @@ public final class LeakDetector {
   }
 
   /**
-   * Detects a dropped handle. Only the lease refers to its tracker, so a handle that is dropped
-   * after the end of its lease is not reported.
+   * Detects that the application has dropped its {@link LeaseHandle}. A phantom reference is
+   * reported only while it is reachable itself, and only the {@link HeldLease} refers to this
+   * tracker. The client forgets a lease that has ended, so a handle that is dropped after that is
+   * not reported.
    */
   private final class Tracker extends PhantomReference<LeaseHandle> {
     private final HeldLease lease;

@@ -31,9 +31,9 @@ final class LocalQueue<C extends LocalQueue.Member> {
   }
 
   /**
-   * Limits the contenders that are in the store's queue but do not hold the lock yet. Each answer
-   * lists all entries ahead, so thousands of simultaneous readers would make the store too slow to
-   * renew the session.
+   * Limits how many of this client's contenders may be in the store's queue without holding the
+   * lock yet. The answer to each enqueue request lists all entries ahead, so thousands of readers
+   * that enqueue at once would make the store too slow to renew the session.
    */
   static final int MAX_ENTERING = 32;
 

@@ -57,7 +57,10 @@ public final class LocalQueues implements ClientResource {
     }
   }
 
-  /** Records that a contender now holds its lock, which makes room for the next reader. */
+  /**
+   * Records that a contender now holds its lock. It then no longer counts toward {@link
+   * LocalQueue#MAX_ENTERING}, so the next reader may enter the store's queue.
+   */
   void granted(Contender contender, long nowNanos) {
     for (QueueName name : contender.terms.queues()) {
       LocalQueue<Contender> queue = queues.get(name);

@@ -39,7 +39,8 @@ final class LossPolicyEnforcer {
 
   private LossPolicyEnforcer(LossPolicy policy, long marginNanos) {
     this.policy = policy;
-    // A blocked logger must not keep the process alive until another client gets the lock.
+    // Before it halts the process, the enforcer waits for the log for at most half the margin. A
+    // blocked logger could otherwise keep the process alive until another client gets the lock.
     this.flushNanos = Math.min(marginNanos / 2, MAX_FLUSH_NANOS);
   }
 

@@ -29,7 +29,10 @@ public final class PlannedLoads {
   private final Map<String, Integer> totals = new HashMap<>();
   private Scheduler.@Nullable Cancellable nextRound;
 
-  /** A task whose plan this client makes. */
+  /**
+   * A sharded task whose shards this client assigns to the candidates. Such an assignment is called
+   * a plan.
+   */
   @FunctionalInterface
   public interface Task {
     /** Called in the lane after the plan of any task has changed. */

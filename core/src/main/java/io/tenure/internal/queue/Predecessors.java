@@ -71,8 +71,9 @@ final class Predecessors implements EntryWatch.Owner {
   }
 
   /**
-   * Returns whether every entry ahead is watched. If the blocked entry is watched too, deletions
-   * alone then show when it is granted.
+   * Returns whether every entry ahead is watched. If it is, and the blocked entry is watched too,
+   * the reported deletions show when the blocked entry may hold the lock, without another read of
+   * the queue.
    */
   boolean areAllWatched() {
     return unwatched == 0;
@@ -120,12 +121,15 @@ final class Predecessors implements EntryWatch.Owner {
   void read(@Nullable StoreException cause) {
     unwatch();
     cancelRead();
-    // After a watched entry was deleted, the cheaper readAgain is enough.
+    // If the reason for this read is the deletion of a watched entry, and not a failure, the
+    // cheaper StoreSession.readAgain is enough. That method needs the entry that was directly
+    // ahead, and null selects a full read.
     Entry predecessor = departed && cause == null ? last : null;
     departed = false;
     Supplier<String> what = () -> entry.what() + ": read";
     if (cause != null && Failures.isRefusal(cause)) {
-      // An operator may restore the permission, so the entry keeps its place meanwhile.
+      // The store refuses the read, for example for a missing permission. An operator may restore
+      // the permission, so the entry keeps its place in the queue and tries again after a pause.
       context.needs.missing(this, what.get(), cause);
       recheck = context.retry(what.get(), refusals, cause, () -> entry.on(Input.OUTDATED));
       return;

@@ -31,11 +31,12 @@ import org.jspecify.annotations.Nullable;
 /*
  * When may an entry hold the lock?
  *
- * New entries only join at the end of a queue, so the first view contains every entry that can ever
- * be ahead. If all those entries are watched, their deletions alone show when the grant rule is
- * met. The entry itself may be deleted too, so it is also watched, and a grant without a read
- * requires that this watch has not failed. In all other cases the queue is read again. The
- * session's deadline is checked before every grant.
+ * GrantRule decides that from the entries ahead. New entries only join at the end of a queue, so
+ * the first view of the queue contains every entry that can ever be ahead. If all those entries are
+ * watched, their deletions show when GrantRule allows the grant, and the queue need not be read
+ * again. The waiting entry itself may be deleted too, so it is also watched, and a grant without a
+ * new read requires that the watch on the waiting entry has not failed. In all other cases the
+ * queue is read again. The session's deadline is checked before every grant.
  */
 
 /**
@@ -70,7 +71,11 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   private boolean waited;
   private @Nullable EntryUpdates updates;
 
-  /** The entry as the store returned it. The field {@code version} is that of the latest view. */
+  /**
+   * The entry as the store returned it, or null until the enqueue request is answered. The next
+   * field, {@code version}, is the store's version of the latest view of the queue, from which
+   * watches start.
+   */
   private @Nullable Entry own;
 
   private long version;
@@ -333,10 +338,13 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   }
 
   private void beginRemoval() {
-    // An exclusive entry that is no longer blocked is the first in its queue.
+    // An exclusive entry that has waited and is no longer blocked must be the first in its queue.
+    // The backend may record that with the removal, which saves the next waiter a read of the whole
+    // queue.
     boolean isHead = waited && predecessors == null && kind().equals(GrantRule.EXCLUSIVE);
     stopUpdatesAndWatches();
-    // Only a removal has to close this watch. When a session ends, its watches end with it.
+    // The watch on this entry has to be closed only here, when the entry is removed from a session
+    // that continues. When a session ends, its watches end with it.
     if (ownWatch != null) {
       ownWatch.close();
     }
@@ -344,7 +352,9 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     removal =
         new EntryRemoval(
             () -> {
-              // An unanswered enqueue may still reach the store and would recreate the entry.
+              // An unanswered enqueue request may still reach the store, and would recreate the
+              // entry after a plain removal. Unlike remove, withdraw makes the store ignore such a
+              // late request.
               if (known == null || enqueueMayArriveLate) {
                 return session.store.withdraw(queue(), id());
               }
@@ -390,7 +400,10 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     }
   }
 
-  /** Records that a write that depends on this entry was sent. */
+  /**
+   * Records that a write that depends on this entry was sent, such as a guarded write of cells or
+   * an update of the payload. If the write is never answered, the entry's id is not reused.
+   */
   public void writeSent() {
     unansweredWrites++;
   }
@@ -404,8 +417,8 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   }
 
   /**
-   * Handles the news that the entry is gone: a guarded write found it missing, or an operator
-   * revoked it.
+   * Treats the entry as deleted by someone else. This method is called when a guarded write found
+   * the entry missing, and when an operator revoked the entry while it was still waiting.
    */
   public void deleted() {
     context.sessions.endExpiredSessions();
@@ -414,7 +427,8 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
 
   @Override
   public void renewed() {
-    // Only a holder restarts its watch here. A waiting entry must read the queue first.
+    // Each renewal of the session lets a holder restart the watch on its entry, in case that watch
+    // has failed. A waiting entry must read the queue before it watches again.
     if (contender.isHolding()) {
       on(Input.RENEWED);
     }
@@ -511,7 +525,9 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
             writeAnswered();
             sending = false;
             stored = next;
-            // The update may have overwritten an operator's wake-up mark before the watch saw it.
+            // An operator announces a command by writing a mark into the entry's payload. This
+            // update may have overwritten such a mark before the watch saw it, so act as if there
+            // had been a mark.
             contender.woken();
             context.needs.met(this);
             send();
@@ -542,8 +558,9 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
    * Removes the entry from the store, and retries until the result is definite or the session ends.
    *
    * <p>If the store refuses the removal, the entry blocks its queue for as long as its session is
-   * renewed. The session is therefore retired unless the permission is restored soon. This class is
-   * confined to the client's {@code Lane}.
+   * renewed. Unless the permission is restored soon, the session is therefore retired: it gets no
+   * new entries, and ends as soon as no lease needs it. This class is confined to the client's
+   * {@code Lane}.
    */
   private final class EntryRemoval {
     private final Supplier<CompletionStage<Boolean>> attempt;

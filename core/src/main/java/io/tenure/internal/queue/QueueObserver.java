@@ -139,8 +139,9 @@ public final class QueueObserver<T> implements ClientResource, Subscription {
   }
 
   /**
-   * Handles a failed watch. Only a watch that ran for a while resets the backoff, because a first
-   * view does not prove that the watch works.
+   * Handles a failed watch. The backoff is reset only if the watch ran for a while. A watch may
+   * deliver its first view of the queue and then fail at once, so that view does not prove that the
+   * watch works.
    */
   private void broke(int begun, StoreException e) {
     if (begun == epoch) {

@@ -37,10 +37,16 @@ final class Candidacy implements Contender.Listener {
   private final @Nullable Fitness fitness;
   private byte[] payload;
 
-  /** The lines that {@link Fitness} appends to the payload. */
+  /**
+   * The {@code key=value} lines with which {@link Fitness} tells other clients about this
+   * candidate's fitness. They are appended to the payload of the candidate's entry.
+   */
   private String fitnessLines = "";
 
-  /** The line that a job appends to the payload to announce that it obeys commands. */
+  /**
+   * The line with which a scheduled job announces that it obeys the commands of operators, such as
+   * a pause. It is appended to the payload of the candidate's entry.
+   */
   private String commandsLine = "";
 
   private Runnable onWake = () -> {};
@@ -117,7 +123,8 @@ final class Candidacy implements Contender.Listener {
       update(payload);
       context.events.emit(new CoordinationEvent.Standby(latch.name()));
       next.enter();
-      // The check is deferred, because a former contender of this latch may be leaving just now.
+      // The check for a second latch runs later in the lane. The previous contender of this latch
+      // may be leaving just now, and would be mistaken for the contender of a second latch.
       context.lane.execute(() -> warnIfSecondLatch(next));
     }
   }

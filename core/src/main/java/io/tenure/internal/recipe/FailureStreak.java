@@ -44,8 +44,10 @@ final class FailureStreak {
   }
 
   /**
-   * Starts a timer that ends the streak unless another failure comes first. Healthy work never
-   * returns, so it counts as recovered when it has run for much longer than the failed attempt.
+   * Starts a timer that ends the streak of failures unless another failure comes first. Healthy
+   * work runs for the whole term and never returns, so there is no success to wait for. Instead,
+   * the work counts as recovered when it has run for twice as long as the failed attempt, and for
+   * at least two TTLs.
    */
   void endIfQuiet() {
     recovery.cancel();

@@ -157,7 +157,8 @@ final class Fitness {
    */
   void compare(List<Candidate> members) {
     queue = members;
-    // The first call also starts the watch on the queue.
+    // The first call of standingInLane starts the watch that reports changes of the queue, so it is
+    // needed even while this candidate is unfit.
     Standing own = latch.standingInLane();
     if (value == 0) {
       return;

@@ -46,8 +46,9 @@ record JobCommands(
   }
 
   /**
-   * Requests a manual run unless one is pending. The due time identifies the request, so it must
-   * differ from the due time of the previous request.
+   * Requests a manual run unless one is pending. The run's due time is {@code now}, and identifies
+   * the request. If the previous manual run had the same due time, one millisecond is added to tell
+   * the two apart.
    */
   JobCommands request(Instant now) {
     Instant due =

@@ -53,7 +53,10 @@ final class JobTerm {
   /** Completes when the commands may have changed since they were read. */
   private volatile CompletableFuture<Boolean> woken = CompletableFuture.completedFuture(true);
 
-  /** The content of {@link #changes}. It is empty until this term has recorded its schedule. */
+  /**
+   * The history of the job's schedules, as it is stored in the cell {@link #changes}. It is empty
+   * until this term has recorded its own schedule there.
+   */
   private Optional<ScheduleChanges> known = Optional.empty();
 
   private boolean wasPaused;
@@ -162,8 +165,9 @@ final class JobTerm {
   }
 
   /**
-   * Drops the runs that were due during a pause. A leader that has seen the pause takes its end
-   * from its own clock instead of the operator's clock.
+   * Drops the runs that were due while an operator had paused the job. The pause normally ends at
+   * {@code resumed}, which comes from the operator's clock. It ends at {@code now} instead if this
+   * leader has itself seen the job paused, or if {@code resumed} lies in the future.
    */
   private void dropPausedTimes(ScheduleRecord record, Instant resumed, Instant now) {
     Instant end = wasPaused || resumed.isAfter(now) ? now : resumed;
@@ -267,8 +271,9 @@ final class JobTerm {
     Optional<String> error = Optional.empty();
     running = true;
     try {
-      // The term is checked after the start was recorded, so a graceful shutdown either prevents
-      // this run or lets it finish.
+      // The term is checked only after the flag "running" was set. A graceful shutdown therefore
+      // either comes first and prevents this run, or sees the flag and gives the run time to
+      // finish.
       if (term.isActive()) {
         term.runBegins();
         work.run(term.lease, due);
@@ -276,7 +281,8 @@ final class JobTerm {
         outcome = JobRun.Outcome.SUCCEEDED;
       }
     } catch (Throwable e) {
-      // Errors are caught too, as in every task, because the next attempt may succeed.
+      // An Error is caught like an exception, as it is for tasks without a schedule, because the
+      // next attempt may succeed.
       error = Optional.of(e.getClass().getName());
       if (term.isActive()) {
         outcome = JobRun.Outcome.FAILED;

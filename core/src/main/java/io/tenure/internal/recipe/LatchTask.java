@@ -101,7 +101,9 @@ public final class LatchTask implements SingletonTask, TermListener {
           running.lease.token());
       next = lease;
       if (running.stuck) {
-        // The resignation is deferred, because other listeners have not heard of this term yet.
+        // This latch must resign, because the work of an earlier term is stuck. The resignation
+        // runs later in the lane, so that the latch's other listeners first hear that this term has
+        // begun.
         context.lane.execute(this::giveUpNext);
       }
     }
@@ -150,7 +152,8 @@ public final class LatchTask implements SingletonTask, TermListener {
   @Override
   public CompletableFuture<Void> resigning(HeldLease lease) {
     next = null;
-    // Work of an earlier term has already lost its lease, so the drain does not wait for it.
+    // The resignation waits only for the work of the term that is ending. Work that is left from an
+    // earlier term has already lost its lease, so waiting for it would protect nothing.
     return running != null && running.lease == lease
         ? stop(false)
         : CompletableFuture.completedFuture(null);
@@ -161,7 +164,8 @@ public final class LatchTask implements SingletonTask, TermListener {
     stop(true);
     TaskTerm term = running;
     if (term != null && term.lease == lease) {
-      // A resignation has already waited for the drain time, so only a loss waits for it here.
+      // Work counts as stuck if it still runs after the drain time. After a loss, that time starts
+      // now. After a resignation it has already passed, so the check runs at once.
       stopTimer.cancel();
       long leftNanos = loss.isPresent() ? latch.drainBoundNanos() : 0;
       stopTimer = context.after(leftNanos, () -> stuck(term));
@@ -257,7 +261,8 @@ public final class LatchTask implements SingletonTask, TermListener {
 
   @Override
   public CompletableFuture<Void> flushed() {
-    // A task has no pending notifications. The drain has already interrupted and awaited its work.
+    // Unlike a user's listener, a task has no queue of notifications to wait for. Its work was
+    // already interrupted and awaited when the latch resigned.
     return CompletableFuture.completedFuture(null);
   }
 

@@ -89,8 +89,9 @@ final class ListenerAdapter implements TermListener {
 
   @Override
   public void removed() {
-    // Complete the futures of dropped calls, because a drain may be waiting for them. A call that
-    // has already started completes its own future.
+    // Closing the queue drops the listener's calls that have not started. Complete their futures,
+    // because a resigning latch may be waiting for them. A call that has already started completes
+    // its own future.
     serial.close().forEach(this::over);
   }
 

@@ -83,8 +83,9 @@ final class LockCall implements Contender.Listener {
   public void granted(HeldLease granted) {
     settled = true;
     timer.cancel();
-    // This call refers to the caller's handle and would keep it reachable, which would hide a leak
-    // from LeakDetector.
+    // The contender lives as long as the lease, and refers to this LockCall, through which the
+    // caller's lease handle can be reached. Without detaching, a dropped handle would never be
+    // garbage-collected, so LeakDetector could not report the leak.
     contender.detach();
     if (!result.complete(Optional.of(granted))) {
       granted.release();

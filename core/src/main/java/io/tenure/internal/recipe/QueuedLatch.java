@@ -110,8 +110,9 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
   }
 
   /**
-   * Like {@link #named}, but the latch leaves the election while it is unfit. All fit candidates
-   * get the same fitness, so none overtakes another.
+   * Returns a latch for another election, like {@link #named}, but keeps the fitness function so
+   * that the new latch leaves its election while it is unfit. Every positive fitness is reduced to
+   * 1, so no fit candidate overtakes another.
    */
   QueuedLatch memberOf(String other) {
     IntSupplier function = fitness;
@@ -193,7 +194,8 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
   /** Ends the current term. An empty {@code loss} means that the lease was released. */
   void ended(HeldLease lease, Optional<LossReason> loss) {
     leading = null;
-    // A loss can end a term during its drain. The next term needs its own resignation.
+    // A loss can end a term while its resignation still waits for the listeners. Forget that
+    // resignation, because the next term needs its own.
     resignation = null;
     departing = lease;
     listeners.ended(lease, loss);

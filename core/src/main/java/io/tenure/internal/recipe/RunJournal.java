@@ -96,8 +96,9 @@ final class RunJournal {
   }
 
   /**
-   * Logs a run. Scheduled runs get at most one line a minute at INFO, because a failure is also
-   * logged at ERROR.
+   * Logs a run. Every manual run is logged at INFO. Scheduled runs get at most one line a minute at
+   * INFO, and are otherwise logged at DEBUG. This limit hides no failure, because failures are
+   * logged separately at ERROR.
    */
   private void log(JobRun run) {
     String line =
@@ -177,8 +178,8 @@ final class RunJournal {
   }
 
   /**
-   * Makes sure that the index of jobs lists this job. All jobs of this client are added in one
-   * write, so that they do not compete for the index.
+   * Makes sure that the {@link JobIndex} lists this job. One write adds all jobs of this client,
+   * because separate compare-and-swaps of the same cell would conflict with each other.
    */
   private boolean addToIndex() throws InterruptedException {
     if (!isIndexed) {

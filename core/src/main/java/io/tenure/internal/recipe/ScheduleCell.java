@@ -110,7 +110,8 @@ final class ScheduleCell {
       try {
         return request.send();
       } catch (InterruptedException e) {
-        // The term is ending, but the result of its work must still be recorded.
+        // The interrupt means that the term is ending. The request is repeated anyway, because the
+        // result of the term's work must still be recorded.
       } catch (EmptyCellException | LeaseLostException | ClientClosedException e) {
         throw e;
       } catch (CoordinationException e) {
@@ -126,7 +127,8 @@ final class ScheduleCell {
     try {
       context.await(new CompletableFuture<Void>(), nanos);
     } catch (InterruptedException e) {
-      // The interrupt only shortens the pause.
+      // An interrupt only ends the pause early. The caller keeps retrying for as long as the lease
+      // is held.
     }
   }
 }

@@ -49,7 +49,10 @@ record ScheduleChanges(
 
   private static final String OFF = "off=";
 
-  /** Later versions may add fields. */
+  /**
+   * Matches the text of the cell. It ignores any further fields at the end, which later versions of
+   * Tenure may add.
+   */
   private static final Pattern TEXT =
       Pattern.compile(
           "latest=(\\S+) newest=(\\S+) replaced=(\\S+) since=(\\S+)(?: interrupted=(\\S+)"
@@ -167,7 +170,8 @@ record ScheduleChanges(
       Instant next = schedule.next(after);
       return next.getEpochSecond() * 31 + next.getNano();
     } catch (RuntimeException e) {
-      // A user's schedule may throw for past times, for which it is otherwise never asked.
+      // The samples lie in the past, and a user's schedule may throw for such times, because Tenure
+      // otherwise never asks for them. A fixed value keeps the hash the same in all processes.
       return -1;
     }
   }

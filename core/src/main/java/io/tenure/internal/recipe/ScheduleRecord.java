@@ -55,9 +55,10 @@ record ScheduleRecord(Instant done, Optional<Instant> running, int starts)
   }
 
   /**
-   * Returns whether the latest run may have belonged to this schedule. If {@code done} is not a
-   * whole minute, it is assumed to be the start of the first leader, so later missed runs are still
-   * due.
+   * Guesses whether this record was written under the given schedule, which is the case if {@code
+   * done} is one of the schedule's due times. If {@code done} is not a whole minute, it is assumed
+   * to be the time at which the first leader started, which says nothing about the schedule. The
+   * result is then true, so that runs missed since that time are still caught up.
    */
   boolean isOf(Schedule schedule) {
     return !done.truncatedTo(ChronoUnit.MINUTES).equals(done)
@@ -159,7 +160,8 @@ record ScheduleRecord(Instant done, Optional<Instant> running, int starts)
             text.group(3) == null ? 0 : Integer.parseInt(text.group(3)));
       }
     } catch (DateTimeException e) {
-      // The exception below reports the problem, with the whole text.
+      // A time is malformed. The exception after this block reports that, and quotes the cell's
+      // whole text.
     }
     throw new IllegalStateException(
         "invalid record of a schedule, delete the cell: " + Printable.line(stored.text()));

@@ -17,8 +17,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Assigns the shards of a task to its members. The table is only a plan, because each shard also
- * has its own election.
+ * Assigns the shards of a task to its members, which are the replicas that run the task. The table
+ * only says which member should enter the election of each shard. That election decides who runs
+ * the shard.
  *
  * @param owners for each shard, the revision of its member's entry, or 0 if it has no member
  */

@@ -41,8 +41,8 @@ public final class ShardedTask implements SingletonTask {
   static final String TABLE = "shards";
 
   /**
-   * The space that the table reserves for the list of members, which is enough for more than a
-   * hundred.
+   * The number of characters that are reserved in the metadata for the list of members in a {@link
+   * ShardTable}. This is enough for more than a hundred members.
    */
   private static final int MEMBERS_LENGTH = 1_500;
 
@@ -65,7 +65,10 @@ public final class ShardedTask implements SingletonTask {
   private List<Candidate> seen = List.of();
   private boolean closed;
 
-  /** Stands for this task in the plans of the client. */
+  /**
+   * Identifies this task in the client's {@link PlannedLoads}, which calls it to assign the shards
+   * again when the assignment of any task has changed.
+   */
   private final PlannedLoads.Task planner = () -> changed(seen);
 
   /** The shards that the latest table assigns to this member. */
@@ -136,7 +139,8 @@ public final class ShardedTask implements SingletonTask {
       return;
     }
     if (member.revision().isEmpty()) {
-      // The view arrived before the answer to this member's enqueue request, so look again shortly.
+      // The view of the queue arrived before the answer to this member's enqueue request, so the
+      // member does not know yet which entry is its own. Look at the view again shortly.
       context.after(
           ANSWER_NANOS,
           () -> {
@@ -175,7 +179,7 @@ public final class ShardedTask implements SingletonTask {
     return next;
   }
 
-  /** Gives up all shards, and stops planning for the other members. */
+  /** Gives up all shards of this member, and stops assigning shards to the other members. */
   private void standAside() {
     context.plannedLoads.remove(planner);
     follow(Set.of());

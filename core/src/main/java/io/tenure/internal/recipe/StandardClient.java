@@ -179,8 +179,9 @@ public final class StandardClient implements CoordinationClient, SetupWarnings {
     if (context.resources.isClosed()) {
       return Health.Status.CLOSED;
     }
-    // A refused candidate has neither an entry nor a request for a session until its next attempt,
-    // so the checks below would miss it.
+    // A candidate that the store has refused has neither an entry nor a request for a session until
+    // its next attempt. The later checks look only at the session and the waiting callers, and
+    // would miss the refusal.
     if (context.problems.hasRefusal() || context.needs.isVitalMissing()) {
       return Health.Status.DOWN;
     }
@@ -197,7 +198,8 @@ public final class StandardClient implements CoordinationClient, SetupWarnings {
   public void close() {
     boolean first = closing.compareAndSet(false, true);
     if (context.dispatcher.isCalling()) {
-      // Closing may wait for the calling callback or task, so another thread has to do it.
+      // The caller is one of this client's callbacks or tasks. Closing may wait for that caller to
+      // return, which would deadlock in this thread, so another thread closes the client.
       if (first) {
         runInNewThread(this::closeAndWait);
       }

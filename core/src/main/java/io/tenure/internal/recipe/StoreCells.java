@@ -338,8 +338,8 @@ public final class StoreCells implements Cells {
     }
 
     private void failed(StoreException e) {
-      // The caller gets the failure too. The health report also needs it, because a client that
-      // only writes cells has no other failing request.
+      // Record the failure for the health report as well as passing it to the caller. A client that
+      // only writes cells has no other request whose failure would show the outage.
       context.needs.failing(CellRequest.class, "write of " + cells(), e);
       result.completeExceptionally(Failures.ofWrite("write of " + cells(), e));
     }

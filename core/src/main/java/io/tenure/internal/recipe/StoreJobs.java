@@ -163,7 +163,9 @@ public final class StoreJobs implements Jobs {
         what("resetting", name),
         () -> {
           StoredJob job = requireExisting(name);
-          // No leader runs a job whose record lies in the future, so such a run is not in progress.
+          // A run whose due time is five minutes or more in the future does not prevent the reset.
+          // No leader runs a job whose stored progress lies in the future, so that run is not
+          // really in progress.
           Instant now = clock.instant();
           if (job.running()
               .filter(due -> due.isBefore(now.plus(Duration.ofMinutes(5))))
@@ -212,8 +214,9 @@ public final class StoreJobs implements Jobs {
   }
 
   /**
-   * Marks the leader's entry so that it reads the commands. The queue is read after the command was
-   * written, and any later leader reads the commands when its term begins.
+   * Writes a mark into the payload of the leader's entry, which makes the leader read the job's
+   * commands. A change of leader cannot lose the command: this method looks up the leader after the
+   * command was written, and any later leader reads the commands when its term begins.
    */
   private void wakeLeader(String name) throws InterruptedException {
     long mark = 1 + (long) (store.scheduler().random() * MARKS);

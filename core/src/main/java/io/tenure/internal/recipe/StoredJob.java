@@ -84,7 +84,8 @@ record StoredJob(
     try {
       return progress.map(ScheduleRecord::decode);
     } catch (IllegalStateException e) {
-      // The leader reports an invalid record, and an operator must still be able to reset it.
+      // Treat an invalid record as missing, so that an operator can still reset the job. The job's
+      // leader is the one that reports the invalid record.
       return Optional.empty();
     }
   }

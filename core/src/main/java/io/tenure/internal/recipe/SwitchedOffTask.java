@@ -92,8 +92,8 @@ final class SwitchedOffTask implements SingletonTask, ClientResource {
     if (changes.filter(ScheduleChanges::isOff).isPresent()) {
       return CompletableFuture.completedFuture(null);
     }
-    // A conflict needs no retry, because it means that another replica has switched the job off or
-    // on.
+    // If the compare-and-swap finds that the cell has changed, it is not retried, because another
+    // replica has then just switched the job off or on.
     return cells.compareAndSwapAsync(
         ScheduleCell.CHANGES + name,
         ScheduleCell.expecting(changes),

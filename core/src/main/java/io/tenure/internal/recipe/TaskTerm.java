@@ -130,8 +130,8 @@ final class TaskTerm {
       returnedEarly = isActive();
       return true;
     } catch (Throwable e) {
-      // Everything that the user's work throws, including errors, is reported and passed to the
-      // OnFailure policy.
+      // Errors are caught as well as exceptions. While the term is active, both are reported and
+      // passed to the OnFailure policy.
       if (isActive()) {
         report(e);
         return failed(e, backoff);

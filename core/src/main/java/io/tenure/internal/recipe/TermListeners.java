@@ -55,7 +55,8 @@ final class TermListeners {
   }
 
   void ended(HeldLease lease, Optional<LossReason> loss) {
-    // EventLog already logs every other loss as a warning.
+    // Only a release and the closing of the client are logged here, because EventLog already logs
+    // every other end of a term as a warning.
     if (loss.isEmpty() || loss.get() == LossReason.CLIENT_CLOSED) {
       log.info(
           "no longer leader of election '{}', token {}: {}",

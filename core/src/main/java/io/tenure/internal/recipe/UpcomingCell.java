@@ -29,7 +29,10 @@ final class UpcomingCell {
     return stored;
   }
 
-  /** Writes a new plan if the stored plan is outdated. */
+  /**
+   * Stores a new list of the due times after {@code done}, if the stored list is missing, does not
+   * match the schedule, or is running short.
+   */
   void refresh(Instant done) {
     if (isForeign || stored.filter(plan -> plan.isCurrent(schedule, done)).isPresent()) {
       return;

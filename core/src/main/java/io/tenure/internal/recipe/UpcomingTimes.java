@@ -25,7 +25,10 @@ import java.util.stream.Stream;
 record UpcomingTimes(Instant after, List<Instant> times) implements ScheduleCell.Content {
   private static final int COUNT = 16;
 
-  /** Later versions may add fields. */
+  /**
+   * Matches the text of the cell. It ignores any further fields at the end, which later versions of
+   * Tenure may add.
+   */
   private static final Pattern TEXT = Pattern.compile("after=(\\S+) due=(\\S+)(?: .*)?");
 
   /**
@@ -40,15 +43,18 @@ record UpcomingTimes(Instant after, List<Instant> times) implements ScheduleCell
     return new UpcomingTimes(after, List.copyOf(times));
   }
 
-  /** Returns the record without the missed times that this plan does not contain. */
+  /**
+   * Returns the job's progress, changed so that a missed due time of the given schedule is not
+   * caught up if this list of planned times shows that it was never due.
+   */
   ScheduleRecord restrict(ScheduleRecord record, Schedule schedule, Instant now) {
     Instant done = record.latest();
     Optional<Instant> missed = ScheduleRecord.begun(done).due(schedule, now);
     if (missed.isEmpty() || after.isAfter(done) || !excludes(missed.get())) {
       return record;
     }
-    // A time that both schedules share is still caught up, for example if it passed during a
-    // failover.
+    // A missed time that is both in the previous leader's list and in the new schedule is still
+    // caught up. Such a time may have passed during a failover, for example.
     Optional<Instant> owed =
         times.stream()
             .filter(time -> time.isAfter(done) && !time.isAfter(now))

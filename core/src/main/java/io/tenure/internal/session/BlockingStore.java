@@ -48,7 +48,8 @@ public record BlockingStore(StoreConnection connection, Scheduler scheduler, Dur
       if (e.outcome() == StoreException.Outcome.REFUSED) {
         throw e;
       }
-      // An unanswered read has changed nothing, so its outcome is never unknown.
+      // A read changes nothing, so even a read without an answer is reported as not done, and never
+      // as having an unknown outcome.
       StoreException.Outcome outcome =
           Failures.isRefusal(e) ? StoreException.Outcome.REFUSED : StoreException.Outcome.NOT_DONE;
       throw new StoreException(outcome, String.valueOf(e.getMessage()), e);

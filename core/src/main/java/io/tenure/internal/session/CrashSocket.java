@@ -66,7 +66,8 @@ final class CrashSocket implements AutoCloseable {
   CrashSocket(Path directory, Kernel kernel, String store) throws IOException {
     prepare(directory);
     this.directory = directory;
-    // A socket refuses connections between bind and listen, so it gets its real name afterwards.
+    // A socket refuses connections between bind and listen, which other clients would take for a
+    // crash. So it is created under a temporary name that they ignore, and renamed once it listens.
     Path unsealed = directory.resolve(tag + "_".repeat(NAME_LENGTH - TAG_LENGTH));
     channel = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     try {
@@ -89,7 +90,8 @@ final class CrashSocket implements AutoCloseable {
               .formatted(bytes, MAX_DIRECTORY_BYTES));
     }
     if (!Files.isDirectory(directory)) {
-      // Whoever can rename files in the directory could make a live client look dead.
+      // Only the owner gets access, because anyone who can rename files in the directory could make
+      // a live client look dead.
       Files.createDirectories(
           directory,
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));

@@ -26,9 +26,10 @@ import java.util.function.Supplier;
  * Removes the entries of crashed clients from all queues of the namespace. Its methods block, and
  * only the thread of the {@link CrashWatcher} calls them.
  *
- * <p>It removes entries instead of ending sessions. An entry's id is random, so it cannot match
- * another client's entry in the wrong store, and ZooKeeper would need a session's password. The
- * empty session expires by itself.
+ * <p>It removes entries instead of ending the crashed client's session, for two reasons. First, an
+ * entry's id is random, so even if the crashed client used another store, its ids cannot match
+ * another client's entry in this store. Second, ending a session on ZooKeeper would need the
+ * session's password. The session, which then has no entries, expires by itself.
  */
 final class CrashSweep {
   /** This many concurrent requests hide the latency without delaying the client's renewals. */
@@ -36,7 +37,10 @@ final class CrashSweep {
 
   private final SessionContext context;
 
-  /** The entries that were removed but not reported yet, by the tag of their owner. */
+  /**
+   * The entries that were removed but not reported yet, by the tag of the crashed client's {@link
+   * CrashSocket}.
+   */
   private final Map<String, List<Entry>> removed = new HashMap<>();
 
   private final List<StoreException> failures = new ArrayList<>();
@@ -57,8 +61,8 @@ final class CrashSweep {
   }
 
   /**
-   * Removes every entry whose id begins with one of the tags. Elections come first, because their
-   * failover is the most urgent.
+   * Removes every entry whose id begins with one of the tags, which identify crashed clients; see
+   * {@link CrashSocket}. Elections come first, because their failover is the most urgent.
    *
    * @throws StoreException if a request failed. The other requests have been sent nevertheless
    */
@@ -90,7 +94,8 @@ final class CrashSweep {
         sendAll(entries, entry -> context.store.change(entry, Optional.empty()));
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
-      // A failed request may have been applied, and the next attempt would not find the entry.
+      // A failed removal counts as done for the CrashEvent. It may have been applied, and the next
+      // sweep would then not find the entry, which would never be reported.
       if (await(answers.get(i)).orElse(true)) {
         List<Entry> ofOwner = removed.computeIfAbsent(tag(entry), tag -> new ArrayList<>());
         // Repeated failures must not make the list grow.
@@ -100,7 +105,10 @@ final class CrashSweep {
     }
   }
 
-  /** Describes and forgets what was removed for a tag. Empty if this client removed nothing. */
+  /**
+   * Returns an event that lists the removed entries of the crashed client with the given tag, and
+   * forgets those entries. The result is empty if this client removed none of them.
+   */
   Optional<CrashEvent> takeEvent(String tag) {
     return Optional.ofNullable(removed.remove(tag)).map(CrashSweep::event);
   }
@@ -141,7 +149,10 @@ final class CrashSweep {
     return keys.stream().map(key -> send(() -> request.apply(key))).toList();
   }
 
-  /** Sends a request from the lane, where it gets a timeout and cannot overtake the closing. */
+  /**
+   * Sends a request from the client's {@code Lane}, where it gets a timeout. The lane also orders
+   * the request with the closing of the client, so no request is sent after the client was closed.
+   */
   private <T> CompletableFuture<T> send(Supplier<CompletionStage<T>> request) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     context.lane.execute(

@@ -95,8 +95,9 @@ public final class CrashWatcher {
   }
 
   /**
-   * Returns the id of a new session. The ids of its entries begin with the last 24 digits, which
-   * are the socket's tag and a counter.
+   * Returns the 32-digit id of a new session. Its last 24 digits are the random tag of this
+   * client's {@link CrashSocket} and a counter. The ids of the session's entries begin with those
+   * digits, which lets other clients find the entries after a crash.
    */
   public String newSessionId() {
     return "00000000" + socket.tag() + HexFormat.of().toHexDigits(sessions.getAndIncrement());
@@ -184,10 +185,11 @@ public final class CrashWatcher {
   }
 
   /**
-   * Gives up the fast failover for this client, before it binds a cell to its session. Only the end
-   * of the session would delete such a cell after a crash. If the entries went first, the next
-   * holder could overwrite the cell and would lose its value when the old session expires. The
-   * client still removes the entries of other clients.
+   * Gives up the fast failover for this client by deleting its socket's file. This must happen
+   * before the client binds a cell to its session, because after a crash only the end of the
+   * session deletes such a cell. If another client removed the entries earlier, the next holder
+   * could overwrite the cell, and the store would delete that new value when the old session
+   * expires. This client still removes the entries of other crashed clients.
    *
    * @throws CoordinationException if the socket's file cannot be deleted
    */

@@ -59,7 +59,8 @@ public final class GenerationCell {
         return generation;
       }
     } catch (NumberFormatException e) {
-      // The exception below has the same information, with the whole text.
+      // The text is not a number. The exception after this block reports that, and quotes the whole
+      // text.
     }
     throw new StoreException(
         Outcome.REFUSED,

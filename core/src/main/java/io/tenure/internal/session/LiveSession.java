@@ -98,7 +98,8 @@ public final class LiveSession {
       this.context = context;
       this.session = session;
       this.everyNanos = every.toNanos();
-      // A heartbeat times out when the next heartbeat is due, but its late answer still counts.
+      // A heartbeat times out when the next heartbeat is due. An answer that arrives after this
+      // timeout can still extend the session's deadline.
       this.requests = new StoreRequests(context, everyNanos);
       this.backoff = context.backoff();
     }
@@ -218,7 +219,11 @@ public final class LiveSession {
 
     private final Map<Slot, Member> entries = new LinkedHashMap<>();
 
-    /** The slots with unanswered requests, which stay unused until the session ends. */
+    /**
+     * The slots whose former entry has an unanswered request. That request could still reach the
+     * store and affect a new entry with the same id, so these slots stay unused until the session
+     * ends.
+     */
     private final Set<Slot> unusable = new HashSet<>();
 
     /**

@@ -14,11 +14,16 @@ import java.util.Optional;
  * with its old token, or wait behind it. This class is confined to the client's {@code Lane}.
  */
 public final class ReleasedEntries {
-  /** Limits the memory use. The backends notice most restores themselves. */
+  /**
+   * The number of removed entries that are remembered, which limits the memory use. Forgetting
+   * older entries is acceptable, because the backends themselves notice most restores from a
+   * backup.
+   */
   private static final int MAX_SLOTS = 1_000;
 
   /**
-   * The revision of the entry that was last removed from each slot, in the order of the removals.
+   * The revision of the entry that was last removed from each slot, in the order of the removals. A
+   * slot is a queue together with one of the session's reusable entry ids.
    */
   private final Map<LiveSession.SessionEntries.Slot, Long> revisions = new LinkedHashMap<>();
 

@@ -39,8 +39,8 @@ public final class RetryGate {
   private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * New requests are held back only when this many are waiting, because a single request that
-   * always fails must not delay the rest.
+   * During an outage, a new request is held back only if at least this many requests already wait
+   * for their retry. A single request that always fails must not delay all other requests.
    */
   private static final int WAITING_IN_OUTAGE = 2;
 
@@ -50,7 +50,10 @@ public final class RetryGate {
   private final Backoff backoff;
   private final Set<Waiter> waiting = new LinkedHashSet<>();
 
-  /** Whether the latest request was answered. Watches may fail even if it was. */
+  /**
+   * Whether the store answered the latest request that went through this gate. This says nothing
+   * about watches, which may fail even while requests are answered.
+   */
   private boolean reachable = true;
 
   private boolean pausing;
@@ -180,7 +183,8 @@ public final class RetryGate {
     for (int i = 0; i < count && !waiting.isEmpty(); i++) {
       Waiter oldest = waiting.iterator().next();
       waiting.remove(oldest);
-      // The attempt may fail immediately and rejoin the waiting set.
+      // The waiter was removed from the set first, because its attempt may fail immediately and add
+      // it to the set again.
       oldest.attempt.run();
     }
   }

@@ -76,8 +76,9 @@ public final class SessionKeeper {
     this.context = context;
     this.closer = new SessionCloser(context);
     this.knownGeneration = new KnownGeneration(context);
-    // Opening may take several requests, and the backend limits the time of each. The whole attempt
-    // gets a TTL, because a later answer would not prove that the session is alive.
+    // Opening a session may take several requests, and the backend limits the time of each. The
+    // timeout of the whole attempt is one TTL, or the request timeout if that is longer. An answer
+    // that takes more than a TTL would not prove that the session is still alive.
     this.openings =
         new StoreRequests(
             context, Math.max(context.config.ttlNanos(), context.config.requestTimeoutNanos()));
@@ -159,8 +160,9 @@ public final class SessionKeeper {
       return;
     }
     opening = true;
-    // The generation is read before the session opens, so that the read uses none of its TTL.
-    // Operators raise the generation before they restart the clients.
+    // The generation is read before the session opens, so that the read uses none of the session's
+    // TTL. The value cannot become outdated in between, because operators raise the generation
+    // while the clients are stopped.
     knownGeneration.read(this::openSession, this::openFailed);
   }
 
@@ -170,7 +172,8 @@ public final class SessionKeeper {
         context.store::openSession,
         store -> opened(store, sentAtNanos, generation),
         this::openFailed,
-        // A session that opens after the timeout is closed, because a later attempt may have won.
+        // If the store opens the session after the timeout, close that session, because a later
+        // attempt may already have opened another session.
         closer::close);
   }
 
@@ -298,7 +301,9 @@ public final class SessionKeeper {
 
   private void end(LiveSession session, LossReason reason, Optional<Throwable> cause) {
     finish(session, reason, cause);
-    // If the store has already ended the session, waiting for the safety margin protects nothing.
+    // Closing the session in the store removes its entries, so it is delayed by the safety margin
+    // and the drift to give the holders time to stop. If the store has already ended the session,
+    // the entries are gone and the delay would protect nothing.
     ClientSpec timing = timing(session.store);
     long delayNanos =
         reason == LossReason.SESSION_LOST

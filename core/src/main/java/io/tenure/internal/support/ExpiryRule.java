@@ -67,7 +67,8 @@ public final class ExpiryRule<K> {
     long sinceNanos = nowNanos - sighting.notedSilence().toNanos();
     Observation previous = observations.get(session);
     boolean renewed = previous != null && !previous.renewal().equals(sighting.renewal());
-    // The recorded silence may overlap this client's own observation, so the two are not added.
+    // The time without a renewal that earlier clients recorded in the store may overlap the time
+    // that this client has observed. So the longer of the two times counts, not their sum.
     if (previous != null && !renewed && previous.sinceNanos() - sinceNanos < 0) {
       sinceNanos = previous.sinceNanos();
     }
