@@ -209,8 +209,10 @@ final class Agent implements AutoCloseable {
   private StoreException unanswered(Call call, Request kind, String what) {
     boolean sent = call.abort();
     if (sent && !switchAgent(call)) {
-      // Only blocking queries that are older than the failed request are cancelled, which limits
-      // cancellations to one per timeout. The servers keep cancelled queries open.
+      // The agent stays in use, but its pending blocking queries may be stuck like this request.
+      // Only queries that are older than the failed request are cancelled, so a query is replaced
+      // at most once per timeout. The limit matters because the servers keep cancelled queries
+      // open.
       abortWaits(wait -> wait.isBefore(call));
     }
     return new StoreException(
@@ -261,8 +263,8 @@ final class Agent implements AutoCloseable {
       }
       if (reply.status() == TOO_MANY_CONNECTIONS
           || (reply.status() >= 500 && !ErrorMapper.isKeyRefused(reply))) {
-        // Such a status usually means that the agent has no leader, or that a proxy cannot reach
-        // the agent.
+        // Another agent may do better. Status 429 means that a limit was reached, and 5xx usually
+        // means that the agent has no leader, or that a proxy cannot reach the agent.
         switchAgent(call);
       }
       return reply;
@@ -337,7 +339,10 @@ final class Agent implements AutoCloseable {
     return escapedKeys;
   }
 
-  /** Returns the budget for dedicated blocking queries, which shrinks after connection failures. */
+  /**
+   * Returns the budget for blocking queries that serve a single watch each. The budget shrinks
+   * after connection failures.
+   */
   ConnectionBudget dedicatedQueries() {
     return dedicatedQueries;
   }

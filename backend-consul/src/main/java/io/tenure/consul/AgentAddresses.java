@@ -13,8 +13,9 @@ import java.util.regex.Pattern;
 
 /**
  * Chooses the agent that receives requests. The current address stays in use until a request to it
- * fails. The next address is then an address that has never failed or, failing that, the address
- * whose avoidance period ends first. This class is thread-safe.
+ * fails, and is then avoided for a time (see {@link #AVOIDANCE_FACTOR}). The next address is an
+ * address that has never failed or, if all have failed, the address for which that time ends first.
+ * This class is thread-safe.
  */
 final class AgentAddresses {
   private static final Pattern ADDRESS =

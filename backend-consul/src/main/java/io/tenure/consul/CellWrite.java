@@ -31,7 +31,11 @@ final class CellWrite {
    */
   private static final int ATTEMPTS = 4;
 
-  /** Stands in for the index of a cell when an operation checks the guard instead. */
+  /**
+   * Each operation of the transaction is mapped to the position of its cell in the list of writes.
+   * This value is used instead for an operation that checks the guard, the queue entry that must
+   * still exist for the write to be applied.
+   */
   private static final int GUARD = -1;
 
   private final Agent agent;
@@ -41,7 +45,11 @@ final class CellWrite {
   private final List<Mutation> writes;
   private final String what;
 
-  /** The index of the last write to the guard's entry. It is empty unless the entry was updated. */
+  /**
+   * The Raft index of the last write to the guard, the queue entry that must still exist for the
+   * write to be applied. It is empty until a failed check has shown that the entry was updated
+   * after its creation.
+   */
   private OptionalLong guardWritten = OptionalLong.empty();
 
   /**
@@ -90,8 +98,10 @@ final class CellWrite {
   }
 
   /**
-   * Returns whether the client has to check the expectation itself. Consul cannot compare values,
-   * and it takes an index of zero to mean that the key must not exist.
+   * Returns whether the client has to check the expectation itself. That is the case for an
+   * expected value, because Consul cannot compare values. It is also the case for an expected
+   * version of zero or less, because Consul takes an index of zero to mean that the key must not
+   * exist.
    */
   private static boolean isComparedHere(Expected expected) {
     return expected instanceof Expected.Value
@@ -212,8 +222,10 @@ final class CellWrite {
   }
 
   /**
-   * Handles a failed check of the guard. If the guard's entry is gone, the write is rejected. If
-   * the entry was only updated, the write is retried with the entry's new index.
+   * Handles a failed check of the guard, the queue entry that must still exist for the write to be
+   * applied. The check compares the index of the entry's last write, so an update of the entry
+   * fails it too. If the entry is gone, the write is rejected. If the entry was only updated, the
+   * write is retried with the entry's new index.
    */
   private CompletableFuture<WriteOutcome> guardFailed(int attempt) {
     Entry guard = writer.flatMap(Writer::guard).orElseThrow();

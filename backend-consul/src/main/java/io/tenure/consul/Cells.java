@@ -18,7 +18,10 @@ final class Cells {
   private final Agent agent;
   private final Keys keys;
 
-  /** The session that writes, and the entry that guards the write, if any. */
+  /**
+   * The session that writes and, optionally, a queue entry that must still exist for the write to
+   * be applied.
+   */
   record Writer(String session, Optional<Entry> guard) {}
 
   Cells(Agent agent, Keys keys) {
@@ -39,7 +42,10 @@ final class Cells {
                     .map(pair -> new Versioned(pair.bytes(), pair.modifyIndex())));
   }
 
-  /** Reads both keys of a cell that also has an {@linkplain Keys old key}. */
+  /**
+   * Reads a cell from its current key and from its {@linkplain Keys old key}, the key under which
+   * Tenure's first version stores the cell.
+   */
   CompletableFuture<StoredCell> read(String key) {
     String what = "read " + key;
     String own = keys.cell(key);
@@ -57,8 +63,9 @@ final class Cells {
             cell ->
                 cell.key().isPresent()
                     ? CompletableFuture.completedFuture(cell)
-                    // A prefix read silently omits keys that the token may not read. A read of the
-                    // single key is refused instead, which reveals the missing permission.
+                    // The key seems to be missing, but a prefix read silently omits keys that the
+                    // ACL token may not read. The key is therefore read again on its own, because
+                    // Consul refuses that read if the permission is missing.
                     : agent
                         .read(what, new KeyRange(own, KeyRange.Scope.KEY))
                         .thenApply(permitted -> cell));

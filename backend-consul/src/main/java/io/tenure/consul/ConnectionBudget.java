@@ -6,11 +6,13 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the number of dedicated blocking queries, each of which occupies a connection.
+ * Limits the number of dedicated blocking queries. Such a query serves a single watch, and occupies
+ * a connection.
  *
  * <p>An agent limits the connections from each client address, including the connections of other
- * processes, and does not reveal the limit. Any connection failure therefore halves the budget,
- * which then grows by one query per minute. This class is thread-safe.
+ * processes, and does not reveal the limit. Any connection failure may therefore mean that the
+ * limit was reached, so it halves the budget. The budget then grows by one query per minute. This
+ * class is thread-safe.
  */
 final class ConnectionBudget {
   /** The maximum number of watches that have their own query. Further watches share queries. */

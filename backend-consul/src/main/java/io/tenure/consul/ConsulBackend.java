@@ -58,7 +58,10 @@ public final class ConsulBackend implements Backend {
   private static final Duration MAX_TTL = Duration.ofHours(24);
   private static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
 
-  /** Consul allows 64 operations in a transaction. The guard needs two, and each cell up to two. */
+  /**
+   * Consul allows 64 operations in a transaction. Checking the queue entry that guards a write
+   * takes two operations, and each cell takes up to two, which leaves room for 31 cells.
+   */
   private static final int MAX_WRITES = 31;
 
   private final Settings settings;

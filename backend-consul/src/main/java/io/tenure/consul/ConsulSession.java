@@ -96,8 +96,9 @@ final class ConsulSession implements StoreSession {
 
   @Override
   public CompletionStage<Duration> heartbeat() {
-    // Each renewal comes with one read that checks for lost history. The reads alternate between
-    // the session's last write and the store's index.
+    // Each renewal comes with one read that checks whether the store has lost writes, for example
+    // through a restore. The reads alternate between two checks: that the session's last write
+    // still exists, and that the store's index has not gone backwards.
     if (heartbeats.getAndIncrement() % 2 == 0 || !revisionKey.checkInBackground()) {
       regressions.checkInBackground();
     }
@@ -125,8 +126,8 @@ final class ConsulSession implements StoreSession {
   }
 
   /**
-   * Returns the validity that a reply guarantees. The reply must name this session, because a
-   * success status alone may come from a proxy.
+   * Returns how long the session is guaranteed to last, given the reply to a renewal. The reply
+   * must name this session, because a success status alone may come from a proxy.
    */
   private Duration validityOf(Reply reply) {
     String what = "renew the session " + id;
@@ -269,7 +270,8 @@ final class ConsulSession implements StoreSession {
               if (ErrorMapper.isDenied(reply.body())) {
                 throw ErrorMapper.refused(Request.WRITE, what, reply);
               }
-              // Other answers may come from a proxy while the agent is down.
+              // Only a success with the body "true" confirms the destruction. Any other answer may
+              // come from a proxy while the agent is down.
               if (!reply.isOk() || !reply.body().strip().equals("true")) {
                 throw new StoreException(Outcome.UNKNOWN, "cannot " + what + ": " + reply);
               }

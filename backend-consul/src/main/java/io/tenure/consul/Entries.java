@@ -119,9 +119,11 @@ final class Entries {
   }
 
   /**
-   * Returns whether the entry's copy in the old queue, if it exists, has the same index as the
-   * entry. The indexes differ if an agent that refuses old keys created the entry without a copy,
-   * and a retry through another agent added the copy later.
+   * Returns whether the entry's copy, if it has a copy, was created at the same index as the entry.
+   * The copy is a second key for clients of Tenure's first version (see {@link Keys}), and with a
+   * different index those clients would see a different order. The indexes differ if an agent that
+   * refuses the copy's key created the entry alone, and a retry through another agent added the
+   * copy later.
    */
   private boolean hasEqualCopy(Entry own, List<Pair> pairs) {
     return keys.copy(own)
@@ -138,8 +140,9 @@ final class Entries {
   }
 
   /**
-   * Sends a request, and tells it whether to include the {@linkplain Keys copies} of the entries.
-   * Copies are included if a queue has an old key and the agent accepts old keys.
+   * Sends a request, and tells it whether to include the {@linkplain Keys copies} of the entries,
+   * which are second keys for clients of Tenure's first version. Copies are included if that
+   * version stores one of the queues under a different key, and the agent accepts such keys.
    */
   private <T> CompletableFuture<T> withCopies(
       Collection<QueueName> changed, Function<Boolean, CompletableFuture<T>> request) {

@@ -48,7 +48,8 @@ final class EntryWatch extends EntrySubscription implements Follower {
   }
 
   /**
-   * The shared query reads values too, because names alone do not show that a key was recreated.
+   * Returns the range for a query that several watches share. The range includes the values of the
+   * keys, because a list of names alone does not show that a key was deleted and created again.
    */
   @Override
   public KeyRange sharedRange() {
@@ -81,9 +82,10 @@ final class EntryWatch extends EntrySubscription implements Follower {
   }
 
   /**
-   * Handles a missing entry when the store's index is lower than the entry's. If the store was
-   * restored to a time before the entry existed, the watch fails, because the entry was neither
-   * released nor revoked.
+   * Handles an entry that is missing from an answer whose index is lower than the index of the
+   * entry's creation. If the store was restored to a time before the entry existed, the watch
+   * fails, because the entry was neither released nor revoked. Otherwise the entry is reported as
+   * deleted.
    */
   private void goneBeforeItsCreation(@Nullable Throwable error) {
     if (error != null
@@ -104,7 +106,11 @@ final class EntryWatch extends EntrySubscription implements Follower {
     failed(e);
   }
 
-  /** The blocking query keeps running until the servers answer it. {@link Feed} explains why. */
+  /**
+   * Removes this watch from the session, but lets its blocking query run until the servers answer
+   * it. Cancelling would not help, because the servers keep cancelled queries open (see {@link
+   * Feed}).
+   */
   @Override
   protected void unregister() {
     running.remove(this);

@@ -27,11 +27,15 @@ final class EscapedKeys {
   private final Agent agent;
 
   /**
-   * The agents that are known to decode escaped keys correctly, because a query has found a key.
+   * The agents that are known to decode percent signs in a URL correctly, because a blocking query
+   * for such a key has found the key.
    */
   private final Set<URI> decodingCorrectly = ConcurrentHashMap.newKeySet();
 
-  /** Agents that have refused an old key in a transaction. */
+  /**
+   * The agents that have refused a transaction because it contained an {@linkplain Keys old key}, a
+   * key in the form that Tenure's first version uses.
+   */
   private final Set<URI> refusingOldKeys = ConcurrentHashMap.newKeySet();
 
   /** The agent does not accept a key's name. */
@@ -101,8 +105,9 @@ final class EscapedKeys {
 
   /** Waits for a change of a range, in the calling thread; see {@link Agent#await}. */
   Snapshot await(Call call, String what, KeyRange range, long index) {
-    // An agent that looks up the wrong key would block for the whole wait time, so the query does
-    // not block until the agent is known to decode the key correctly.
+    // Some agents decode the key twice, and would wait on the wrong key for the whole wait time.
+    // Until the agent is known to decode the key correctly, the query therefore uses index 0, which
+    // is answered immediately.
     boolean isKnown = decodingCorrectly.contains(call.address());
     Snapshot now = agent.query(call, what, range, isKnown ? index : 0);
     if (!now.pairs().isEmpty()) {
@@ -117,7 +122,8 @@ final class EscapedKeys {
   }
 
   /**
-   * Sends a request that includes old keys, unless the agent refuses them.
+   * Sends a request that includes {@linkplain Keys old keys}, the keys in the form that Tenure's
+   * first version uses. If the agent refuses such keys, the request is sent without them.
    *
    * @param request sends the request, and is told whether to include old keys
    */
@@ -135,8 +141,9 @@ final class EscapedKeys {
   }
 
   /**
-   * Returns whether a request failed because the agent refused an old key. If so, it records the
-   * agent, which then receives no more old keys.
+   * Returns whether a request failed because the agent refused an {@linkplain Keys old key}, a key
+   * in the form that Tenure's first version uses. If so, it records the agent, so that later
+   * requests to that agent leave out such keys.
    */
   boolean recordIfRefused(Throwable error) {
     Optional<URI> refused = KeyRefusedException.address(error);

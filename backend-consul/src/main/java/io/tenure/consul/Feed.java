@@ -21,8 +21,8 @@ final class Feed implements Runnable {
   private static final ClientLog log = ClientLog.of(Feed.class);
 
   /**
-   * The pause between queries for each key in the range. Reading a key takes about a tenth of this
-   * time, so watching a large range uses at most 10% of a CPU.
+   * The pause between two queries grows by this time for each key in the range. Reading a key takes
+   * about a tenth of this time, so watching a large range uses at most 10% of a CPU.
    */
   private static final Duration SPACING_PER_KEY = Duration.ofNanos(20_000);
 

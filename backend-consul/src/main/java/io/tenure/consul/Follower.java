@@ -6,8 +6,8 @@ interface Follower extends Feed.Reader {
   KeyRange range();
 
   /**
-   * Returns the wider range that this follower shares with other followers when no dedicated query
-   * is available.
+   * Returns the wider range that is watched when this follower cannot have a blocking query of its
+   * own, and has to share a query with other followers.
    */
   KeyRange sharedRange();
 

@@ -10,14 +10,16 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Serves all followers with a limited number of blocking queries.
+ * Serves all watches of keys and prefixes ({@linkplain Follower followers}) with a limited number
+ * of blocking queries.
  *
  * <p>An agent refuses more than 200 connections from one address, including the connections of
  * other processes, and ordinary requests then fail as well. Only the first {@value
- * ConnectionBudget#MAX_DEDICATED_QUERIES} followers therefore get dedicated queries. The remaining
- * followers share one query for each directory of queues. When a dedicated query fails, its
- * follower moves to a shared query, and so do the followers that exceed the reduced budget. This
- * class is thread-safe.
+ * ConnectionBudget#MAX_DEDICATED_QUERIES} followers therefore get a dedicated query, which serves
+ * no other follower. The remaining followers share one query for each directory of queues. When a
+ * dedicated query fails, its follower moves to a shared query. The failure reduces the {@link
+ * ConnectionBudget}, so the followers that exceed the reduced budget move too. This class is
+ * thread-safe.
  */
 final class Followers implements AutoCloseable {
   private static final Duration SPACING = Duration.ofMillis(20);

@@ -6,7 +6,10 @@ package io.tenure.consul;
  * @param path a key, or the prefix of keys
  */
 record KeyRange(String path, Scope scope) {
-  /** Whether some agents refuse or misread the path in a URL; see {@link EscapedKeys}. */
+  /**
+   * Returns whether the path contains a percent escape. Some agents refuse or misread such a path
+   * in a URL; see {@link EscapedKeys}.
+   */
   boolean isEscaped() {
     return path.indexOf('%') >= 0;
   }

@@ -34,7 +34,11 @@ import java.util.stream.Stream;
 final class Keys {
   private static final Pattern ROOT = Pattern.compile("[A-Za-z0-9_-]+(/[A-Za-z0-9_-]+)*");
 
-  /** Precedes the session id in the locator of an entry that exists only under an old key. */
+  /**
+   * Marks an entry that exists only under an old key, the form of key that Tenure's first version
+   * uses. The entry's {@linkplain Entry#locator() locator} is then this prefix followed by the
+   * session id, instead of the session id alone.
+   */
   static final String OLD = "old ";
 
   private final String root;
@@ -47,7 +51,7 @@ final class Keys {
     return ROOT.matcher(root).matches();
   }
 
-  /** Returns whether old clients store this path under a different key. */
+  /** Returns whether clients of Tenure's first version store this path under a different key. */
   static boolean hasOldKey(String path) {
     return path.contains("%20") || path.contains("%2E%2E");
   }
@@ -62,7 +66,10 @@ final class Keys {
             : path);
   }
 
-  /** Converts a stored segment back to the form in which the core escapes it. */
+  /**
+   * Converts a segment of a stored key back to the core's {@code %XX} escapes. Some segments are
+   * stored with commas in place of the percent signs.
+   */
   static String escaped(String segment) {
     return segment.replace(',', '%');
   }
@@ -75,8 +82,8 @@ final class Keys {
   }
 
   /**
-   * Returns the prefix under which old clients store a queue's entries, or empty if it is the same
-   * as the current prefix.
+   * Returns the prefix under which clients of Tenure's first version store a queue's entries, or
+   * empty if it is the same as the current prefix.
    */
   Optional<String> oldQueue(QueueName queue) {
     return hasOldKey(queue.path())
@@ -85,13 +92,17 @@ final class Keys {
   }
 
   /**
-   * Returns the prefix of a queue's entries, followed by the prefix of old clients if it differs.
+   * Returns the prefix of a queue's entries, followed by the prefix that Tenure's first version
+   * uses if that prefix differs.
    */
   List<String> prefixes(QueueName queue) {
     return Stream.concat(Stream.of(queue(queue)), oldQueue(queue).stream()).toList();
   }
 
-  /** The prefixes of all queues of a directory. */
+  /**
+   * Returns the prefix of the keys of all queues in a directory, followed by the prefix that
+   * Tenure's first version uses if that prefix differs.
+   */
   List<String> directories(String directory) {
     return Stream.of(key(directory) + "/", root + "/" + directory + "/").distinct().toList();
   }
@@ -107,7 +118,10 @@ final class Keys {
         + new EntryName(entry.kind(), entry.id());
   }
 
-  /** Returns the old key of an entry, or empty if it is the same as the current key. */
+  /**
+   * Returns the key under which clients of Tenure's first version look for an entry, or empty if it
+   * is the same as the current key.
+   */
   Optional<String> copy(QueueName queue, String kind, String id) {
     return oldQueue(queue).map(prefix -> prefix + new EntryName(kind, id));
   }
@@ -126,7 +140,10 @@ final class Keys {
     return key(path);
   }
 
-  /** Returns the key under which old clients store a cell. For most cells it is the current key. */
+  /**
+   * Returns the key under which clients of Tenure's first version store a cell. For most cells it
+   * is the current key.
+   */
   String oldCell(String path) {
     return root + "/" + path;
   }

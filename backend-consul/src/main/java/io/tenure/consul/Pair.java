@@ -22,7 +22,10 @@ record Pair(
     long modifyIndex,
     @Nullable String flags) {
 
-  /** The flags of an entry's copy, see {@link Keys}. */
+  /**
+   * The value of {@code flags} that marks a key as the copy of an entry. A copy is a second key
+   * that shows the entry to clients of Tenure's first version; see {@link Keys}.
+   */
   static final long COPY = 1;
 
   boolean isCopy() {

@@ -100,7 +100,8 @@ final class Pool implements AutoCloseable {
     }
     queue.enqueue(task);
     if (threads.getPoolSize() == 0) {
-      // All threads have ended in the meantime. This starts a thread that runs the queued tasks.
+      // All threads have ended since they were found to be busy, so no thread would run the queued
+      // task. Submitting an empty task starts a thread, which then works through the queue.
       threads.execute(() -> {});
     }
   }

@@ -34,7 +34,10 @@ final class QueueWatch implements Follower, Subscription {
     this.onEnd = onEnd;
   }
 
-  /** If the queue has an old key, the range also covers the entries of old clients. */
+  /**
+   * Returns the range to watch. If clients of Tenure's first version store the queue under a
+   * different prefix, the range is widened to cover their entries too.
+   */
   @Override
   public KeyRange range() {
     return keys.oldQueue(queue)
@@ -94,7 +97,10 @@ final class QueueWatch implements Follower, Subscription {
     return ended.get();
   }
 
-  /** The blocking query keeps running until the servers answer it. {@link Feed} explains why. */
+  /**
+   * Ends this watch, but lets its blocking query run until the servers answer it. Cancelling would
+   * not help, because the servers keep cancelled queries open (see {@link Feed}).
+   */
   @Override
   public void close() {
     ended.set(true);

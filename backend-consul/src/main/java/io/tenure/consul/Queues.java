@@ -38,8 +38,9 @@ final class Queues {
     if (old.isEmpty()) {
       return agent.read(what, range);
     }
-    // The two prefixes are read concurrently, not atomically. That is safe, because any entry that
-    // was ahead of a known entry is either in one of the two answers or has left the queue.
+    // The current prefix and the prefix of Tenure's first version are read concurrently, not
+    // atomically. That is safe, because entries join a queue only at its end: any entry that was
+    // ahead of a known entry is either in one of the two answers or has left the queue.
     return agent
         .escapedKeys()
         .withOldKeys(

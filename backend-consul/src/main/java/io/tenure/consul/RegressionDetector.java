@@ -45,9 +45,13 @@ final class RegressionDetector {
    */
   record Mark(CompletableFuture<String> epoch, long index) {
 
-    /** Returns a future that completes when the store loses history after this mark. */
+    /**
+     * Returns a future that completes when the store loses history, for example through a restore,
+     * at any time after this mark was taken.
+     */
     CompletableFuture<StoreException> regressed() {
-      // The callback runs on another thread, because the epoch is completed under the lock.
+      // The epoch's future is completed while the detector's lock is held. Callbacks run on another
+      // thread, so that they do not run under that lock.
       return epoch.thenApplyAsync(RegressionDetector::regression);
     }
   }
@@ -91,14 +95,20 @@ final class RegressionDetector {
         .read("read the store's index", neverWritten)
         .thenAccept(
             now -> {
-              // If someone has created the key, the answer has that key's index and is useless.
+              // Consul returns the index of the whole store only while the key does not exist. If
+              // someone has created the key, the answer has that key's index, and is ignored.
               if (now.pairs().isEmpty()) {
                 answered(sentAt, now.index());
               }
             });
   }
 
-  /** Checks the store's index, as returned by a linearizable read that was sent at the mark. */
+  /**
+   * Checks the store's index, as returned by a linearizable read. An index below the highest index
+   * that the client had seen before the read means that the store lost history.
+   *
+   * @param sentAt what the client knew about the store when it sent the read
+   */
   void answered(Mark sentAt, long index) {
     if (index < sentAt.index) {
       onRegression(sentAt, index, "from index " + sentAt.index + " to " + index);
@@ -113,7 +123,11 @@ final class RegressionDetector {
   }
 
   /**
-   * Ends the epoch because a read, sent at the mark, found that an acknowledged write is missing.
+   * Reports that the store lost history, because a read found that an acknowledged write is
+   * missing.
+   *
+   * @param sentAt what the client knew about the store when it sent the read
+   * @param written the index of the missing write
    */
   void onWriteLost(Mark sentAt, long written) {
     onRegression(
@@ -139,7 +153,11 @@ final class RegressionDetector {
     }
   }
 
-  /** Processes the index of a write that was sent at the mark. */
+  /**
+   * Records the index of a write if it is the highest index so far.
+   *
+   * @param sentAt what the client knew about the store when it sent the write
+   */
   void wrote(Mark sentAt, long index) {
     if (index > sentAt.index) {
       answered(sentAt, index);
@@ -147,7 +165,7 @@ final class RegressionDetector {
   }
 
   /**
-   * Checks that the epoch of a mark has not ended.
+   * Checks that no loss of history, such as a restore, has been detected since a mark was taken.
    *
    * @throws StoreException if the store has lost history since the mark
    */

@@ -41,7 +41,10 @@ final class SessionRevisionKey {
     this.range = new KeyRange(keys.revisionKey(session), KeyRange.Scope.KEY);
   }
 
-  /** Sends a change of entries together with a write of this key, which the result leaves out. */
+  /**
+   * Sends a change of entries, and writes the session's revision key in the same transaction. The
+   * returned result does not include the revision key.
+   */
   CompletableFuture<Result> send(Transaction change, String what) {
     String heads = removedHeads.with(change.heads());
     String content = changes.incrementAndGet() + " " + heads;

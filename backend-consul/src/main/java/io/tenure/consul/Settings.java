@@ -41,7 +41,9 @@ record Settings(
     Function<String, ThreadFactory> threads,
     Optional<Function<ThreadFactory, Http>> lent) {
   /**
-   * The limit is low on the application's client, because the application needs connections too.
+   * The maximum number of watches with a blocking query of their own when the backend uses the
+   * application's consul-api client. The limit is low, because each query occupies a connection,
+   * and the application needs connections too.
    */
   private static final int DEDICATED_QUERIES_ON_LENT = 2;
 

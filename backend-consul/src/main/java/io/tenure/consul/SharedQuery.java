@@ -102,7 +102,10 @@ final class SharedQuery implements Feed.Reader {
     }
   }
 
-  /** Reads the range of one follower. Any number of triggers during a read cause one more read. */
+  /**
+   * Reads the range of one follower when the shared query shows that it may have changed. If
+   * further changes are reported during a read, a single additional read covers all of them.
+   */
   private final class Member {
     private final Follower follower;
     private final AtomicInteger triggers = new AtomicInteger();

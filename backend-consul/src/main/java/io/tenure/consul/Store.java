@@ -92,7 +92,9 @@ final class Store implements StoreConnection {
         .thenApply(
             reply -> {
               if (ErrorMapper.hasTooManyConnections(reply)) {
-                // A retry would take connections away from clients that already have a session.
+                // The agent has reached its connection limit. The failure is reported as permanent,
+                // because a retry would take connections away from clients that already have a
+                // session.
                 throw new StoreException(
                     Outcome.REFUSED, "cannot " + OPEN + ": " + reply + ErrorMapper.hint(reply));
               }

@@ -8,14 +8,16 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A snapshot of both keys of a cell that also has an {@linkplain Keys old key}.
+ * A snapshot of a cell that is stored under two keys: the new key, and the {@linkplain Keys old
+ * key} that Tenure's first version uses.
  *
- * <p>Old clients read and write only the old key. New clients write both keys in one transaction
- * while the agent accepts the old key, and otherwise only the new key. Every write of a new client
- * is conditional on the new key, so two new clients never overwrite each other, whichever agents
- * they use. The key with the most recent write holds the cell's value. A client can always compare
- * the two keys, because every agent returns the old key when it reads a prefix without escapes. The
- * flags of the new key say how to interpret an old key that is missing or older.
+ * <p>Clients of the first version read and write only the old key. New clients write both keys in
+ * one transaction while the agent accepts the old key, and otherwise only the new key. Every write
+ * of a new client is conditional on the new key, so two new clients never overwrite each other,
+ * whichever agents they use. The key with the most recent write holds the cell's value. A client
+ * can always compare the two keys, because every agent returns the old key when it reads a prefix
+ * without percent escapes. The flags of the new key say how to interpret an old key that is missing
+ * or older.
  *
  * @param key the new key, if it exists
  * @param old the old key, if it exists
@@ -37,7 +39,11 @@ record StoredCell(Optional<Pair> key, Optional<Pair> old, boolean isOldAccepted)
 
   private static final int STATES = 4;
 
-  /** Returns the state that the new key's flags encode. The other bits make each write unique. */
+  /**
+   * Returns the state in the two lowest bits of the new key's flags: {@link #ALONE}, {@link
+   * #COPIED} or {@link #DELETED}. The other bits hold the index that the write replaced, which
+   * makes each write unique.
+   */
   private static int state(Pair key) {
     long flags = Long.parseUnsignedLong(String.valueOf(key.flags()));
     return (int) Long.remainderUnsigned(flags, STATES);
@@ -93,7 +99,8 @@ record StoredCell(Optional<Pair> key, Optional<Pair> old, boolean isOldAccepted)
 
   private void delete(Transaction transaction, String own, String copy) {
     if (old.isPresent() && (key.isEmpty() || !isOldAccepted)) {
-      // A tombstone in the new key shows the deletion to clients whose agents refuse the old key.
+      // The new key is kept with an empty value and marked as deleted. That shows the deletion to
+      // clients whose agents refuse the old key, the key that Tenure's first version uses.
       transaction.replace(own, NOTHING, index(key), flags(DELETED, index(key)));
     } else {
       remove(transaction, own, key);

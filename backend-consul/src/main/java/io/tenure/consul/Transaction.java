@@ -15,8 +15,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * An atomic transaction, which counts as one write of the store.
  *
- * <p>If a key is set to the value that it already has, Consul keeps the old index. Every write of a
- * cell therefore sets the key's flags to the index that it replaces, which makes the write unique.
+ * <p>If a key is set to the value that it already has, Consul keeps the old index, so a cell's
+ * version would not change. Every write of a cell therefore sets the key's flags to the index that
+ * it replaces. The flags then differ from those of the previous write, and Consul assigns a new
+ * index.
  */
 final class Transaction {
   /** The maximum number of operations that Consul allows in a transaction. */
@@ -108,10 +110,11 @@ final class Transaction {
   }
 
   /**
-   * Requires that the session holds an entry. Consul can only compare the index of a key's last
-   * write, not that of its creation.
+   * Requires that the session holds an entry's key, and that the key was last written at the given
+   * index. Consul can only compare the index of a key's last write, not that of its creation.
    *
-   * @param written the index of the entry's last write, which is its order if it was never updated
+   * @param written the index of the entry's last write. If the entry was never updated, that is the
+   *     index of its creation, {@link Entry#order()}
    */
   Transaction checkEntry(String key, long written, String session) {
     return checkSession(key, session).checkIndex(key, written);
@@ -133,7 +136,10 @@ final class Transaction {
     return replace(key, value, index, index);
   }
 
-  /** Replaces a value and sets explicit flags, which must differ from the key's current flags. */
+  /**
+   * Replaces a value and sets explicit flags. The flags must differ from the key's current flags,
+   * or Consul would keep the old index when the value is unchanged.
+   */
   Transaction replace(String key, byte[] value, long index, long flags) {
     return add(new Operation("cas", key, base64(value), null, index, flags));
   }

@@ -18,7 +18,10 @@ import java.util.concurrent.CompletableFuture;
 final class TransactionGroups {
   private static final int MAX_OPERATIONS_EACH = 3;
 
-  /** One operation of each transaction is reserved for the revision key. */
+  /**
+   * The maximum number of changes in a group. One operation of each transaction is reserved for the
+   * write of the {@link SessionRevisionKey}.
+   */
   private static final int MAX_SIZE = (Transaction.MAX_SIZE - 1) / MAX_OPERATIONS_EACH;
 
   /** Longer changes are sent alone. Consul allows 512 KiB by default ({@code txn_max_req_len}). */

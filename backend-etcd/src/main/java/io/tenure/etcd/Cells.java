@@ -39,7 +39,8 @@ final class Cells {
   }
 
   /**
-   * A condition of a write, in addition to the expectations for its cells.
+   * A key that must exist for a write of cells to be applied, in addition to the expectations for
+   * the cells themselves. It is the key of either a queue entry or the session.
    *
    * @param guard the revision at which the key must have been created, if the key is an entry. It
    *     is empty for the session's key, which only has to exist

@@ -49,7 +49,8 @@ final class ChannelInterceptor implements ClientInterceptor {
   private ChannelInterceptor() {}
 
   /**
-   * Finds the channel of a client.
+   * Finds the gRPC channel of a jetcd client, by sending a read through the client that this
+   * interceptor recognizes and answers itself.
    *
    * @param root a path that the client may read
    */
@@ -74,7 +75,10 @@ final class ChannelInterceptor implements ClientInterceptor {
     return root + "/.probe/" + UUID.randomUUID();
   }
 
-  /** Explains why a probe ended without passing through this interceptor. */
+  /**
+   * Returns the error for a probe, the read that is sent to find a client's channel, that ended
+   * without passing through this interceptor.
+   */
   private static StoreException unseen(@Nullable Throwable error) {
     if (error != null && !JetcdTransport.hasCompatibleVertx()) {
       return new StoreException(
@@ -116,9 +120,9 @@ final class ChannelInterceptor implements ClientInterceptor {
   }
 
   /**
-   * A read that may be a probe. Only the request message reveals that, so the real call is not
-   * started until the message is sent. As for every unary request, a single thread calls these
-   * methods.
+   * A read that may be a probe, which is sent only to find the client's channel and must not reach
+   * etcd. Only the key in the request message identifies a probe, so the real call is not started
+   * until the message is sent. As for every unary request, a single thread calls these methods.
    */
   private static final class Read<Q, A> extends SimpleForwardingClientCall<Q, A> {
     private final Predicate<ByteString> isProbe;

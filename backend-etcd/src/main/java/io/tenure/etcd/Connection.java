@@ -207,9 +207,9 @@ final class Connection implements AutoCloseable {
   }
 
   /**
-   * Replaces a client that has failed and has had no answer since, as soon as the minimum pause has
-   * passed. Waiting for another failure instead would cost a request and its retry when the store
-   * is back.
+   * Replaces a client whose member has failed and has not answered since, as soon as {@link #PAUSE}
+   * has passed since the previous replacement. If the replacement waited for another failure
+   * instead, the first request after an outage would fail on the old client and need a retry.
    */
   void replaceIfSuspect(GrpcChannel through) {
     long waitNanos;
@@ -279,13 +279,17 @@ final class Connection implements AutoCloseable {
   }
 
   /**
-   * Returns whether requests carry a token. A user who is identified by a certificate has no token.
+   * Returns whether requests carry an authentication token. A user who is identified by a
+   * certificate has no token.
    */
   boolean isAuthenticated() {
     return authenticated;
   }
 
-  /** Whether this uses the backend's own clients, not the application's. */
+  /**
+   * Returns whether this connection uses jetcd clients that the backend creates, rather than the
+   * application's client.
+   */
   boolean isOwn() {
     return source.isPresent();
   }

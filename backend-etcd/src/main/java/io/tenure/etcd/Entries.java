@@ -96,8 +96,9 @@ final class Entries {
   }
 
   /**
-   * Removes the remaining entries of a set that was created together. The core then enqueues the
-   * whole set again if it still needs it.
+   * Removes the entries that are left from an earlier attempt to create several entries together,
+   * when the rest of that set is gone. The core then enqueues the whole set again if it still needs
+   * it.
    */
   private CompletableFuture<?> removeAll(List<KeyValue> found) {
     return CompletableFuture.allOf(
@@ -109,8 +110,9 @@ final class Entries {
       Map<QueueName, EntrySpec> specs,
       Function<TxnRequest, CompletableFuture<TxnResponse>> send) {
     TxnRequest creation = creation(specs);
-    // Nearly every request succeeds in creating the entries, so the reads for the failure case are
-    // sent only in a second request.
+    // If the transaction's conditions fail, the existing entries and their queues have to be read.
+    // That is rare, so the first request leaves those reads out. After a failure, the transaction
+    // is sent again with the reads in its failure branch.
     return send.apply(creation)
         .thenCompose(
             answer ->
@@ -122,8 +124,9 @@ final class Entries {
   }
 
   /**
-   * Adds the owners of the entries ahead. If that fails, the outcome is unknown, because the new
-   * entries exist but their position is not known.
+   * Fills in the lease of each entry ahead of the new entries, in case the answer omits it (see
+   * {@link Owners}). If that fails, the outcome is unknown, because the new entries exist but their
+   * position is not known.
    */
   private CompletableFuture<TxnResponse> withOwners(
       String what, Set<QueueName> queues, TxnResponse answer) {
@@ -293,9 +296,10 @@ final class Entries {
   }
 
   /**
-   * Handles a withdrawal that failed for lack of space. The marker cannot be written, but the entry
-   * can still be removed, which lets the next waiter proceed. The request nevertheless fails, so
-   * that the core retries it until the marker exists.
+   * Handles a withdrawal that failed because etcd has no space left. A withdrawal normally writes a
+   * marker key that keeps a delayed enqueue from creating the entry. That key cannot be written
+   * now, but the entry can still be removed, which lets the next waiter proceed. The request
+   * nevertheless fails, so that the core retries it until the marker key exists.
    */
   private static <A> CompletableFuture<A> removeIfNoSpace(
       String what, Throwable error, Supplier<CompletableFuture<?>> removal) {

@@ -51,7 +51,8 @@ final class EntryWatches {
   static final int MAX_UNUSED = 256;
 
   /**
-   * An unused watch ends after this many reports, because a new watch costs about as many messages.
+   * A watch without listeners ends once etcd has sent more than this number of messages for it,
+   * because starting a new watch costs about as many messages.
    */
   static final int MAX_WASTED = 3;
 
@@ -79,7 +80,10 @@ final class EntryWatches {
   @GuardedBy("lock")
   private @Nullable StoreException closed;
 
-  /** The time since which a watch has had no listener, and the number of reports since then. */
+  /**
+   * The time since which a watch has had no listener, and the number of messages that etcd has sent
+   * for the watch since then.
+   */
   private static final class Unused {
     final long sinceNanos = System.nanoTime();
     int reports;
@@ -195,7 +199,7 @@ final class EntryWatches {
       gone = watched.removeGone();
       revoked = watched.revoked();
       wakeUp = watched.wakeUp();
-      // An unused watch stays open for a while.
+      // A watch without listeners stays open for a while, so that the next listener can reuse it.
       if (watched.isUnused() && known.get(watched.name()) == watched) {
         unused.computeIfAbsent(watched, its -> new Unused());
       }

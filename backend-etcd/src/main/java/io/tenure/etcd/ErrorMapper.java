@@ -118,8 +118,9 @@ final class ErrorMapper {
   }
 
   /**
-   * Maps UNAUTHENTICATED. Without a token, nothing was sent. The reason why fetching the token
-   * failed decides whether a retry may succeed.
+   * Maps UNAUTHENTICATED, which means either that etcd rejected the authentication token or that no
+   * token could be fetched. In the second case the request was not sent, and the reason why
+   * fetching the token failed decides whether a retry may succeed.
    */
   private static Outcome unauthenticated(String says, @Nullable Throwable cause) {
     if (isToken(says)) {

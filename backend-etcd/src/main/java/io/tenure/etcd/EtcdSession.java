@@ -118,8 +118,8 @@ final class EtcdSession implements StoreSession {
     return request(
         () -> {
           CompletableFuture<Duration> validity = proof.heartbeat();
-          // The renewal does not wait for the check, because a failed check must not end the
-          // session.
+          // The heartbeat does not wait for the check that released entries are still gone, because
+          // a failure of that check's request must not end the session.
           removalCheck.run().thenRun(this::endIfRegressed);
           return validity;
         });
@@ -181,7 +181,10 @@ final class EtcdSession implements StoreSession {
     return request(() -> cells.write(leaseId, guard, copy));
   }
 
-  /** Ignores the version, because the entry is identified by its create revision. */
+  /**
+   * Watches an entry. It ignores {@code fromVersion}, because the key is read once the watch has
+   * begun, and the key's create revision shows whether the entry was deleted earlier.
+   */
   @Override
   public Subscription watch(Entry entry, long fromVersion, EntryListener listener) {
     return entryWatches.watch(entry, listener);
@@ -220,8 +223,9 @@ final class EtcdSession implements StoreSession {
   }
 
   /**
-   * Fails a request. If the session is reported as gone, a read first checks for lost history,
-   * because a replaced store does not know the session either, and its error carries no revision.
+   * Fails a request. If etcd reports the session as gone, the cause may be that the store was
+   * replaced, because the new store does not know the session either. The error carries no revision
+   * that would show that, so a read first checks whether the store has lost history.
    */
   private <T extends @Nullable Object> CompletableFuture<T> failed(StoreException failure) {
     StoreException known = explained(failure);
@@ -274,8 +278,8 @@ final class EtcdSession implements StoreSession {
   }
 
   private CompletableFuture<@Nullable Void> report(StoreException regression) {
-    // Only one thread reports. Otherwise a second thread could return while the first is still
-    // calling a listener.
+    // Only one thread completes the futures. Otherwise a second thread could signal that the
+    // listeners of ended() have been called while the first thread is still calling a listener.
     if (reporting.compareAndSet(false, true)) {
       ended.complete(regression);
       reported.complete(null);

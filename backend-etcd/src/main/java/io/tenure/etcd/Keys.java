@@ -53,7 +53,10 @@ final class Keys {
     return at(".session/" + Long.toHexString(leaseId));
   }
 
-  /** The key where a session records what it has removed; see {@link QueueHeads}. */
+  /**
+   * The key in which a session records the entries that it has removed from the head of a queue;
+   * see {@link QueueHeads}.
+   */
   ByteString removedHeads(long leaseId) {
     return session(leaseId).concat(ByteString.copyFromUtf8("/removed"));
   }

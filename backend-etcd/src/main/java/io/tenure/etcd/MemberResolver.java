@@ -102,7 +102,10 @@ final class MemberResolver extends NameResolver {
     }
   }
 
-  /** Returns an empty string, because each member has its own authority. */
+  /**
+   * Returns an empty string, because no authority (the name that a server's certificate must have)
+   * applies to the whole channel. Each member's address carries its own authority.
+   */
   @Override
   public String getServiceAuthority() {
     return "";

@@ -74,8 +74,9 @@ final class Proof {
 
   private Duration prove(LeaseKeepAliveResponse renewal, RangeResponse sighting) {
     if (renewal.getTTL() <= 0) {
-      // The read has found the lease, and only the read is linearizable. The leader may have been
-      // elected a moment ago, and may not have applied the grant of the lease yet.
+      // The leader does not know the lease, but the session is not gone: the read has found the
+      // lease, and only the read is linearizable. The leader may have been elected a moment ago,
+      // and may not have applied the grant of the lease yet.
       throw new StoreException(
           Outcome.NOT_DONE,
           "etcd's leader did not renew the lease " + Long.toHexString(leaseId) + ", which exists");

@@ -132,7 +132,8 @@ final class Protocol {
    *
    * <p>etcd 3.7 answers a read without values from its index, which has no leases, unless it has to
    * sort by value. This request therefore sorts by value, although the values are still not sent.
-   * Do not add a limit to it, because the answer would not contain the first keys.
+   * Do not add a limit to it: because of that sort order, the answer would contain the keys with
+   * the lowest values instead of the first keys.
    */
   static RangeRequest owned(ByteString prefixWithSlash) {
     return all(prefixWithSlash, true).toBuilder().setSortTarget(SortTarget.VALUE).build();

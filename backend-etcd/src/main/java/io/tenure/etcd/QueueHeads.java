@@ -21,7 +21,8 @@ import java.util.function.Supplier;
  */
 final class QueueHeads {
   /**
-   * A queue counts as long from this length on. Reading a shorter queue costs less than the record.
+   * A queue counts as long from this length on. In a shorter queue, reading the whole queue costs
+   * less than keeping a record of the removed heads.
    */
   static final int LONG = 32;
 
@@ -38,7 +39,10 @@ final class QueueHeads {
     this.leaseId = leaseId;
   }
 
-  /** Returns the locator for this session's own entry, which records whether its queue was long. */
+  /**
+   * Returns the {@linkplain Entry#locator() locator} for a new entry of this session. The locator
+   * records whether the queue was long, that is, whether at least {@link #LONG} entries were ahead.
+   */
   static String locator(int ahead) {
     return ahead < LONG ? "" : IN_LONG_QUEUE;
   }
@@ -48,7 +52,8 @@ final class QueueHeads {
   }
 
   /**
-   * Removes the head of a queue.
+   * Removes the head of a queue. In a long queue, the same transaction records the removal, so that
+   * the next waiter does not have to read the whole queue.
    *
    * @param removal the transaction that removes the entry
    * @param plain removes the entry without a record. It is used for short queues, and when etcd has
@@ -62,8 +67,8 @@ final class QueueHeads {
     String text = removed.with(List.of(own));
     byte[] record = text.getBytes(StandardCharsets.US_ASCII);
     String what = "remove " + own;
-    // This removal is not grouped with others, because a transaction can write the record's key
-    // only once.
+    // This removal is not grouped with others. A session records its removed heads in a single
+    // key, and a transaction can write a key only once.
     return requests
         .txn(
             what,

@@ -51,8 +51,11 @@ final class RegressionDetector {
   private boolean doubtful;
 
   /**
-   * What the client knew about the store when it sent a request. The epoch increases with each loss
-   * of history.
+   * What the client knew about the store when it sent a request.
+   *
+   * @param epoch a counter that increases with each loss of history
+   * @param revision the highest revision that the client had seen
+   * @param doubtful whether the latest answer had a lower revision than an earlier answer
    */
   record Mark(int epoch, long revision, boolean doubtful) {}
 
@@ -81,8 +84,9 @@ final class RegressionDetector {
   }
 
   /**
-   * Checks the header of the answer to a linearizable read that was sent at the mark.
+   * Checks the header of the answer to a linearizable read for signs of lost history.
    *
+   * @param sentAt what the client knew about the store when it sent the read
    * @throws StoreException if the answer is older than an earlier answer. The next read then
    *     decides whether history was lost
    */
@@ -102,7 +106,12 @@ final class RegressionDetector {
     }
   }
 
-  /** Processes the header of the answer to a write that was sent at the mark. */
+  /**
+   * Records the revision in the answer to a write. A revision below the highest that the client had
+   * seen before the write, or an answer from another cluster, means that the store lost history.
+   *
+   * @param sentAt what the client knew about the store when it sent the write
+   */
   void wrote(Mark sentAt, ResponseHeader header) {
     lock.lock();
     try {
@@ -135,7 +144,11 @@ final class RegressionDetector {
   }
 
   /**
-   * Ends the epoch because a read, sent at the mark, found that an acknowledged write is missing.
+   * Records that the store lost history, because a read found that an acknowledged write is
+   * missing.
+   *
+   * @param sentAt what the client knew about the store when it sent the read
+   * @param written the revision of the missing write
    */
   void lostWrite(Mark sentAt, long written, ResponseHeader header) {
     lock.lock();
@@ -154,8 +167,8 @@ final class RegressionDetector {
   }
 
   /**
-   * Returns the failure to report if the store has lost history since the mark, and otherwise
-   * empty.
+   * Returns the failure to report if the store has lost history, for example through a restore,
+   * since the given mark was taken. Otherwise the result is empty.
    */
   Optional<StoreException> regressionSince(Mark since) {
     lock.lock();

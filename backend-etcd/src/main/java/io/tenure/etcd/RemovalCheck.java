@@ -131,7 +131,9 @@ final class RemovalCheck {
     log.debug("cannot check whether etcd has lost history", failure);
     if (failure.outcome() == Outcome.REFUSED && !ErrorMapper.isFutureRevision(failure)) {
       finish(removals);
-      // With two removals, the refusal may concern only the older removal.
+      // The removal is forgotten only if it was checked alone. When two removals were checked
+      // together, etcd may have refused only the older revision, and the newer removal can still be
+      // checked.
       if (removals.size() == 1) {
         forget(removals.get(0));
       }

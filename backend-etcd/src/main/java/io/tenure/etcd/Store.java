@@ -145,8 +145,9 @@ final class Store implements StoreConnection {
   }
 
   /**
-   * Ends the sessions from before a loss of history. This must happen before a view is delivered,
-   * or entries that a restore has lost would look revoked.
+   * Ends the sessions that were opened before the store lost history, for example through a
+   * restore. They must end before a view of a queue is delivered. Otherwise the entries that the
+   * restore has lost would be missing from the view, and would look revoked.
    */
   private CompletableFuture<Void> endRegressedSessions() {
     return CompletableFuture.allOf(
@@ -204,8 +205,9 @@ final class Store implements StoreConnection {
         .thenCompose(request)
         .exceptionally(
             error -> {
-              // A request that was sent has already failed with a StoreException, so any other
-              // error means that nothing was written.
+              // A request that was sent fails with a StoreException, which is passed on unchanged.
+              // Any other error occurred before sending, so nothing was written, and it is mapped
+              // like a failed read.
               throw ErrorMapper.explain(Effect.READ, what, error);
             });
   }

@@ -25,8 +25,9 @@ import java.util.concurrent.CompletableFuture;
  */
 final class TransactionGroups {
   /**
-   * etcd allows 128 operations by default ({@code --max-txn-ops}). A group needs two for each
-   * transaction in the failure branch, plus two for the largest nested transaction.
+   * The maximum number of transactions in a group. etcd allows 128 operations by default ({@code
+   * --max-txn-ops}). The outer transaction's failure branch repeats two operations of each nested
+   * transaction, and etcd counts another two for the largest nested transaction.
    */
   private static final int MAX_SIZE = 60;
 

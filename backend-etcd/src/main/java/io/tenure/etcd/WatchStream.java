@@ -307,7 +307,7 @@ final class WatchStream implements ClientResponseObserver<WatchRequest, WatchRes
     }
   }
 
-  /** Ends a retired stream once its last watch has ended. */
+  /** Ends this stream if it accepts no more watches and its last watch has ended. */
   private void endIfDone() {
     boolean done;
     lock.lock();

@@ -33,12 +33,15 @@ final class WatchedKey extends Watch {
   private final Name name;
   private List<Member> listeners = List.of();
 
-  /** All entries with a smaller create revision are gone. */
+  /** Every entry under this key whose create revision is below this value is known to be gone. */
   private long oldest;
 
   private long revoked;
 
-  /** The latest wake-up mark. The next field holds the create revision of the marked entry. */
+  /**
+   * The latest {@linkplain EntrySpec#wake wake mark}, a number that an operator writes into an
+   * entry's payload to signal a command. {@link #woken} holds the create revision of that entry.
+   */
   private long wakeMark;
 
   private long woken;
@@ -146,14 +149,21 @@ final class WatchedKey extends Watch {
     return List.copyOf(listeners.stream().filter(it -> it.created == revoked).toList());
   }
 
-  /** Returns a task that reports the latest wake-up. The caller runs it without the lock. */
+  /**
+   * Returns a task that reports the latest {@linkplain EntrySpec#wake wake mark}, an operator's
+   * signal that a command is waiting, to the listeners of the marked entry. The caller runs the
+   * task without holding the lock.
+   */
   Runnable wakeUp() {
     long mark = wakeMark;
     List<Member> marked = listeners.stream().filter(it -> it.created == woken).toList();
     return () -> marked.forEach(listener -> listener.woken(mark));
   }
 
-  /** A listener for one of the entries. */
+  /**
+   * A listener for one of the entries that follow each other under this key. The create revision
+   * identifies the entry.
+   */
   private final class Member extends EntrySubscription {
     private final long created;
 

@@ -53,7 +53,11 @@ record CellContent(
         .array();
   }
 
-  /** Returns the same content without its incarnation, for a cell whose marker node is missing. */
+  /**
+   * Returns the same content without the id of the cell's incarnation, as if another tool had
+   * created the node. It is used when the marker node, the sibling that is named after that id, is
+   * missing, so that the next write creates a new marker (see {@link Cells}).
+   */
   CellContent withoutMarker() {
     return new CellContent(Optional.empty(), value, version, dataVersion, owner);
   }

@@ -43,13 +43,20 @@ final class CellTransaction {
 
   /** The purpose of an operation. */
   enum Step {
-    /** Checks that the entry that guards the write exists. */
+    /** Checks that the queue entry on which the write is conditional still exists. */
     GUARD,
-    /** Checks or deletes the marker node of the incarnation that was read. */
+    /**
+     * Checks or deletes the cell's marker, a sibling node whose name is unique to one creation of
+     * the cell. The operation fails if the cell has been deleted and created again since it was
+     * read.
+     */
     MARKER,
     /** Writes or deletes the cell, if it is unchanged. */
     CELL,
-    /** Creates a cell or its marker. */
+    /**
+     * Creates a cell, or the {@linkplain Cells marker node} that identifies this creation of the
+     * cell.
+     */
     CREATE
   }
 
@@ -89,8 +96,9 @@ final class CellTransaction {
   }
 
   /**
-   * Adds a marker to a node that has none, because another tool created the node or deleted the
-   * marker.
+   * Writes a cell that has no {@linkplain Cells marker}, and creates a marker for it. The marker is
+   * the sibling node that identifies one creation of a cell. It is missing if another tool created
+   * the cell's node or deleted the marker.
    */
   private void adopt(String path, CellContent content, byte[] value) {
     String incarnation = CellContent.newIncarnation();

@@ -164,8 +164,9 @@ final class CellWrite {
       Parents.requireRetryable("the parent of " + failure.path(), parentRefusal, attempt);
     }
     if (missing && failure.step() == Step.MARKER) {
-      // If the next read finds the same incarnation, someone else deleted its marker, and the next
-      // attempt creates a new marker.
+      // The marker node, which identifies one creation (incarnation) of the cell, is missing. If
+      // the next read still finds that incarnation, the cell was not recreated and someone else
+      // deleted only the marker. The next attempt then creates a new marker.
       missingMarkers.add(failure.incarnation());
     }
     if (missing || failure.code() == Code.NODEEXISTS || failure.code() == Code.BADVERSION) {

@@ -18,12 +18,17 @@ import org.apache.zookeeper.data.ACL;
  *
  * <p>Each cell is a node. Its version is the transaction id of its last write, because the node's
  * own write count restarts when the cell is deleted and created again. ZooKeeper can only make a
- * write conditional on that count. Each incarnation of a cell therefore has a <em>marker</em>: an
- * empty node with a unique name, which is created and deleted together with the cell. A write also
- * checks the marker, so it cannot change a later incarnation that happens to have the same count.
+ * write conditional on that count, so the condition alone cannot tell one <em>incarnation</em> of a
+ * cell, its life from a creation to the deletion, from the next. Each incarnation therefore has a
+ * <em>marker</em>: an empty node with a unique name, which is created and deleted together with the
+ * cell. A write also checks the marker, so it cannot change a later incarnation that happens to
+ * have the same count.
  */
 final class Cells {
-  /** The number of ephemeral cells that are checked for external deletion for each new node. */
+  /**
+   * For each node that a session creates, this many of its ephemeral cells are checked to find out
+   * whether someone else has deleted them.
+   */
   private static final int CHECKS_PER_NEW_NODE = 4;
 
   private final Paths paths;
@@ -71,7 +76,11 @@ final class Cells {
     return new CellWrite(handle, this, guard, writes, sessionNodes, ErrorMapper.Request.READ).run();
   }
 
-  /** Deletes an ephemeral cell, provided that it is still the incarnation that the marker names. */
+  /**
+   * Deletes an ephemeral cell together with its marker, the sibling node that identifies one
+   * creation of the cell. If the marker is gone, nothing is deleted, because the cell may have been
+   * created again since.
+   */
   static CompletableFuture<?> drop(Handle handle, String marker, String cell) {
     return handle
         .multi(List.of(Op.delete(marker, -1), Op.delete(cell, -1)))
@@ -89,8 +98,8 @@ final class Cells {
     if (markers.isEmpty()) {
       return;
     }
-    // ZooKeeper processes a session's requests in order, so the checks run after the creation of
-    // the cells.
+    // A cell whose creation is still pending is not mistaken for a deleted cell. ZooKeeper
+    // processes a session's requests in order, so the checks run after the creation.
     CompletableFuture<?> caughtUp = sessionNodes.unlessClosed(() -> handle.sync(Paths.anywhere()));
     for (String marker : markers) {
       ErrorMapper.unlessMissing(handle.stat(marker, null))

@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
  * The connections of one client. A client has a single connection, except while an earlier session
  * is being closed.
  *
- * <p>Each Tenure session has its own ZooKeeper session, for two reasons. A new ZooKeeper session is
- * known to be valid from its start, and ending it deletes all of its nodes regardless of the
- * client's permissions. This class is thread-safe.
+ * <p>Each Tenure session has its own ZooKeeper session, for two reasons. First, the leader confirms
+ * a new ZooKeeper session, so the client knows at once how long it will last, whereas an older
+ * session needs a {@link Proof}. Second, ending a ZooKeeper session deletes all of its nodes
+ * regardless of the client's permissions. This class is thread-safe.
  */
 final class Connections implements AutoCloseable {
   private final Credentials credentials;

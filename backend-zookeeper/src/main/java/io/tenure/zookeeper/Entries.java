@@ -78,7 +78,8 @@ final class Entries {
       Map<QueueName, EntrySpec> specs,
       Function<List<Creation>, CompletableFuture<List<NewEntry>>> send) {
     Object requestId = new Object();
-    // The ACL may be rejected before anything is sent.
+    // Looking up the ACL may throw before anything is sent. Futures.attempt turns that exception
+    // into a failed future.
     return Futures.attempt(
             () -> {
               List<Creation> creations = new ArrayList<>();
@@ -258,7 +259,8 @@ final class Entries {
     List<EntryName> names = new ArrayList<>(place.entries(listed));
     EntryName own = Paths.entryName(Paths.nodeOf(node)).orElseThrow();
     if (!names.contains(own)) {
-      // Someone else has just deleted the node. The core notices that in its next step.
+      // The new node is missing from the listing, so someone else has just deleted it. The entry is
+      // reported as created anyway, and the core notices the deletion in its next step.
       names.add(own);
     }
     return place

@@ -213,8 +213,9 @@ final class EntryWatches {
       switch (state) {
         case Expired, Closed -> sessionEnded(state);
         case AuthFailed -> {
-          // This event also reports a failed SASL login, after which the client continues without
-          // SASL.
+          // An authentication failure does not always end the client: the same event reports a
+          // failed SASL login, after which the client continues without SASL. The watch therefore
+          // ends only if the client has ended.
           if (!handle.isAlive()) {
             sessionEnded(state);
           }

@@ -12,8 +12,9 @@ import org.apache.zookeeper.client.ZKClientConfig;
  */
 final class LongAnswers extends ZKClientConfig {
   /**
-   * The headroom is limited, so that the first bytes of another protocol are not mistaken for the
-   * length of an answer.
+   * How many bytes an answer may have beyond {@code jute.maxbuffer}. There is still a limit,
+   * because a server that speaks another protocol would otherwise have its first bytes accepted as
+   * the length of a huge answer.
    */
   private static final int HEADROOM_BYTES = 15 * 1024 * 1024;
 
@@ -30,8 +31,9 @@ final class LongAnswers extends ZKClientConfig {
   }
 
   /**
-   * Returns the maximum length of a queue. The listing must fit into an answer without the
-   * headroom, because other clients may not have it.
+   * Returns the maximum number of entries in a queue. The queue's listing must fit into the
+   * configured {@code jute.maxbuffer}, without the extra bytes that this class allows, because
+   * other clients may not accept longer answers.
    */
   int maxQueueLength() {
     int limit = given.getInt(JUTE_MAXBUFFER, CLIENT_MAX_PACKET_LENGTH_DEFAULT);

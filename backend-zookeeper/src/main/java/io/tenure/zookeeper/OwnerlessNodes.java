@@ -40,9 +40,10 @@ final class OwnerlessNodes {
   }
 
   /**
-   * Counts the ownerless nodes at the front of a queue. An acquire that does not wait never reads
-   * its predecessor, so this method reads the first node when it sees that node for the second
-   * time.
+   * Counts the nodes at the front of a queue that belong to no session. A waiter finds such a node
+   * when it reads its predecessor, but an acquire that does not wait never makes that read, and
+   * would be refused forever. This method therefore reads the first node itself when it finds the
+   * same node at the front for the second time.
    *
    * @param ahead the paths of the nodes ahead, in order
    * @return how many of the nodes to ignore

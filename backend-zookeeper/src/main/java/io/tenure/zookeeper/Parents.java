@@ -108,7 +108,8 @@ final class Parents {
     if (known.size() >= LIMIT) {
       known.clear();
     }
-    // The levels above exist too, even if the client may not create them.
+    // If this node exists, all its ancestors exist too, even those that the client has no
+    // permission to create.
     known.addAll(Paths.levels(level));
   }
 

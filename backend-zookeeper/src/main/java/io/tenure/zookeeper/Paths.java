@@ -12,8 +12,9 @@ import java.util.regex.Pattern;
  * The layout of the nodes.
  *
  * <p>A queue is a container node {@code <root>/<queue>}, and its entries are its children, named
- * {@code <kind>.<id>-<sequence>}. A cell is a node {@code <root>/<key>} with a sibling marker node
- * {@code <key>~<incarnation>}.
+ * {@code <kind>.<id>-<sequence>}. A cell is a node {@code <root>/<key>} with an empty sibling node
+ * {@code <key>~<incarnation>}, its marker. The incarnation is an id that changes each time the cell
+ * is created, so the marker lets a write detect that the cell was recreated (see {@link Cells}).
  */
 final class Paths {
   private static final Pattern ENTRY =

@@ -11,10 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Uses sync requests to prove that ZooKeeper's leader keeps a session. {@link TouchLedger} explains
- * how.
+ * Uses sync requests to prove that ZooKeeper's leader keeps a session. The proof takes three syncs
+ * in a row, as {@link TouchLedger} explains.
  *
- * <p>Each heartbeat is followed by a second sync one ping period later. The next heartbeat then
+ * <p>Each heartbeat is a sync. It is followed by a second sync after one ping period, the longest
+ * time between two pings from the leader to a server. The next heartbeat is the third sync, and
  * completes the proof for this heartbeat, however long the pause between them is. The extra sync
  * costs a round trip to the leader, but no write.
  */
@@ -69,9 +70,10 @@ final class Proof {
   }
 
   /**
-   * Returns a future that completes when the session's nodes may be deleted. After a local expiry
-   * or a shortened timeout, it waits for the safety margin, so that lease holders have time to
-   * stop.
+   * Returns a future that completes when the session's nodes may be deleted. If ZooKeeper's client
+   * has given the session up, or the server has shortened its timeout, lease holders may still be
+   * working. The future then waits for the safety margin, so that they have time to stop before
+   * their locks pass to others.
    */
   CompletableFuture<?> safeToDelete() {
     return isShortened() || !handle.isAlive()
@@ -80,8 +82,8 @@ final class Proof {
   }
 
   /**
-   * Returns how long a new session is guaranteed to last, counted from the given time. A new
-   * session is valid from its start.
+   * Returns how long a new session is guaranteed to last, counted from the given time. A single
+   * sync is enough here, because the leader itself confirmed the session when it began.
    *
    * @param askedAt the time at which the session was requested
    */

@@ -18,12 +18,14 @@ import org.apache.zookeeper.data.Stat;
 /**
  * Keeps a release cheap in a queue with many waiters. Normally a waiter has to list the whole queue
  * to find out what is ahead of it. In a long queue, the transaction that deletes the head also
- * writes the head's order to the queue's node, and the next waiter reads that record instead.
+ * writes the head's {@linkplain Entry#order() order}, the number that determines its position, to
+ * the queue's node. The next waiter reads that record instead. If the record names its predecessor,
+ * nothing is ahead of the waiter.
  */
 final class QueueHeads {
   /**
    * A queue counts as long from this length on. Listing a shorter queue is as cheap as reading the
-   * record.
+   * record of the last deleted head from the queue's node.
    */
   static final int LONG = 32;
 
@@ -86,8 +88,8 @@ final class QueueHeads {
   }
 
   /**
-   * Reads this session's entry and the entries ahead of it. If the record shows that the
-   * predecessor was the head, nothing is ahead and the queue is not listed.
+   * Reads this session's entry and the entries ahead of it. If the queue's node records that the
+   * predecessor was deleted as the head of the queue, nothing is ahead and the queue is not listed.
    */
   CompletableFuture<QueueView> readAgain(Entry own, Entry predecessor) {
     return isLong(own.queue())
@@ -113,9 +115,11 @@ final class QueueHeads {
   }
 
   /**
-   * Encodes the record of a deleted head. An order is unique as long as the queue's node exists,
-   * and the record is deleted with that node. The order is either a sequence number or a
-   * transaction id, which is never smaller than the sequence number.
+   * Encodes the record of a deleted head, which is the head's {@linkplain Entry#order() order} as
+   * text. The record cannot be mistaken for a later entry, because an order is unique as long as
+   * the queue's node exists, and the record is deleted with that node. The order is the entry's
+   * sequence number or, once the sequence has overflowed, its transaction id, which is never
+   * smaller than the sequence number.
    */
   private static byte[] record(Entry head) {
     return Long.toString(head.order()).getBytes(StandardCharsets.US_ASCII);

@@ -47,7 +47,8 @@ final class QueueWatch implements Subscription, Watcher {
   private final AtomicInteger changes = new AtomicInteger();
   private final Map<String, CompletableFuture<Optional<Content>>> contents =
       new ConcurrentHashMap<>();
-  // Only the read rounds write this field, and they never overlap.
+  // The latest view of the queue. No lock is needed, because only the reads of the queue write this
+  // field, and they never overlap.
   private volatile Optional<QueueView> last = Optional.empty();
 
   QueueWatch(

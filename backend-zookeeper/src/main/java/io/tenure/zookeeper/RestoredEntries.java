@@ -38,7 +38,13 @@ final class RestoredEntries {
     this.checkedInterruptions = connection.interruptions();
   }
 
-  /** Starts a check if one is due and the validity from the heartbeat leaves time to reconnect. */
+  /**
+   * Starts to look for released entries that a restore has brought back, if such a check is due.
+   * The request may cost the connection, so it is sent only if the session is guaranteed to last
+   * long enough to reconnect.
+   *
+   * @param validity how long the session is guaranteed to last, according to the heartbeat
+   */
   void afterHeartbeat(Duration validity) {
     if (validity.compareTo(TIME_TO_RECONNECT) >= 0 && beginCheck()) {
       handle

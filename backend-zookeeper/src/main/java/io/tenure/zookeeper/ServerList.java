@@ -25,8 +25,9 @@ final class ServerList implements HostProvider {
   private static final long PAUSE_MILLIS = 200;
 
   /**
-   * A server that is starting may accept a connection and never answer. That one attempt must not
-   * use up the whole session timeout, even if there is no other server.
+   * The minimum number of connection attempts that fit into a session timeout. A server that is
+   * starting may accept a connection and never answer. That one attempt must not use up the whole
+   * session timeout, even if there is no other server.
    */
   private static final int MIN_ATTEMPTS = 3;
 

@@ -193,8 +193,10 @@ final class SessionNodes {
   }
 
   /**
-   * Puts ephemeral cells on the list, each keyed by the path of its marker node.
+   * Puts ephemeral cells on the list of the session's nodes.
    *
+   * @param byMarker the path of each cell, keyed by the path of its {@linkplain Cells marker}, the
+   *     sibling node that identifies this creation of the cell
    * @throws StoreException if the session's paths would exceed the size limit
    */
   synchronized void sendingCells(Map<String, String> byMarker) {
@@ -218,8 +220,12 @@ final class SessionNodes {
   }
 
   /**
-   * Returns the markers of the cells that should be checked next for external deletion, least
-   * recently checked first. It returns none while the session uses less than half of its limit.
+   * Selects the cells to check next for a deletion by someone else, least recently checked first.
+   * The check frees room on the list, so no cells are selected while the session's paths use less
+   * than half of {@link #MAX_PATH_BYTES}.
+   *
+   * @return the paths of the cells' {@linkplain Cells markers}, the sibling nodes that are created
+   *     and deleted with them
    */
   synchronized List<String> nextCellsToCheck(int max) {
     if (pathBytes < MAX_PATH_BYTES / 2) {

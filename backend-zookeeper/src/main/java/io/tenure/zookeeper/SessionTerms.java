@@ -61,15 +61,19 @@ record SessionTerms(ClientSpec spec, Duration tickTime) {
     return Optional.empty();
   }
 
-  /** Whether a session with this validity can be renewed in time. */
+  /**
+   * Returns whether a session that is guaranteed to last for {@code validity} can be renewed before
+   * that time runs out.
+   */
   boolean isEnough(Duration validity, Duration timeout) {
     return validity.compareTo(needed(timeout)) >= 0;
   }
 
   /**
-   * Returns the validity that a session needs. A heartbeat proves the session only as of an earlier
-   * heartbeat, which may lie a ping period plus a renewal interval in the past. The proof must last
-   * until the next heartbeat is answered.
+   * Returns how long a session must be guaranteed to last so that it can be renewed in time. An
+   * answered heartbeat proves only that the leader extended the session at an earlier heartbeat
+   * (see {@link Proof}), which may lie a {@linkplain #pingPeriod ping period} plus a renewal
+   * interval in the past. The guarantee must then last until the next heartbeat is answered.
    */
   private Duration needed(Duration timeout) {
     ClientSpec granted = spec.withTtl(timeout);

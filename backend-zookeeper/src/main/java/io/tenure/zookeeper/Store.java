@@ -83,9 +83,10 @@ final class Store implements StoreConnection {
                 return CompletableFuture.completedFuture(
                     session(connection, handle, proof, validity));
               }
-              // A ZooKeeper session that has so far only served reads may be too old to be valid
-              // from its start. Proving it would take three quarters of a tick, so a new connection
-              // is opened instead.
+              // The leader confirms a ZooKeeper session when it begins. If the session has so far
+              // only served reads, that confirmation may be too old to guarantee enough time. A new
+              // proof that the leader keeps the session would take three quarters of a tick, so a
+              // new connection is opened instead.
               proof.end();
               connections.replace(connection);
               return openSession(askedAt);

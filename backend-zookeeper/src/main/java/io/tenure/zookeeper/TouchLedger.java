@@ -50,8 +50,12 @@ final class TouchLedger {
   private long provedAt;
 
   /**
-   * A touch at the time {@code at}. A request that is sent after {@code since} can take the proof
-   * of this touch one step further.
+   * A request that the client's server has recorded as a sign of life of the session, and that the
+   * leader is not yet proved to know about.
+   *
+   * @param at the time at which the request was sent
+   * @param since the time at which the latest step of the proof was answered. Only a sync that is
+   *     sent after this time can be the next step
    */
   private record Touch(long at, long since) {}
 
@@ -111,8 +115,9 @@ final class TouchLedger {
   }
 
   /**
-   * Adds a touch unless the queue is full. Dropping the newest touch does least harm, because the
-   * oldest touches are proved first.
+   * Adds a touch, a request that is waiting for the proof that the leader knows about it, unless
+   * the queue is full. Dropping the newest touch does least harm, because the oldest touches are
+   * proved first.
    */
   private static void add(Deque<Touch> touches, Touch touch) {
     if (touches.size() < LIMIT) {

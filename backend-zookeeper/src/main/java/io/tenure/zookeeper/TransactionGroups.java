@@ -39,8 +39,8 @@ final class TransactionGroups {
   private static final byte[] NOTHING = {};
 
   /**
-   * The kind of an exclusive entry. Such an entry waits for all entries ahead of it, so it gains
-   * nothing from an early listing.
+   * The kind of an exclusive entry. Such an entry waits for all entries ahead of it, so it loses
+   * nothing if its queue is listed some time after its creation instead of immediately.
    */
   private static final String EXCLUSIVE = "w";
 
@@ -88,8 +88,9 @@ final class TransactionGroups {
   }
 
   CompletableFuture<NewEntry> create(Creation creation) {
-    // A long queue has to be listed anyway, and a grouped creation would overwrite the record that
-    // QueueHeads keeps in the queue's node.
+    // An entry of a long queue is created on its own. A grouped creation writes to the queue's
+    // node, which saves the listing only if the queue was empty. That write would also overwrite
+    // the record of the last deleted head, which QueueHeads keeps in that node.
     return creation.length() > MAX_LENGTH_EACH || heads.isLong(creation.queue())
         ? createAlone(creation)
         : creations.send(creation.queue(), creation);

@@ -92,7 +92,8 @@ final class UriConnection implements StoreConnection {
           .ifPresent(
               why -> answer.completeExceptionally(new StoreException(Outcome.NOT_DONE, why)));
     } catch (ExecutionException | InterruptedException e) {
-      // The sender of the request handles its failure, and nothing interrupts this thread.
+      // There is nothing to do here. If the read has failed, its sender handles the failure, and
+      // nothing interrupts this thread.
     }
   }
 

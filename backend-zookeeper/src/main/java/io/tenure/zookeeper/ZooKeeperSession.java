@@ -164,7 +164,8 @@ final class ZooKeeperSession implements StoreSession {
 
   @Override
   public Subscription watch(Entry entry, long fromVersion, EntryListener listener) {
-    // Reading the node detects any earlier deletion, so the version is not needed.
+    // The watch begins with a read of the node, which detects any earlier deletion, so fromVersion
+    // is not needed.
     return entryWatches.watch(entry.locator(), listener);
   }
 
