@@ -1,6 +1,8 @@
 /** Routes a Kubernetes Service to the leader. */
 @org.jspecify.annotations.NullMarked
-// The backend's module is compiled later, and it reads java.net.http itself.
+// The warnings concern the export to the Kubernetes backend's module. That module is compiled
+// later, so it is unknown here, and it requires java.net.http itself, whose types the exported
+// package uses.
 @SuppressWarnings({"module", "exports"})
 module io.tenure.kubernetes {
   requires java.net.http;

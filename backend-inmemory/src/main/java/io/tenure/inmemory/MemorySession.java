@@ -32,7 +32,8 @@ record MemorySession(MemoryConnection connection, StoredSession stored) implemen
 
   @Override
   public Duration validityFromOpen() {
-    // The whole TTL is valid, because the store starts it only after the request was sent.
+    // The session is guaranteed for the whole TTL from the call that opened it, because the store
+    // starts counting only after that call began.
     return ttl();
   }
 

@@ -32,7 +32,8 @@ final class MemoryWatch implements Subscription {
   }
 
   /**
-   * Returns whether this watch sees a change that is visible at the given level of detail or above.
+   * Returns whether a change of a queue concerns this watch. That is the case if this watch is on
+   * that queue, and its views have at least the {@link Detail} in which the change is visible.
    */
   boolean shows(QueueName changed, Detail least) {
     return queue.equals(changed) && detail.compareTo(least) >= 0;

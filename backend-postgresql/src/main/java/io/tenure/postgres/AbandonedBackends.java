@@ -40,7 +40,10 @@ final class AbandonedBackends {
           WHERE %1$s = ANY (:tags) AND (a.wait_event = 'SyncRep' OR a.wait_event_type = 'Lock')"""
               .formatted(Sql.advisoryKey("l")));
 
-  /** The quota of each abandoned backend, by the tag of its connection. */
+  /**
+   * For each abandoned backend, the {@link Quota} against which it still counts. The key is the
+   * {@linkplain Db#tag() tag} of its connection.
+   */
   private final Map<Long, Quota> abandoned = new ConcurrentHashMap<>();
 
   private final ReentrantLock fifthConnection = new ReentrantLock();

@@ -111,8 +111,9 @@ record DatabaseAddress(
             .filter(name -> !name.isEmpty() && !name.equals(decoded(inPath)))
             .map(name -> URLEncoder.encode(name, UTF_8))
             .orElse(inPath);
-    // Earlier versions refused an address without a host, so such an address has no former
-    // database.
+    // Earlier versions of Tenure ignored dbname and used the database in the path, which may
+    // therefore still have their tables. They refused an address without a host, so such an address
+    // cannot have tables from them.
     boolean hasMoved = !database.equals(inPath) && parts.group("hosts") != null;
     return new DatabaseAddress(
         hosts, database, hasMoved ? Optional.of(inPath) : Optional.empty(), properties);

@@ -53,8 +53,9 @@ final class Enqueuing {
 
   /**
    * Adds independent entries, each with its own revision. The queues are read before the insert,
-   * when most of them are empty. That result cannot contain the new entries, so a call must not add
-   * two entries to one queue.
+   * when most of them are empty. The rows that were read therefore lack the new entries. A call
+   * must not add two entries to one queue, because the second entry would not see that the first is
+   * ahead of it.
    */
   private static final Sql EACH =
       Sql.locked(Entries.LOCK, PRESENT, insert("nextval('tenure_revision')", "1", IS_NEW));
@@ -154,9 +155,11 @@ final class Enqueuing {
     }
 
     /**
-     * Also records how many entries are ahead. A retried enqueue may find an entry that was created
-     * earlier, and that entry's existence does not prove that the entries ahead of it have left
-     * since.
+     * Records in {@link RecentWrites} that the entries exist, as {@link #recordIn} does, and in
+     * addition how many entries are ahead of each. A retried enqueue may find an entry that an
+     * earlier attempt created, and entries ahead of it may have left in between. After a failover,
+     * the server could still have that entry but have lost those removals, so the entry's existence
+     * alone would not show that nothing was lost.
      */
     Added recordWithQueuesIn(RecentWrites.Answer answer) {
       enqueued.forEach(one -> answer.hasAtMostAhead(one.self(), one.ahead().size()));

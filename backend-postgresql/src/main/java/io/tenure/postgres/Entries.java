@@ -32,10 +32,11 @@ final class Entries {
         SELECT hashtextextended(each(:queues), 74656) AS key ORDER BY key) keys""";
 
   /**
-   * Notifies the waiters behind a deleted row, which the statement must name "gone". Because of the
-   * queue's lock, either this query finds the waiter, or the waiter finds that the row is gone.
-   * Commits that notify are serialized across the whole server, so no notification is sent if there
-   * is no waiter.
+   * Notifies the waiters behind a deleted row, to which the statement must give the alias {@code
+   * gone}. An enqueue and a removal both hold the queue's lock, so either this query finds the
+   * waiter, or the waiter's enqueue comes later and finds that the row is gone. No notification is
+   * sent if there is no waiter, because PostgreSQL serializes all commits that notify, across the
+   * whole server.
    */
   static final String NOTIFY_WAITER =
       """
@@ -58,9 +59,9 @@ final class Entries {
             AND strpos(substr(queue, length(:directory) + 2), '/') = 0""");
 
   /**
-   * Deletes entries, but skips a row that a user's transaction has locked. It deletes nothing in
-   * another {@linkplain History history}, because that server may not be the server that renews the
-   * session.
+   * Deletes entries, but skips a row that a user's transaction has locked. It deletes nothing if
+   * the server's {@linkplain History history} differs from the session's, because the request may
+   * then have reached another server than the server that renews the session.
    */
   private static final String DELETE =
       """
@@ -107,8 +108,9 @@ final class Entries {
   }
 
   /**
-   * Reads a queue for a waiter and checks the waiter's session, because both the floor and a grant
-   * are valid only while that session is live.
+   * Reads a queue for a waiter, and checks that the waiter's session is live. The check is needed
+   * because the result may lead to a grant, and because {@code floor}, the revision below which the
+   * session knows the queue to be empty, is valid only while that session is live.
    */
   static QueueView readAgain(Db db, Sessions.Key session, QueueName queue, long floor)
       throws SQLException {

@@ -48,8 +48,10 @@ final class EntryWatch implements Subscription {
     } else if (!row.flag(0)) {
       return false;
     } else if (!row.flag(1)) {
-      // Recording the fact after the read is safe. No proof can have begun in between, because
-      // proofs run on this thread too.
+      // Record in RecentWrites that the entry is gone. Other requests call expectAnswer before they
+      // are sent, to detect that the session was checked against a restarted server in the
+      // meantime. Calling it after the read is safe here, because those checks run on this thread
+      // too, so none can have begun since the read.
       session.recent().expectAnswer().isGone(entry);
       end(listener::deleted);
     } else if (own && !revoked && EntrySpec.isRevoked(row.bytes(2))) {

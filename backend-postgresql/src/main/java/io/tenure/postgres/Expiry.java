@@ -35,8 +35,8 @@ final class Expiry {
   private static final ClientLog log = ClientLog.of(Expiry.class);
 
   /**
-   * The interval between polls. The failover bound allows 3 seconds beyond the TTL, and this
-   * interval uses half of that.
+   * The interval between polls. A dead client's session must be ended at most 3 seconds after its
+   * TTL has run out, and this interval uses half of those 3 seconds.
    */
   static final Duration POLL_INTERVAL = Duration.ofMillis(1_500);
 
@@ -217,14 +217,15 @@ final class Expiry {
   }
 
   /**
-   * Records in the tables how long the late sessions have been silent, so that the next client can
-   * continue the count.
+   * Records in the tables for how long this client has seen no renewal of each late session, so
+   * that the next client can continue counting from that duration.
    */
   CompletableFuture<Boolean> handOver(Requests keeper) {
     if (latest.values().stream().noneMatch(SessionRow::isLate)) {
       return completedFuture(false);
     }
-    // This runs on the keeper's thread, so the rows and the rule cannot change concurrently.
+    // This runs on the keeper's thread, which also processes the polls, so neither the latest rows
+    // nor the state of the ExpiryRule can change concurrently.
     return keeper.ask(
         (Requests.IdempotentWork<Boolean>)
             db -> tables.ifPresent(db.withShortLockTimeout(), false, this::noteSilence));

@@ -62,8 +62,9 @@ final class ExpiryQueries {
         AND NOT EXISTS (SELECT FROM tenure_cell WHERE session = :session)""";
 
   /**
-   * Closes this client's session. It checks the history's prefix, because after a restore a client
-   * of Tenure's first version can have a new session with the same id.
+   * Closes this client's session. It marks the session as ended only if its history begins with
+   * {@link History#PREFIX}, which shows that this version of Tenure wrote the row. After a restore,
+   * the same id may belong to a new session of a client that runs Tenure's first version.
    */
   private static final Sql CLOSE =
       Sql.transaction(
@@ -125,8 +126,9 @@ final class ExpiryQueries {
     }
 
     /**
-     * Includes the history, because after a failover an unchanged heartbeat count may hide later
-     * heartbeats that the server lost.
+     * Returns this row in the form that {@link ExpiryRule} compares between reads. A change of the
+     * server's {@link History} counts as a renewal, because after a failover an unchanged heartbeat
+     * count may hide later heartbeats that the server lost.
      */
     ExpiryRule.Sighting sighting() {
       return new ExpiryRule.Sighting(List.of(beats, history), ttl, notedSilence);
@@ -146,7 +148,10 @@ final class ExpiryQueries {
         + " milliseconds'";
   }
 
-  /** Notes the silence of a session, unless it has been renewed since it was read. */
+  /**
+   * Writes into a session's row for how long no renewal has been seen, unless the session has been
+   * renewed since it was read.
+   */
   static void noteSilence(Db db, SessionRow read, Duration silence) throws SQLException {
     Map<String, ?> values = Map.of("beats", read.beats(), "silence", silence.toMillis());
     NOTE_SILENCE.run(db, new Sessions.Key(read.id(), read.history()).and(values));

@@ -96,8 +96,9 @@ final class LeaseCheck {
     if (find(connection, schemas(connection), lease).isPresent()) {
       return true;
     }
-    // If the lease is still held now, its row existed during the search, so the row must be in
-    // another database.
+    // The search has found no row of the lease. If the lease is still held now, its row existed
+    // during the whole search, so the row must be in another database. If the lease has ended, the
+    // search proves nothing, and this call throws.
     lease.ensureHeld(Duration.ZERO);
     return false;
   }

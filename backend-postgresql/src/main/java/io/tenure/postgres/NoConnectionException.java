@@ -32,8 +32,8 @@ final class NoConnectionException extends StoreException {
 
   /**
    * Turns an exhausted pool into a refusal, which ends an acquire instead of retrying it. The
-   * caller may be inside a transaction that holds the pool's last connection, and would then wait
-   * for itself.
+   * caller may be inside a transaction that holds the pool's last connection, and retries would
+   * then wait for a connection that only the caller can return.
    */
   static <T> CompletableFuture<T> endingAcquire(CompletableFuture<T> request) {
     return request.exceptionallyCompose(

@@ -62,8 +62,9 @@ final class OwnConnections implements Connector {
   }
 
   /**
-   * Keeps using the database in the address's path if it already has Tenure's tables. Earlier
-   * versions ignored {@code dbname}, and their replicas may still be running.
+   * Chooses the database if the address names one in its path and another in the parameter {@code
+   * dbname}. The database in the path wins if it already has Tenure's tables, because earlier
+   * versions of Tenure ignored {@code dbname}, and their replicas may still be running.
    */
   private String chooseDatabase(Duration timeout) throws SQLException {
     Optional<String> former = address.formerDatabase();

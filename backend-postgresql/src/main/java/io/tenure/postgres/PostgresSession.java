@@ -51,7 +51,10 @@ final class PostgresSession implements StoreSession {
     GIVEN_UP
   }
 
-  /** A request of a session. It records the facts that it has learned in {@code answer}. */
+  /**
+   * A request of a session. It records in {@code answer} what it has written or relied on, so that
+   * {@link RecentWrites} can check after a restart that the server has lost none of it.
+   */
   interface Work<T> {
     T run(Db db, Sessions.Key key, RecentWrites.Answer answer) throws SQLException;
   }
@@ -82,7 +85,10 @@ final class PostgresSession implements StoreSession {
     return ttl;
   }
 
-  /** The whole TTL is valid, because other clients start counting only when they see the row. */
+  /**
+   * Returns the whole TTL, because other clients start counting the TTL only when they see the
+   * session's row, which is after the request to open the session was sent.
+   */
   @Override
   public Duration validityFromOpen() {
     return ttl;
@@ -117,8 +123,9 @@ final class PostgresSession implements StoreSession {
 
   private <T> T run(Db db, Work<T> work) throws SQLException {
     try {
-      // The answer is registered before the key is read, so that it notices any later change of the
-      // key.
+      // Call expectAnswer before key(). The key changes when the session moves to a restarted
+      // server, and an Answer rejects its facts only if that move began after the Answer was
+      // created.
       RecentWrites.Answer answer = recent.expectAnswer();
       return work.run(db.in(schema).onBehalfOf(id), key(), answer);
     } catch (SQLException e) {
@@ -154,8 +161,9 @@ final class PostgresSession implements StoreSession {
   }
 
   /**
-   * Sends a request. If the server is in another history, the session moves to that history and the
-   * request is sent again.
+   * Sends a request. If the server has restarted or failed over, and so is in another {@link
+   * History}, the session is first {@linkplain Renewals#resume moved} to that history and the
+   * request is then sent again.
    */
   private <T> CompletableFuture<T> askAcrossRestart(Requests.Work<T> work) {
     return store
@@ -175,8 +183,9 @@ final class PostgresSession implements StoreSession {
   }
 
   /**
-   * Rethrows a failure to move the session as "not done" unless it is already definite. The
-   * original request was not applied, even if the outcome of the move is unknown.
+   * Rethrows a failure to move the session to the server's new {@link History}. A known outcome is
+   * kept, and an unknown outcome becomes "not done": only the move is in doubt, whereas the request
+   * that made the move necessary was certainly not applied.
    */
   private static boolean rethrowResumeFailure(Throwable error) {
     Throwable cause = Failures.unwrap(error);
@@ -304,7 +313,9 @@ final class PostgresSession implements StoreSession {
         .thenApply(done -> null);
   }
 
-  /** Ignores the version, because a row that is gone never comes back. */
+  /**
+   * Watches an entry. It ignores {@code fromVersion}, because a row that is gone never comes back.
+   */
   @Override
   public Subscription watch(Entry entry, long fromVersion, EntryListener listener) {
     return store.watches().entry(this, entry, false, listener);

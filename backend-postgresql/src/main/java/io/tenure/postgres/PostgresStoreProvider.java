@@ -45,8 +45,9 @@ public class PostgresStoreProvider implements StoreProvider {
   }
 
   /**
-   * Interprets the root, which has the syntax of a search path. A single name sets the schema, and
-   * anything else sets the search path.
+   * Applies the root of the store's settings, which for PostgreSQL says where the tables are and
+   * has the syntax of a search path. A single name sets the schema, and anything else sets the
+   * search path.
    */
   private static void setSchema(PostgresBackend.Builder builder, String root) {
     if (root.matches("[A-Za-z_][A-Za-z0-9_]*")) {

@@ -93,8 +93,9 @@ final class RecentWrites {
     }
 
     /**
-     * Records a view. A view may lead to a grant, so entries that it no longer shows must not
-     * reappear.
+     * Records how many entries a view shows ahead of each of the session's entries. A lock may be
+     * granted because the view shows that earlier entries have left, so those entries must not
+     * reappear after a restart.
      */
     void shows(QueueView view, long session) {
       List<Entry> entries = view.entries();
@@ -149,12 +150,18 @@ final class RecentWrites {
     return new Subject(Kind.ENTRY, entry.queue().path(), entry.revision());
   }
 
-  /** Call this before a heartbeat is sent, and pass the result to {@link #confirm}. */
+  /**
+   * Returns how many facts have been recorded so far. Call this method before a heartbeat is sent,
+   * and pass the result to {@link #confirm} when the heartbeat has been acknowledged.
+   */
   synchronized long position() {
     return recorded;
   }
 
-  /** Drops the facts that an acknowledged heartbeat has made unnecessary. */
+  /**
+   * Drops the facts that were recorded before an acknowledged heartbeat was sent. They need no
+   * check any more, because a server that has the heartbeat also has the earlier writes.
+   */
   synchronized void confirm(long position) {
     facts.values().removeIf(fact -> fact.number() <= position);
   }
@@ -168,8 +175,8 @@ final class RecentWrites {
   }
 
   /**
-   * Begins a proof. No answer is accepted until the proof is closed. Only one thread at a time
-   * calls this method.
+   * Begins a proof, which checks the recorded facts against a restarted server. Until the proof is
+   * closed, every attempt to record a fact throws. Only one thread at a time calls this method.
    */
   synchronized Proof beginProof() {
     epoch = epoch + 1;

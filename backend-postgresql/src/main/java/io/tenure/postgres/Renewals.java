@@ -21,8 +21,8 @@ final class Renewals {
   private long beats;
 
   /**
-   * The history of the last attempt to move the session. The move may have been applied even if its
-   * answer was lost.
+   * The {@link History} to which {@link #resume} last tried to move the session. The session's row
+   * may contain this history even if the answer to that attempt was lost.
    */
   private String attempted;
 

@@ -238,8 +238,9 @@ final class Requests {
       slot.rollBack();
       wrongServer = e instanceof History.Changed && !pinned.getAsBoolean();
     }
-    // After reaching the wrong server, the thread reconnects, because the host name may then
-    // resolve to the primary. A borrowed connection goes back to its pool unless it is pinned.
+    // After reaching the wrong server, such as a standby, the thread reconnects, because the host
+    // name may then resolve to the primary. A borrowed connection goes back to its pool, unless
+    // `pinned` says that it must be kept for renewals or notifications.
     if (wrongServer || (connector.isLent() && !pinned.getAsBoolean())) {
       slot.close();
     }

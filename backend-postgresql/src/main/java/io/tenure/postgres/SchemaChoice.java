@@ -105,8 +105,9 @@ final class SchemaChoice {
   }
 
   /**
-   * Returns the schema from the address, unless the tables are already in use in another schema.
-   * Earlier versions ignored the parameter, and their replicas may still be running.
+   * Returns the schema that the address names with {@code ?schema=}, unless the tables are already
+   * in use in another schema. Earlier versions of Tenure ignored that parameter, and their replicas
+   * may still be running.
    */
   private String fromAddress(String named, SearchPath current, List<String> writable) {
     Optional<String> inUse = current.withTables().filter(writable::contains);

@@ -82,7 +82,11 @@ final class Store implements StoreConnection {
    */
   private final AtomicBoolean poolSeemsTooSmall = new AtomicBoolean();
 
-  /** The history in which this client last advanced the sequence for a write without a session. */
+  /**
+   * The {@link History} in which this client last advanced the sequence of revisions for a write
+   * without a session. Advancing it keeps the revisions of earlier histories from being given out
+   * again.
+   */
   private volatile String history = "";
 
   Store(Settings settings, ClientSpec spec) {
@@ -123,15 +127,18 @@ final class Store implements StoreConnection {
               if (error == null && !sessions.isEmpty()) {
                 poolSeemsTooSmall.set(false);
               } else if (error != null && Failures.unwrap(error) instanceof StoreException.InUse) {
-                // The lock may belong to a dead client that nobody observes yet.
+                // The request failed because rows are in use by another transaction. That
+                // transaction may belong to a dead client that nobody observes yet, so look for
+                // dead sessions.
                 sweep();
               }
             });
   }
 
   /**
-   * Sends a request on the keeper's connection. The work must be idempotent, because the liveness
-   * check before other work would discard the keeper's notifications.
+   * Sends a request on the keeper's connection. The work must be idempotent, because {@link
+   * Requests} checks that the connection is alive before any work that is not, and that check would
+   * discard the notifications that have arrived on the connection.
    */
   <T> CompletableFuture<T> askKeeper(Requests.IdempotentWork<T> work) {
     return keeper.ask(work);
@@ -297,8 +304,9 @@ final class Store implements StoreConnection {
   public CompletionStage<QueueView> read(QueueName queue, Detail detail) {
     return ask(
         db -> {
-          // Each session records this view, because the core may grant a waiting entry on the basis
-          // of it.
+          // Each session of this client records the view in its RecentWrites, because the core may
+          // grant a lock to a waiting entry when the view shows that the entries ahead have left. A
+          // restart must then not bring them back unnoticed.
           Map<Long, RecentWrites.Answer> answers = new HashMap<>();
           sessions.forEach(own -> answers.put(own.key().id(), own.recent().expectAnswer()));
           QueueView view =

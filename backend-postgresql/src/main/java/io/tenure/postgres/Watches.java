@@ -252,8 +252,9 @@ final class Watches {
   }
 
   /**
-   * Passes the rows to the watches. If a watch's session is in an earlier history, the session is
-   * moved first, and the watch reads again in the next step.
+   * Passes the rows to the watches. If the server has restarted or failed over since a watch's
+   * session last reached it, the session is first {@linkplain Renewals#resume moved} to the new
+   * {@link History}, and the watch reads again in the next step.
    */
   private void report(Db db, List<EntryWatch> watches, List<Row> rows) throws SQLException {
     Map<PostgresSession, List<EntryWatch>> behind = new HashMap<>();

@@ -99,9 +99,9 @@ final class Sql {
   }
 
   /**
-   * Converts a retryable MariaDB error to a serialization failure. MariaDB reports snapshot
-   * conflicts and lock timeouts with the generic SQLState HY000, and SQLite without a state. A
-   * caller would not retry either.
+   * Converts a retryable error of MariaDB or SQLite to a serialization failure. MariaDB reports
+   * snapshot conflicts and lock timeouts with the generic SQLState HY000, and SQLite reports a busy
+   * database without any SQLState. A caller that decides by the SQLState would retry neither error.
    */
   private static SQLException withRetryableState(SQLException e) {
     boolean isBusy = e.getErrorCode() == SQLITE_BUSY && e.getSQLState() == null;

@@ -62,7 +62,10 @@ public abstract class StoreModel {
   /** Called when a session has ended, with everything that was bound to it. */
   protected void ended(StoredSession session) {}
 
-  /** Called when a queue has changed in a way that is visible at this level of detail and above. */
+  /**
+   * Called when a queue has changed. The change is visible only in views that have at least the
+   * given {@link Detail}.
+   */
   protected abstract void changed(QueueName queue, Detail detail);
 
   // ---- Content

@@ -15,8 +15,9 @@ public interface StoredWait {
   void entryRevoked();
 
   /**
-   * Called when an operator sets a wake-up mark on the entry, or at the start of the wait if the
-   * mark was already set.
+   * Called when an operator asks the entry's client to wake up by writing a mark (a positive
+   * number) into the entry's payload, or at the start of the wait if the payload already has a
+   * mark.
    */
   void entryWoken(long mark);
 

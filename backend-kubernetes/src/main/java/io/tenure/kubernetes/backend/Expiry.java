@@ -79,7 +79,8 @@ final class Expiry {
    *
    * @param wasRenewed whether this client has seen the session renewed, in which case it ignores
    *     the wall-clock time in the Lease
-   * @param isDead the rule's verdict on this state of the Lease
+   * @param isDead whether {@link ExpiryRule} found the session dead when it saw this state of the
+   *     Lease
    */
   private record Observation(SessionLease lease, boolean wasRenewed, boolean isDead) {
     boolean isOverdue() {
@@ -110,8 +111,8 @@ final class Expiry {
   }
 
   /**
-   * Ends the pause if there are new sessions, because their TTLs may be much shorter than the
-   * pause.
+   * Ends the pause between two rounds of polling if there are new sessions, because their TTLs may
+   * be much shorter than that pause.
    */
   private void wakeForNewSessions() {
     if (!cache.newest().annotations().sessions().allMatch(known::contains)) {
@@ -166,7 +167,11 @@ final class Expiry {
         });
   }
 
-  /** Adds the sessions ahead of the awaited sessions, because several clients can die together. */
+  /**
+   * Returns the sessions that this client waits for, and all sessions with entries ahead of theirs
+   * in a queue. Several clients can die together, and their sessions should be found dead together
+   * too.
+   */
   private Set<String> sessionsUpTo(Set<String> awaited) {
     Set<String> sessions = new HashSet<>(awaited);
     for (StoredQueue queue : cache.newest().annotations().queues().toList()) {
@@ -373,8 +378,9 @@ final class Expiry {
   }
 
   /**
-   * Stops polling. For each overdue session, it writes the observed silence into the session's
-   * Lease, so that the next client can continue the count.
+   * Stops polling. For each session whose renewal is overdue, it writes into the session's Lease
+   * for how long this client has seen no renewal, so that the next client can continue counting
+   * from that duration.
    */
   CompletableFuture<?> close() {
     closed = true;

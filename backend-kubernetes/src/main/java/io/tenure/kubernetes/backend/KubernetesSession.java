@@ -229,8 +229,9 @@ final class KubernetesSession implements StoreSession {
   }
 
   /**
-   * Writes the queue even if the entry does not exist, so that the patch of a delayed enqueue
-   * fails.
+   * Removes an entry of this session. The queue's annotation is rewritten even if the entry does
+   * not exist, so that a delayed enqueue fails, because its patch tests for the annotation's former
+   * text.
    */
   @Override
   public CompletionStage<Boolean> withdraw(QueueName queue, String entryId) {
@@ -317,9 +318,9 @@ final class KubernetesSession implements StoreSession {
   }
 
   /**
-   * Ends this session if its annotation is gone. This runs before the departure of an entry is
-   * reported, because the whole Lease may have been deleted, and that must not look like this
-   * client's turn.
+   * Ends this session if its annotation is gone from the store's Lease. Watches call this method
+   * before they report that an entry has left. If the whole Lease was deleted, the entry ahead is
+   * gone too, and a waiter must not mistake that for its turn to hold the lock.
    */
   private void endIfGone() {
     if (!store.cache().newest().annotations().hasSession(id)) {

@@ -43,8 +43,9 @@ final class Renewals {
     this.send = send;
     this.ticker = ticker;
     this.ttl = spec.ttl();
-    // Skipping a heartbeat must leave enough time for one lost write and for the answer to the
-    // write after it.
+    // A heartbeat that comes soon after a successful write is answered without a new write. That
+    // must leave enough of the TTL for one write that is lost, and for the answer to the write
+    // after it.
     Duration spare = ttl.minus(spec.safetyMargin()).minus(spec.renewEvery().multipliedBy(3));
     this.skipNanos = Math.min(ttl.toNanos() / RENEWALS_PER_TTL, spare.toNanos());
     this.overdueNanos = ttl.toNanos() / 3;
@@ -57,7 +58,9 @@ final class Renewals {
     Write write = currentWrite(nowNanos);
     Duration validity = ttl.minusNanos(Math.max(0, nowNanos - write.sentNanos()));
     CompletableFuture<Duration> answer = write.done().thenApply(done -> validity);
-    // During an outage, an answer without a write would make the client look healthy.
+    // A slow write is normally answered with zero validity instead of a failure. If the previous
+    // write has failed or is overdue, the heartbeat waits for the real result instead, because such
+    // early answers would make the client look healthy during an outage.
     return write.afterFailure()
         ? answer
         : answer.completeOnTimeout(Duration.ZERO, answerNanos, TimeUnit.NANOSECONDS);

@@ -187,7 +187,7 @@ final class Store implements StoreConnection {
             CellWrites.apply(transaction, Optional.empty(), writes, Annotations.EVERYONE));
   }
 
-  /** Allows a quarter of what a Lease can hold. */
+  /** Limits one atomic write of cells to 64 KiB, which is a quarter of what a Lease can hold. */
   @Override
   public int maxBytesAtOnce() {
     return MAX_BYTES;

@@ -111,8 +111,9 @@ final class Transaction {
   private void set(String name, String text) {
     tested.add(name);
     if (!before.annotations().texts().containsKey(name)) {
-      // An earlier annotation with this name may have been deleted, and its number moved into the
-      // floor, so the patch must also test the floor.
+      // An annotation with this name may have been created and deleted again since the snapshot.
+      // Deleting an annotation raises the floor above its number, so testing the floor makes the
+      // patch fail instead of giving out a number that is too small.
       tested.add(Keys.FLOOR);
     }
     now.texts().put(name, text);

@@ -29,8 +29,9 @@ final class Writer {
   private static final int MICROS_PER_SECOND = 1_000_000;
 
   /**
-   * A new Lease's numbers start this far ahead of the server's clock, because an earlier Lease with
-   * the same name may have been deleted a moment ago.
+   * The numbers (fencing tokens and versions) of a new Lease start this far ahead of the server's
+   * clock. An earlier Lease with the same name may have been deleted a moment ago, and the new
+   * numbers must exceed the numbers that it gave out.
    */
   private static final long AHEAD_MICROS = 10L * MICROS_PER_SECOND;
 
@@ -116,8 +117,9 @@ final class Writer {
   }
 
   /**
-   * Submits an empty change after each loss of history. Even an empty change raises the floor,
-   * which keeps other clients from reusing the lost numbers.
+   * Submits an empty change after each loss of history. Writing any change, even an empty one, then
+   * raises the {@linkplain Keys#FLOOR floor} above the greatest number that this client has seen,
+   * which keeps other clients from giving out the lost numbers again.
    */
   private void raiseFloorAfterRegression() {
     cache
@@ -217,7 +219,9 @@ final class Writer {
     try {
       Transaction transaction = new Transaction(snapshot, numberLowerBound());
       batch.changes().forEach(change -> results.add(change.apply(transaction)));
-      // After an older copy was restored, clients that never saw the lost numbers must skip them.
+      // This client has seen greater numbers than the Lease now contains, so an older copy was
+      // restored. Raising the floor, the lower bound for new numbers, keeps clients that never saw
+      // the lost numbers from giving them out again.
       if (snapshot.annotations().greatestNumber() < cache.greatestNumber()
           && snapshot == cache.newest()) {
         transaction.raiseFloor();

@@ -63,11 +63,12 @@ public final class PemSocketFactory extends WrappedFactory {
 
   private static boolean isPlainPem(String file) {
     try {
-      // In UTF-16, each ASCII character comes with a zero byte.
+      // Removing the zero bytes makes the search work for UTF-16 files too, in which each ASCII
+      // character comes with a zero byte.
       String text = Files.readString(Path.of(file), ISO_8859_1).replace("\0", "");
       return text.contains("-----BEGIN ") && !text.contains("ENCRYPTED");
     } catch (IOException | InvalidPathException e) {
-      // The driver reports the file if it needs it.
+      // An unreadable file is left to the driver, which reports the error if it needs the file.
       return false;
     }
   }

@@ -73,7 +73,8 @@ public final class Cron {
         throw new IllegalArgumentException(
             "it needs five fields, six fields, or a word such as @daily");
       }
-      // A step in the day of the week counts from Sunday in Unix, and from Monday in Spring.
+      // In the day of the week, "*/n" counts from Sunday in Unix and from Monday in Spring, so the
+      // star is replaced by an explicit range.
       List<String> explicit = new ArrayList<>(fields);
       explicit.set(DAY_OF_WEEK, fields.get(DAY_OF_WEEK).replace("*/", isUnix ? "0-6/" : "1-7/"));
       List<CronField> parsed =

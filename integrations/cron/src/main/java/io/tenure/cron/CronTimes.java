@@ -30,7 +30,10 @@ final class CronTimes implements UnaryOperator<LocalDateTime> {
   private final CronField dayOfWeek;
   private final boolean eitherDay;
 
-  /** Whether a day is due depends only on its {@link Shape}, of which there are about 800. */
+  /**
+   * Caches whether a day is due. That depends only on the day's {@link Shape}: its day of the
+   * month, its day of the week and the length of its month. There are about 800 such combinations.
+   */
   private final Map<Shape, Boolean> days = new ConcurrentHashMap<>();
 
   private record Shape(int day, DayOfWeek weekday, int lengthOfMonth) {}

@@ -77,7 +77,11 @@ final class ServiceListener<Q> extends SimpleForwardingServerCallListener<Q> {
     }
   }
 
-  /* If the service throws, gRPC bypasses AbortableCall, so this method ends the request. */
+  /*
+   * Runs a callback of the service, unless the request has ended or the call was aborted. If the
+   * callback throws, gRPC closes the call without going through AbortableCall, which
+   * normally ends the admitted request, so this method ends the request itself.
+   */
   private void whileAdmitted(Runnable callback) {
     boolean returned = false;
     try {

@@ -103,7 +103,10 @@ final class ClientGauges {
                 "tenure.leading", tags.and("election", name), it -> isLeading(it, name) ? 1 : 0));
   }
 
-  /** Updates a job's gauges from its plan, unless the job's term has already ended. */
+  /**
+   * Updates a job's gauges from a {@link JobEvent.Planned} event, unless this process no longer
+   * leads the job.
+   */
   synchronized void update(CoordinationClient source, JobEvent event) {
     if (source == client
         && event instanceof JobEvent.Planned plan
@@ -130,8 +133,8 @@ final class ClientGauges {
   }
 
   /**
-   * Returns whether to look for ended elections. Closing a standby latch emits no event, so each
-   * renewal triggers the check too.
+   * Returns whether to look for elections that the client has left, whose gauges must be removed.
+   * Closing a latch that is not leading emits no event, so each renewal triggers the check too.
    */
   private static boolean mayEndAnElection(CoordinationEvent event) {
     return event instanceof CoordinationEvent.Renewed

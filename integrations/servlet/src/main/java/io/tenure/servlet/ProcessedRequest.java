@@ -12,7 +12,10 @@ import java.io.FilterReader;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** An admitted request. A newer token interrupts reads of its body. */
+/**
+ * Wraps an admitted request, so that a thread that reads its body is interrupted when a request
+ * with a newer fencing token aborts this request.
+ */
 final class ProcessedRequest extends HttpServletRequestWrapper {
   private final RequestProcessing processing;
   private @Nullable BufferedReader reader;

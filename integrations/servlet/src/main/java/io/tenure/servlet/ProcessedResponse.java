@@ -10,8 +10,8 @@ import java.io.PrintWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The response of an admitted request. A newer token interrupts writes to a client that does not
- * read.
+ * Wraps the response of an admitted request, so that a request with a newer fencing token can
+ * interrupt a thread that is blocked writing to a client that does not read.
  */
 final class ProcessedResponse extends HttpServletResponseWrapper {
   private final RequestProcessing processing;
@@ -78,7 +78,8 @@ final class ProcessedResponse extends HttpServletResponseWrapper {
 
     @Override
     public boolean checkError() {
-      // Both writers must be asked, because checkError also flushes them.
+      // Call checkError on both this writer and the container's writer, even if the first reports
+      // an error, because checkError also flushes a writer.
       boolean failed = super.checkError();
       return container.checkError() || failed;
     }

@@ -13,7 +13,11 @@ import jakarta.servlet.ServletResponse;
  */
 record ProcessingContext(AsyncContext context, RequestProcessing processing)
     implements AsyncContext {
-  /* The container's own completion is too late: it waits until the client has read the response. */
+  /*
+   * Completes the request, and reports at once that the application is done. The container's own
+   * report of completion would come too late, because the container waits until the client has read
+   * the response.
+   */
   @Override
   public void complete() {
     try {

@@ -69,7 +69,8 @@ final class LeasedLock extends AbstractSimpleLock {
     if (inTime && hold.lease().isHeld() && end.complete(End.EXTENDED)) {
       return Optional.of(new LeasedLock(extended, hold));
     }
-    // ShedLock refuses to unlock a lock after a call of extend, so the hold must end here.
+    // The extension has failed. ShedLock refuses to unlock a lock after a call of extend, so no
+    // unlock will follow, and the lease must be unregistered from the job's thread here.
     hold.end();
     return Optional.empty();
   }

@@ -79,8 +79,9 @@ public final class TenureLockProvider implements ExtensibleLockProvider {
    */
   @Override
   public Optional<SimpleLock> lock(LockConfiguration wanted) {
-    // The call is asynchronous because LossPolicy.interruptScope() would otherwise interrupt this
-    // thread even after the job has ended, until lockAtLeastFor has passed.
+    // With LossPolicy.interruptScope(), a blocking acquire would make this thread the one to
+    // interrupt when the lease is lost. The lease outlives the job until lockAtLeastFor has passed,
+    // so the interrupt could come after the job has ended. An asynchronous acquire avoids that.
     CompletableFuture<Optional<Lease>> answer = client.lock(wanted.getName()).tryAcquireAsync();
     try {
       return answer.get().map(lease -> new LeasedLock(wanted, new Hold(lease)));

@@ -42,8 +42,9 @@ final class DatabaseStore {
     try (Connection connection = source.getConnection()) {
       kind = kindOf(connection.getMetaData().getDatabaseProductName());
     } catch (SQLException e) {
-      // The database is down, so the dependencies decide. The client keeps retrying, and its health
-      // report shows the reason.
+      // The database is down and cannot name its product, so assume the first kind of database
+      // whose backend is on the class path. The client keeps retrying, and its health report shows
+      // the reason.
       kind = available.get(0);
     }
     isPostgres = kind.serves("PostgreSQL");
@@ -101,7 +102,10 @@ final class DatabaseStore {
       return product.equals("MySQL") || product.equals("MariaDB");
     }
 
-    /** A long TTL raises the backend's limit, because no property sets that limit. */
+    /**
+     * Creates the backend. If the configured TTL exceeds the backend's default maximum TTL, the
+     * maximum is raised to match, because no Spring property sets that maximum.
+     */
     @Override
     public Backend backend(
         DataSource source, StoreUri.Database settings, Optional<Duration> leaseTtl) {

@@ -82,8 +82,9 @@ final class FencedRun {
     if (leaseGuard == null || !sameDatabase) {
       return admit(beans, leases);
     }
-    // Replicas with older versions of Tenure only call admit, so they are fenced off only if their
-    // successors call it too.
+    // Replicas with older versions of Tenure do not call require. They only check their token
+    // against the fencing table with admit. Such a replica is refused only if its successor has
+    // raised the token in that table, so admit is called too if the table exists.
     Runnable admit =
         fenceTables(beans).anyMatch(leaseGuard::hasTable) ? admit(beans, leases) : () -> {};
     return () -> {

@@ -36,7 +36,11 @@ final class IdleTransactions {
     }
   }
 
-  /** A second limit would later restore the first limit instead of the original setting. */
+  /**
+   * Returns whether this transaction has already set the connection's idle timeout. It must not be
+   * set twice, because the second call would save the first call's timeout as the original setting,
+   * and would restore that timeout at the end.
+   */
   private static boolean isLimited(Connection connection) {
     return TransactionSynchronizationManager.getSynchronizations().stream()
         .anyMatch(
@@ -44,7 +48,11 @@ final class IdleTransactions {
                 known instanceof Restoration restoration && restoration.connection() == connection);
   }
 
-  /** Restores the timeout as late as possible, because the leader may freeze at any moment. */
+  /**
+   * Restores the connection's original idle timeout at the end of the transaction. It does so as
+   * late as possible, because a leader that freezes after the restoration would keep its
+   * transaction open.
+   */
   private record Restoration(Connection connection, IdleTimeout timeout, boolean outlivesCommit)
       implements TransactionSynchronization {
     /** Runs before Spring releases the connection. */

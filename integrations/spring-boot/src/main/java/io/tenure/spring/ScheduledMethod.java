@@ -135,8 +135,8 @@ record ScheduledMethod(
   }
 
   /**
-   * Returns whether the job is switched off. Such a job is started only to record that in the
-   * store.
+   * Returns whether the job is disabled, so that it is never due. Such a job is still started, but
+   * only to record in the store that it is disabled.
    */
   boolean isOff() {
     return schedule == Schedule.never();

@@ -221,7 +221,10 @@ public class TenureAutoConfiguration {
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(PostgresBackend.class)
   static class PostgresConfiguration {
-    /** Comes first, and is therefore assumed if the database is down at the start. */
+    /**
+     * PostgreSQL is first in the order of database kinds, so it is assumed if the database is down
+     * at the start and cannot name its product.
+     */
     @Bean
     @Order(0)
     DatabaseStore.Kind tenurePostgres() {

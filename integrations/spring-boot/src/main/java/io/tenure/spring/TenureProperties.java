@@ -81,7 +81,10 @@ record TenureProperties(
         .ifPresent(builder::crashDirectory);
   }
 
-  /** Returns the TTL without warnings, which {@link #applyTo} reports. */
+  /**
+   * Returns the parsed TTL. Warnings about its text are dropped here, because {@link #applyTo}
+   * reports them.
+   */
   Optional<Duration> parsedLeaseTtl() {
     return duration("lease-ttl", leaseTtl, warning -> {});
   }

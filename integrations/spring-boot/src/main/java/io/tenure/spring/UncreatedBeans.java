@@ -40,7 +40,9 @@ final class UncreatedBeans {
   }
 
   /**
-   * Returns a warning if global lazy initialization hides the classes of the application's beans.
+   * Returns a warning if global lazy initialization is on and some beans are declared only by an
+   * interface. Their classes are unknown until the beans are created, so their jobs cannot be
+   * found.
    */
   Optional<String> hiddenClasses() {
     if (!isLazyEverywhere()) {
@@ -93,7 +95,8 @@ final class UncreatedBeans {
     try {
       return Optional.ofNullable(context.getType(name, false));
     } catch (BeansException | LinkageError e) {
-      // Spring reports this itself if anything ever uses the bean.
+      // The bean's type cannot be determined. Spring reports that failure itself if anything ever
+      // uses the bean.
       return Optional.empty();
     }
   }

@@ -9,7 +9,8 @@ public interface AsyncDriver {
   /**
    * Runs a call later, and opens the driver first if necessary.
    *
-   * @param urgent true for a call about a session, which must not wait behind contended buckets
+   * @param urgent true for a call about a session's record, which must not wait behind the calls
+   *     for {@linkplain Bucket buckets} that many clients compete for
    * @return completes on any thread, at the latest after the driver's own timeout
    */
   <T> CompletableFuture<T> call(boolean urgent, Call<T> call);

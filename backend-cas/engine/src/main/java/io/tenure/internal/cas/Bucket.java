@@ -81,9 +81,11 @@ public record Bucket(long number, List<Row> rows) {
   }
 
   /**
-   * Tells whether this bucket can be a later state of another bucket. A row that is older than the
-   * earlier state and was absent there proves that the store has lost a removal. That evidence
-   * remains after other clients have raised the number again.
+   * Tells whether this bucket can be a later state of an earlier copy. Every new row gets a greater
+   * number than the bucket had before. So if a row's number is not above the earlier copy's number,
+   * but that copy lacks the row, the row had been removed and the store has lost the removal. Such
+   * a row reveals the loss even after other clients have raised the bucket's number above the
+   * earlier copy's number again.
    */
   boolean canFollow(Bucket earlier) {
     Set<Long> known = new HashSet<>();

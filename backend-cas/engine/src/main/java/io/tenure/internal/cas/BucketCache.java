@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This client's copies of the buckets, and the requests that read and swap them. Only {@link
- * Committer} sends these requests, one at a time, so a copy never goes back unless the store does.
+ * Committer} sends these requests, one at a time, so a copy is never replaced by an older state
+ * unless the store itself has lost writes.
  */
 final class BucketCache {
   private final Context context;
@@ -31,13 +32,20 @@ final class BucketCache {
   /** The open sessions of this client, by their ids. */
   private final Map<String, CasSession> sessions;
 
-  /** Concurrent, because {@link #content} is also called outside the lane. */
+  /**
+   * The copy of each bucket, by its key. The map is concurrent, because {@link #content} is also
+   * called outside the {@link Lane}, which serializes all other access.
+   */
   private final Map<String, Copy> copies = new ConcurrentHashMap<>();
 
   /** The buckets whose last swap has failed or has not been answered. */
   private final Set<String> outdated = new HashSet<>();
 
-  /** The number of the last write of each bucket, until a read after a heartbeat has checked it. */
+  /**
+   * For each bucket that this client has written, the request number of the last write. A bucket
+   * stays in this map until {@link Heartbeats} has read it again after a later heartbeat, to check
+   * that the store has not lost the write.
+   */
   private final Map<String, Long> unverified = new LinkedHashMap<>();
 
   private Listener listener = (key, bucket, changed, requestNumber) -> {};
@@ -89,7 +97,10 @@ final class BucketCache {
     return copy == null ? Bucket.EMPTY : copy.bucket();
   }
 
-  /** Reads buckets and other clients' sessions in one request, with the layout and own sessions. */
+  /**
+   * Reads buckets and the records of other clients' sessions in one request. The same request reads
+   * the {@link LayoutRecord} and the records of this client's own sessions.
+   */
   CompletableFuture<Boolean> read(Set<String> buckets, List<String> others) {
     List<CasSession> own = List.copyOf(sessions.values());
     long layoutTag = layout.knownTag();
@@ -119,7 +130,9 @@ final class BucketCache {
                     key,
                     new Copy(stored.tag(), decode(key, stored, known.get(key)), number, sentNanos));
               }
-              // A waiter whose own session has ended must not see its predecessor leave.
+              // End this client's sessions whose records are gone before the watches see the new
+              // copies. Otherwise a waiter of an ended session could see its predecessor leave, and
+              // take that as its turn.
               own.stream()
                   .filter(it -> !found.containsKey(Keys.session(it.id())))
                   .forEach(CasSession::recordIsGone);
@@ -167,7 +180,9 @@ final class BucketCache {
         .swap(false, swaps)
         .whenComplete(
             (swapped, failure) -> {
-              // A heartbeat that was sent during this request says nothing about this write.
+              // A heartbeat that was sent while this swap was in flight may have reached the store
+              // before the swap, so it cannot be used to verify the swap. The write therefore gets
+              // a new request number, which only later heartbeats cover.
               lastRequest++;
               changed.keySet().forEach(key -> unverified.put(key, lastRequest));
             })
@@ -190,17 +205,26 @@ final class BucketCache {
         key, copy.bucket(), previous == null || previous.tag() != copy.tag(), copy.requestNumber());
   }
 
-  /** Returns the written buckets that have not been verified yet. */
+  /**
+   * Returns the buckets that this client has written, and that {@link Heartbeats} has not yet read
+   * again to check that the store still has the write.
+   */
   List<String> unverified() {
     return List.copyOf(unverified.keySet());
   }
 
-  /** Notes that all writes up to a request have been verified. */
+  /**
+   * Notes that a read after a heartbeat has found all writes up to the given request number still
+   * in the store.
+   */
   void verifiedUpTo(long requestNumber) {
     unverified.values().removeIf(written -> written <= requestNumber);
   }
 
-  /** Returns the buckets that contain rows of a session, or may contain them after a late swap. */
+  /**
+   * Returns the buckets that contain rows of a session. It includes the buckets whose last swap has
+   * failed or is unanswered, because such a swap may still add rows of the session.
+   */
   Set<String> bucketsOf(String session) {
     Set<String> keys = new TreeSet<>(outdated);
     copies.forEach(

@@ -144,7 +144,10 @@ public final class CasConnection implements StoreConnection {
     return engine.watches.count();
   }
 
-  /** Removes what dead sessions have left in some buckets, as every client does in turn. */
+  /**
+   * Removes the rows of dead sessions from one bucket now. The periodic cleanup of every client
+   * does the same for all buckets, a few at a time.
+   */
   public CompletionStage<Boolean> visit(String bucket) {
     return engine.visit(List.of(bucket));
   }

@@ -22,8 +22,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session of this client. Swaps of buckets do not check the session's record, because no client
- * ends a session before its owner's deadline has passed.
+ * A session of this client. A swap of buckets does not check that the session's record still
+ * exists. That is safe, because other clients delete the record only after this client's own
+ * deadline for the session has passed.
  */
 final class CasSession implements StoreSession {
   private final Engine engine;
@@ -42,7 +43,10 @@ final class CasSession implements StoreSession {
     this.heartbeats = new Heartbeats(engine, this, id);
   }
 
-  /** Creates the record, and then the registration. Runs in the lane. */
+  /**
+   * Creates the session's record, and then the {@link Row} that registers the session in a bucket,
+   * through which other clients can find the record after a crash. Runs in the {@link Lane}.
+   */
   void open(CompletableFuture<StoreSession> answer) {
     context.limit(answer, () -> Outcome.UNKNOWN);
     String name = Row.SESSION + id;
@@ -219,7 +223,8 @@ final class CasSession implements StoreSession {
   }
 
   /**
-   * Deletes the record first. Any client may then remove the rows, including those of late swaps.
+   * Deletes the session's record, and then its rows. Once the record is gone, any client may remove
+   * the rows, including rows that a delayed swap adds later.
    */
   @Override
   public CompletableFuture<@Nullable Void> close() {

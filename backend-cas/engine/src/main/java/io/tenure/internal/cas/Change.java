@@ -50,8 +50,8 @@ final class Change {
 
   /**
    * Removes the rows of dead sessions from a bucket, and returns the bucket. It would be unsafe to
-   * skip such rows instead, because only a new tag stops a guarded write that their owner has
-   * already sent.
+   * merely ignore such rows. Their owner may already have sent a write that one of these entries
+   * guards, and that write fails only if the bucket has been rewritten and so has a new tag.
    */
   Bucket sweep(String key) {
     Bucket bucket = peek(key);
@@ -66,19 +66,28 @@ final class Change {
     return bucket;
   }
 
-  /** Returns the swept bucket of a name. */
+  /**
+   * Returns the bucket that holds a name, after {@link #sweep} has removed the rows of dead
+   * sessions from it.
+   */
   Bucket bucketOf(String name) {
     return sweep(context.keys.bucketOf(name));
   }
 
-  /** Returns the swept bucket of a name, and has the sessions of that name's rows checked. */
+  /**
+   * Like {@link #bucketOf}, but also calls {@link #check} for the session of each row with this
+   * name, to find out whether that session is still alive.
+   */
   Bucket checkedBucketOf(String name) {
     Bucket bucket = bucketOf(name);
     bucket.rows(name).forEach(row -> check(row.session()));
     return bucket;
   }
 
-  /** Has a session read before the answer is given, unless it has been read recently. */
+  /**
+   * Asks {@link Committer} to read a session's record before it answers, to find out whether the
+   * session is still alive. The read is skipped if the record has been read recently.
+   */
   void check(String session) {
     sessionsToCheck.add(session);
   }
@@ -96,7 +105,11 @@ final class Change {
     return number;
   }
 
-  /** The store's clock matters only after a loss of data, when it keeps the tokens growing. */
+  /**
+   * Returns a number that is greater than the numbers of all given buckets, and not less than the
+   * store's time in microseconds. The time matters only after the store has lost data, when it
+   * keeps the fencing tokens growing.
+   */
   private long nextNumber(List<String> keys) {
     // The increment gives unrelated locks of one batch different tokens, which helps to read logs.
     long number = storeMicros++;

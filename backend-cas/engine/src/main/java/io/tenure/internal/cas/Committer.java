@@ -18,14 +18,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Applies steps to the buckets, one batch at a time.
+ * Applies steps to the buckets, one batch at a time. A <i>step</i> is a function that reads and
+ * changes buckets through a {@link Change}, on behalf of one request.
  *
- * <p>A step's answer is given only when every bucket that it depends on is proved current. A swap
- * proves that for the buckets that it replaces. Any other bucket must have been read after the step
- * was submitted.
+ * <p>A step's answer is given only when this client's copy of every bucket that the step depends on
+ * is known to be current. A successful swap proves that for the buckets that it replaces. Any other
+ * bucket must have been read after the step was submitted.
  */
 final class Committer {
-  /** An older copy is read before it is swapped, because another client has probably changed it. */
+  /**
+   * A copy of a bucket that is older than this limit is read again before it is swapped, because
+   * another client has probably changed the bucket.
+   */
   private static final long TRUST_NANOS = Duration.ofMillis(50).toNanos();
 
   private static final long MAX_BACKOFF_NANOS = Duration.ofMillis(50).toNanos();
@@ -105,7 +109,8 @@ final class Committer {
           waiting.add(step);
           if (!busy) {
             busy = true;
-            // Steps that are already in the lane can then join the batch.
+            // The batch starts behind the tasks that are already queued in the lane, so that the
+            // steps that those tasks submit can join the batch.
             context.lane.execute(this::startBatch);
           }
         });
@@ -217,7 +222,8 @@ final class Committer {
       attempt();
       return;
     }
-    // A contended bucket must not keep failing the steps that happen to share its batch.
+    // Halve the batch after repeated conflicts. A swap fails as a whole, so one contended bucket
+    // would otherwise keep failing the unrelated steps in its batch.
     shrinkBatchTo((batch.size() + 1) / 2);
     long roundTripNanos = context.ticker.read() - sentNanos;
     long maxNanos = Math.min(roundTripNanos << Math.min(conflicts, 5), MAX_BACKOFF_NANOS);
@@ -238,7 +244,9 @@ final class Committer {
   private void fail(Throwable thrown) {
     StoreException failure = context.failure(thrown, Outcome.UNKNOWN);
     for (Step<?> step : batch) {
-      // Only the swap can have applied a step. Other writes are about the layout or about sessions.
+      // Only the swap of the buckets can have applied a step. If the request with the unknown
+      // outcome was another write, of the layout record or of a session's record, the step is
+      // certainly not done.
       boolean isNotDone = failure.outcome() == Outcome.UNKNOWN && !step.inDoubt;
       step.answer.completeExceptionally(
           isNotDone

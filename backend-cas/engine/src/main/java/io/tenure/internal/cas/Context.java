@@ -17,7 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
-/** What all parts of one connection share: its settings, its lane, the clock and the timers. */
+/**
+ * What all parts of one connection share: its settings, the {@link Lane} that runs its tasks one at
+ * a time, the clock and the timers.
+ */
 final class Context {
   final Settings settings;
   final ClientSpec spec;
@@ -26,7 +29,10 @@ final class Context {
   final Scheduler scheduler;
   final Lane lane = new Lane();
 
-  /** The channel on which this connection is woken. The ids of its sessions begin with it. */
+  /**
+   * The publish-and-subscribe channel on which other clients tell this connection about changed
+   * buckets. The ids of this connection's sessions begin with the channel's name.
+   */
   final String channel;
 
   private final Queue<Deadline> deadlines = new ArrayDeque<>();
@@ -128,7 +134,7 @@ final class Context {
     deadlineTimerRuns = false;
   }
 
-  /** Converts what a stage or a driver has thrown. */
+  /** Converts what a completion stage or a driver has thrown to a {@link StoreException}. */
   StoreException failure(Throwable thrown, Outcome otherwise) {
     Throwable cause =
         thrown instanceof CompletionException && thrown.getCause() != null

@@ -50,7 +50,10 @@ final class Engine {
     watches.notified(key);
   }
 
-  /** Everything that this client knows about the store is void. */
+  /**
+   * Reacts to a loss of data in the store: forgets everything that this client knows about the
+   * store, and ends the client's sessions and watches.
+   */
   private void dataLost(StoreException loss) {
     layout.reset();
     cache.forgetAll();
@@ -60,8 +63,9 @@ final class Engine {
   }
 
   /**
-   * Frees memory, and visits the next buckets in turn. The visits remove what crashed clients have
-   * left under names that no client asks for again.
+   * Frees memory, and calls {@link #visit} for the next few buckets, so that all buckets get their
+   * turn over time. That removes the rows that crashed clients have left under names that no client
+   * asks for again.
    */
   private void cleanUp() {
     context.after(CLEANUP_NANOS, this::cleanUp);
@@ -77,7 +81,8 @@ final class Engine {
       nextToVisit = (nextToVisit + 1) % all.size();
       keys.add(all.get(nextToVisit));
     }
-    // A failed visit needs no report, because the heartbeats report an outage.
+    // A failure of this cleanup needs no report, because failing heartbeats already report an
+    // outage of the store.
     Stages.afterwards(visit(keys), () -> {});
   }
 

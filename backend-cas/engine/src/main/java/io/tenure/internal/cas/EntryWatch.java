@@ -32,7 +32,9 @@ final class EntryWatch extends EntrySubscription {
   void show(Bucket bucket) {
     Optional<Row> row = bucket.find(entry);
     if (row.isEmpty()) {
-      // A copy that is older than the caller's view proves no deletion.
+      // The entry is missing from this copy of the bucket. That proves a deletion only if the copy
+      // is at least as new as the view in which the caller saw the entry, because an older copy may
+      // predate the entry.
       if (bucket.number() >= fromVersion) {
         deleted();
       }

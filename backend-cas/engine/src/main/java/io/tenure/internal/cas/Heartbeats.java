@@ -25,8 +25,9 @@ final class Heartbeats {
   private final String key;
 
   /**
-   * The heartbeats that wait for the next swap. A swap that was sent before a call proves nothing
-   * for it.
+   * The calls of {@link #send} that wait for the next swap of the session's record. They cannot
+   * share a swap that is already in flight, because a swap that was sent before a call does not
+   * guarantee a whole TTL from the time of that call.
    */
   private final List<CompletableFuture<Duration>> waiting = new ArrayList<>();
 
@@ -109,7 +110,9 @@ final class Heartbeats {
   }
 
   /**
-   * The record has changed if an unanswered heartbeat was applied, or another client left a note.
+   * Handles a renewal whose swap found another tag: adopts the record's present tag and renews
+   * again, or ends the session if the record is gone. The tag changes if an unanswered heartbeat
+   * was applied, or if another client has noted in the record for how long it has seen no renewal.
    */
   private CompletableFuture<Boolean> catchUp(Map<String, Stored> found) {
     Stored stored = found.get(key);
@@ -133,9 +136,10 @@ final class Heartbeats {
   }
 
   /**
-   * Reads again what was written before a heartbeat. A store loses only the end of its history. So
-   * a write that is still there now can be lost only together with that heartbeat, and the next
-   * heartbeat would notice. Without this read, a lost release would block its name for as long as
+   * Reads again the buckets that were written before the heartbeat that has just succeeded. A store
+   * that loses writes loses only the most recent ones. So a write that is still there now can later
+   * be lost only together with that heartbeat, and the next heartbeat would notice that loss.
+   * Without this read, a lost release would bring back an entry that blocks its lock for as long as
    * this session lives.
    */
   private void verify(List<String> written, long lastRequest) {

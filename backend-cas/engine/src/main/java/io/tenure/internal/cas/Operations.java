@@ -69,7 +69,10 @@ final class Operations {
     return Optional.empty();
   }
 
-  /** Always writes, so that an enqueue which is still on its way no longer finds its tag. */
+  /**
+   * Removes an entry of the session if it exists. The bucket is rewritten even if the entry does
+   * not exist, so that a delayed swap that would add the entry finds another tag and fails.
+   */
   static boolean withdraw(Change change, String session, QueueName queue, String entryId) {
     String name = Row.nameOf(queue);
     change.touch(List.of(name));
@@ -123,7 +126,8 @@ final class Operations {
         return new WriteOutcome.Mismatch(i, current);
       }
     }
-    // The guard's bucket is swapped too, so that the write fails if the entry is removed first.
+    // The guard is the entry that must exist for this write. Its bucket is swapped together with
+    // the cells' buckets, so that the swap fails if the entry is removed first.
     long version = change.touch(names(guard, writes));
     List<OptionalLong> versions = new ArrayList<>();
     for (Mutation write : writes) {

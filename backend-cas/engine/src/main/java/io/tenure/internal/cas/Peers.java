@@ -29,7 +29,10 @@ final class Peers {
   private final StoreLayout layout;
   private final ExpiryRule<String> rule;
 
-  /** Concurrent, because {@link #pendingExpiry} is called outside the lane. */
+  /**
+   * The last sighting of each session that is not known to be dead. The map is concurrent, because
+   * {@link #pendingExpiry} is called outside the {@link Lane}, which serializes all other access.
+   */
   private final Map<String, Peer> living = new ConcurrentHashMap<>();
 
   /** The time at which each dead session was found dead. */
@@ -66,7 +69,11 @@ final class Peers {
     dead.put(session, context.ticker.read());
   }
 
-  /** Tells whether a session should be read, unless a request after the given one has read it. */
+  /**
+   * Tells whether a session's record should be read to find out whether the session is alive. A
+   * read is never needed if a request with a number above {@code afterRequest} has already read the
+   * record.
+   */
   boolean needsRead(String session, long afterRequest) {
     Peer peer = living.get(session);
     if (peer == null) {
@@ -77,7 +84,10 @@ final class Peers {
             || rule.silence(session).toNanos() >= peer.ttlNanos());
   }
 
-  /** Tells whether a session seems to have missed heartbeats. That never ends the session. */
+  /**
+   * Tells whether a session seems to have gone without a heartbeat for more than a third of its
+   * TTL. This estimate is only a hint, and never a reason to end the session.
+   */
   boolean isLate(String session) {
     Peer peer = living.get(session);
     return peer != null && peer.ageNanos() > peer.ttlNanos() / 3;
@@ -124,7 +134,11 @@ final class Peers {
             });
   }
 
-  /** Uses the store's clock only if this client's own sightings say too little. */
+  /**
+   * Estimates how long ago a session was last renewed. It uses the store's clock only if this
+   * client reads the session for the first time, or finds it renewed after not reading it for a
+   * third of its TTL.
+   */
   private long estimateAge(
       @Nullable Peer previous, SessionRecord stored, Verdict verdict, long nowNanos) {
     if (previous != null) {
@@ -142,8 +156,9 @@ final class Peers {
   }
 
   /**
-   * Notes in the store for how long late sessions have been silent. The next client continues from
-   * there, so that a dead session ends even if no client lives for a whole TTL.
+   * Writes into the record of each {@linkplain #isLate late} session for how long this client has
+   * seen no renewal. The next client continues counting from that duration, so that a dead session
+   * ends even if no client lives for a whole TTL.
    */
   CompletableFuture<Boolean> noteSilences() {
     List<CompletableFuture<Boolean>> notes = new ArrayList<>();

@@ -20,7 +20,10 @@ final class QueueWatch implements Subscription {
   private final AtomicBoolean over = new AtomicBoolean();
   private @Nullable List<Row> shown;
 
-  /** The first view must come from a request that was sent after this request. */
+  /**
+   * The number of the last request that was sent before this watch began. The first view must come
+   * from a later request.
+   */
   long afterRequest;
 
   QueueWatch(

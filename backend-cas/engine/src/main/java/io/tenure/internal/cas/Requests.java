@@ -22,7 +22,10 @@ final class Requests {
   private final AsyncDriver driver;
   private final Consumer<StoreException> onDataLoss;
 
-  /** Counts the drivers, so that a late answer from a replaced server is not believed. */
+  /**
+   * Increases whenever the driver is replaced after a loss of data, so that a late answer from the
+   * previous driver's server can be recognized and rejected.
+   */
   private int generation;
 
   Requests(Context context, AsyncDriver driver, Consumer<StoreException> onDataLoss) {

@@ -35,7 +35,11 @@ record SessionRecord(Duration ttl, long heartbeats, long renewedMicros, Duration
         .getBytes(UTF_8);
   }
 
-  /** Includes the time in the renewal, because a count can repeat after a restore. */
+  /**
+   * Returns this record in the form that the expiry rule compares between reads. A renewal is
+   * identified by its time as well as by the heartbeat count, because the same count can occur
+   * again after the store was restored.
+   */
   Sighting sighting() {
     return new Sighting(List.of(heartbeats, renewedMicros), ttl, silence);
   }

@@ -26,12 +26,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets the store up, and keeps this client away from it during a quarantine.
+ * Sets the store up, and keeps this client away from it during a quarantine, which is the wait
+ * after a possible loss of data until all forgotten leases have ended.
  *
- * <p>Both follow the same steps. A client that finds no layout record, a missing bucket or another
- * server writes a pause into the layout record. All clients wait for the length of that pause, and
- * then one of them creates the missing buckets and ends the pause. Clients measure the pause with
- * the {@link ExpiryRule}, so no wall clock is involved and short-lived clients add up their waits.
+ * <p>Setup and quarantine follow the same steps. A client that finds no {@link LayoutRecord}, a
+ * missing bucket, or a server other than the recorded server writes a pause into the layout record.
+ * All clients wait for the length of that pause, and then one of them creates the missing buckets
+ * and ends the pause. Clients measure the pause with the {@link ExpiryRule}, as if it were the TTL
+ * of a session that is never renewed. So no wall clock is involved, and short-lived clients add up
+ * their waits.
  */
 final class StoreLayout {
   private static final ClientLog log = ClientLog.of(CasBackend.class);
@@ -55,7 +58,10 @@ final class StoreLayout {
 
   private boolean wasEverUsable;
 
-  /** The bucket whose presence the next check verifies. */
+  /**
+   * The bucket that is read together with the layout record when the store is next checked, as a
+   * sample that shows whether the buckets exist.
+   */
   private String sampleBucket;
 
   private record Tagged(long tag, LayoutRecord layout) {}
@@ -68,7 +74,10 @@ final class StoreLayout {
     this.sampleBucket = context.keys.buckets().get(0);
   }
 
-  /** Returns the store's clock, which the monotonic clock continues between two readings. */
+  /**
+   * Returns the store's time in microseconds: the last time that the server reported, plus the time
+   * that has passed since on this process's monotonic clock.
+   */
   long storeMicros() {
     return clockMicros + (context.ticker.read() - clockReadNanos) / 1_000;
   }
@@ -175,7 +184,8 @@ final class StoreLayout {
     Duration length = isFirstUse ? Duration.ZERO : max(pause.length(), settings.quarantine());
     if (pauses.observe(QUARANTINE, new Sighting(pause.id(), length, pause.elapsed()))
         == Verdict.DEAD) {
-      // No earlier session is alive now, so the quarantine that such sessions needed is void.
+      // The pause is over, so no session from before it is still alive. The longer quarantine that
+      // those sessions may have recorded is therefore replaced by this client's own setting.
       return createBuckets()
           .thenCompose(
               created -> replace(tag, layout.with(settings.quarantine(), Optional.empty())))
@@ -237,7 +247,8 @@ final class StoreLayout {
    * Checks the layout record, which is part of every read, because another client may have started
    * a quarantine.
    *
-   * @param askedTag the tag that the read has named as known
+   * @param askedTag the tag of the layout record that this client already had when it sent the
+   *     read, or 0. A record that still has this tag is not decoded again
    */
   void verify(@Nullable Stored stored, long askedTag) {
     requireUsable(stored, askedTag);

@@ -120,7 +120,10 @@ final class ThreadedDriver implements AsyncDriver {
       return present;
     }
 
-    /** Asks for the server's identity first, because that binds the driver to its server. */
+    /**
+     * Opens a driver and asks it for the server's identity before any other call, because from then
+     * on the driver must refuse to talk to any other server.
+     */
     private CasDriver connect() {
       CasDriver opened = null;
       try {

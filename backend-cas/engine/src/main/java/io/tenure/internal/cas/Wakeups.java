@@ -50,7 +50,10 @@ final class Wakeups {
     }
   }
 
-  /** A waiter watches at most as many entries ahead as its kind tolerates holders. */
+  /**
+   * Returns how many holders an entry's kind allows at once: 1 for an exclusive lock, N for a lock
+   * with N permits, and otherwise no limit. A waiter watches at most that many entries ahead of it.
+   */
   private static int holderLimit(Row row) {
     String kind = EntryName.parse(row.entry()).map(EntryName::kind).orElse("r");
     if (kind.matches("s[0-9]+")) {

@@ -15,7 +15,10 @@ final class WatchedBucket {
   private static final long MIN_WAITER_PAUSE_NANOS = Duration.ofMillis(1).toNanos();
   private static final long MIN_OBSERVER_PAUSE_NANOS = Duration.ofMillis(10).toNanos();
 
-  /** Polling delays a hand-over by at most this fraction of the time that the waiter has waited. */
+  /**
+   * The pause between polls is the time that a waiter has waited, divided by this number. Polling
+   * therefore delays a hand-over by at most an eighth of that time.
+   */
   private static final int PAUSES_PER_WAIT = 8;
 
   private static final int MIN_POLLS_PER_TTL = 8;
@@ -40,8 +43,9 @@ final class WatchedBucket {
   }
 
   /**
-   * Shows the owners first, because a waiter that was removed with its predecessor must not be
-   * granted.
+   * Passes a copy of the bucket to the watches. Watches on this client's own entries come first, so
+   * that a waiter whose entry was removed together with its predecessor learns of its own removal,
+   * and is not granted the lock.
    */
   void show(Bucket bucket, boolean changed, long requestNumber) {
     if (changed) {
@@ -52,9 +56,10 @@ final class WatchedBucket {
   }
 
   /**
-   * Returns the sessions that block the waiters or that the observers see. A waiter leaves the
-   * entries further ahead to their own successors, until its predecessor is late. It then checks
-   * all of them, so that a row of dead waiters does not cost one TTL each.
+   * Returns the sessions that block the waiters or that the observers see. A waiter normally checks
+   * only its predecessor, because each entry further ahead is checked by the waiter behind that
+   * entry. Once the predecessor {@linkplain Peers#isLate misses heartbeats}, the waiter checks the
+   * whole queue, so that several dead waiters expire together instead of taking one TTL each.
    */
   Set<String> sessionsToCheck(Bucket bucket, Peers peers) {
     Set<String> sessions = new LinkedHashSet<>();

@@ -26,7 +26,7 @@ final class Watches {
   private final Committer committer;
   private final Map<String, WatchedBucket> buckets = new LinkedHashMap<>();
 
-  /** The buckets whose pause has to be planned again. */
+  /** The buckets for which the pause between two polls has to be computed again. */
   private final Set<String> unplanned = new LinkedHashSet<>();
 
   private final Set<String> notified = new HashSet<>();
@@ -131,7 +131,10 @@ final class Watches {
     }
   }
 
-  /** Plans after the tasks that are in the lane, so that a thousand new watches cost one plan. */
+  /**
+   * Computes a bucket's next poll time after the tasks that are already queued in the {@link Lane},
+   * so that a thousand new watches cause only one computation.
+   */
   private void planSoon(String key) {
     if (unplanned.add(key) && unplanned.size() == 1) {
       context.lane.execute(this::plan);
@@ -160,7 +163,10 @@ final class Watches {
     timer = context.after(dueNanos - context.ticker.read(), this::poll);
   }
 
-  /** Includes the buckets that are half due, so that their polls merge into one request. */
+  /**
+   * Polls the buckets that are due. It includes the buckets for which at least half of the pause
+   * between polls has passed, so that their polls merge into one request.
+   */
   private void poll() {
     timer = null;
     long nowNanos = context.ticker.read();
@@ -188,7 +194,8 @@ final class Watches {
     due.forEach(
         (key, watched) -> {
           if (!watched.waiters.isEmpty() || !watched.observers.isEmpty()) {
-            // The next poll sweeps the buckets that do not fit into this swap.
+            // One swap replaces a limited number of buckets. If this swap is full, the rows of dead
+            // sessions stay in this bucket until the next poll removes them.
             boolean fits = change.changed().size() < Committer.MAX_BUCKETS;
             watched
                 .sessionsToCheck(fits ? change.sweep(key) : change.peek(key), peers)
@@ -238,7 +245,8 @@ final class Watches {
     if (!context.keys.isBucket(key) || !notified.add(key)) {
       return;
     }
-    // Messages that are already in the lane share this read. A failure is left to the next poll.
+    // The read starts behind the tasks that are queued in the lane, so that queued notifications
+    // for the same bucket share it. If the read fails, the next poll finds the change.
     context.lane.execute(
         () -> {
           notified.remove(key);
