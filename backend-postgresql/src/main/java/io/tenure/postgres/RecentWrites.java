@@ -70,8 +70,9 @@ final class RecentWrites {
   }
 
   /**
-   * Records the facts from one answer. Each method throws if a proof has begun since the request
-   * was sent, because that proof has not checked these facts.
+   * Records what one answer from the server says about the tables, so that it can be checked after
+   * a restart of the server. Each method throws if such a check has begun since the request was
+   * sent, because that check has not covered this answer.
    */
   final class Answer {
     private final long epochOfRequest;

@@ -104,7 +104,10 @@ final class Operations {
     return change.checkedBucketOf(name).rows(name).stream().findFirst();
   }
 
-  /** Returns the names that a write depends on. */
+  /**
+   * Returns the row names of the guard's queue and of the written cells, which select the buckets
+   * to swap.
+   */
   static List<String> names(Optional<Entry> guard, List<Mutation> writes) {
     List<String> names = new ArrayList<>();
     guard.ifPresent(entry -> names.add(Row.nameOf(entry.queue())));
