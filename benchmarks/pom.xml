@@ -43,6 +43,17 @@
         <artifactId>commons-logging</artifactId>
         <version>1.3.5</version>
       </dependency>
+      <!-- Spring Integration and AssertJ need newer versions of these two libraries than Redisson does. -->
+      <dependency>
+        <groupId>io.projectreactor</groupId>
+        <artifactId>reactor-core</artifactId>
+        <version>3.9.0</version>
+      </dependency>
+      <dependency>
+        <groupId>net.bytebuddy</groupId>
+        <artifactId>byte-buddy</artifactId>
+        <version>1.18.3</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -74,9 +74,9 @@
           <execution>
             <id>declared-is-used</id>
             <configuration>
-              <ignoredNonTestScopedDependencies>
+              <usedDependencies>
                 <dependency>io.tenure:tenure-fencing</dependency>
-              </ignoredNonTestScopedDependencies>
+              </usedDependencies>
             </configuration>
           </execution>
         </executions>
@@ -103,6 +103,18 @@
       <id>full</id>
       <properties>
         <tests.excluded>release,core &amp; !every-store</tests.excluded>
+      </properties>
+    </profile>
+    <!-- The profile above would otherwise override the parent's rule that a named test always runs. -->
+    <profile>
+      <id>named</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <tests.excluded>none</tests.excluded>
       </properties>
     </profile>
   </profiles>
