@@ -99,6 +99,7 @@ abstract class FailoverContract {
     assertThat(next.token()).isGreaterThan(lost.token());
     assertThat(replicated.isHeld()).isFalse();
     assertThat(onBothHosts.lock("replicated").acquire().token()).isGreaterThan(replicated.token());
+    servers.rejoin();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.tenure.jdbc;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -85,6 +86,14 @@ class JdbcAddressTest {
         .isThrownBy(() -> JdbcBackend.connect(address))
         .withMessageContaining(explanation)
         .withMessageNotContaining("canary");
+  }
+
+  /** Users have copied the statement into migrations, so it must not change. */
+  @Test
+  void theManualShowsTheStatementThatCreatesTheTable() {
+    assertThat(Path.of("../../docs/backends/mysql.md"))
+        .content(UTF_8)
+        .contains(JdbcBackend.tableSql());
   }
 
   @Test

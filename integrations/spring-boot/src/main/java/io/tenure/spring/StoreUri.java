@@ -16,7 +16,7 @@ final class StoreUri {
 
   private StoreUri() {}
 
-  /** The properties that apply only to PostgreSQL. */
+  /** The properties that apply only to SQL databases. */
   record Database(Optional<String> schema, Optional<Duration> pollEvery) {
     static final Database NONE = new Database(Optional.empty(), Optional.empty());
   }

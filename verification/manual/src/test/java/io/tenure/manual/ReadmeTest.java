@@ -33,6 +33,8 @@ final class ReadmeTest {
     "docs/backends/memory.md, manual/StorePageLines",
     "docs/backends/postgresql.md,"
         + " backend-postgresql/src/test/java/io/tenure/postgres/PageLines.java",
+    "docs/backends/mysql.md, backend-cas/jdbc/src/test/java/io/tenure/jdbc/PageLines.java",
+    "docs/backends/sqlite.md, backend-cas/jdbc/src/test/java/io/tenure/jdbc/PageLines.java",
     "docs/backends/redis.md, backend-cas/redis/src/test/java/io/tenure/redis/PageLines.java",
     "docs/backends/kubernetes.md,"
         + " backend-kubernetes/src/test/java/io/tenure/kubernetes/backend/PageLines.java",

@@ -189,7 +189,9 @@ final class ReferenceTest {
             InMemoryBackend.create(),
             StoreAddress.parse("store", "postgresql://localhost:1/a", "").connect(StoreAccess.NONE),
             StoreAddress.parse("store", "kubernetes://localhost:1/a", "").connect(StoreAccess.NONE),
-            StoreAddress.parse("store", "redis://localhost:1", "").connect(StoreAccess.NONE));
+            StoreAddress.parse("store", "redis://localhost:1", "").connect(StoreAccess.NONE),
+            StoreAddress.parse("store", "mariadb://localhost:1/a", "").connect(StoreAccess.NONE),
+            StoreAddress.parse("store", "sqlite:tenure.db", "").connect(StoreAccess.NONE));
     for (int store = 0; store < stores.size(); store++) {
       Traits traits = stores.get(store).traits();
       String takeover =

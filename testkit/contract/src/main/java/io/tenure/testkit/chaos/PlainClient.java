@@ -50,12 +50,7 @@ interface PlainClient extends AutoCloseable {
       case POSTGRESQL -> () -> commit(address);
       case REDIS ->
           () -> RedisCommands.send(address, Duration.ofMillis(TIMEOUT_MILLIS), "SET", "probe", "x");
-      case MARIADB, MYSQL ->
-          () ->
-              MySqlCommands.run(
-                  MySqlCommands.url(store, address, "tenure"),
-                  Duration.ofMillis(TIMEOUT_MILLIS),
-                  "UPDATE probe SET writes = writes + 1");
+      case MARIADB, MYSQL -> () -> update(MySqlCommands.url(store, address, "tenure"));
     };
   }
 
@@ -73,6 +68,15 @@ interface PlainClient extends AutoCloseable {
     } catch (SQLException e) {
       throw new IOException("PostgreSQL at " + address + " did not write", e);
     }
+  }
+
+  /** Asks before it writes, because the JDBC driver logs every write that a replica refuses. */
+  private static void update(String url) throws IOException {
+    Duration timeout = Duration.ofMillis(TIMEOUT_MILLIS);
+    if (!MySqlCommands.run(url, timeout, "SELECT NOT @@global.read_only").equals("1")) {
+      throw new IOException(url + " is read-only");
+    }
+    MySqlCommands.run(url, timeout, "UPDATE probe SET writes = writes + 1");
   }
 
   private static void send(String method, String url, String body) throws IOException {

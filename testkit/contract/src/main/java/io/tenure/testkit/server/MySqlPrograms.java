@@ -21,6 +21,15 @@ final class MySqlPrograms {
       """;
 
   /**
+   * A server that starts empty gets a new id, because a replica skips the events with its own id.
+   */
+  private static final String ADD_SERVER_ID =
+      """
+      [ -s server-id ] || od -An -N4 -tu4 /dev/urandom | tr -d ' ' > server-id
+      set -- "$@" --server-id="$(cat server-id)"
+      """;
+
+  /**
    * The start script of MariaDB. On the first start it creates only the system tables, which is
    * sufficient and takes a fraction of the time of mariadb-install-db.
    */
@@ -80,7 +89,8 @@ final class MySqlPrograms {
   }
 
   private static Program program(String script, Path server, String version, String origin) {
-    return new Program(Path.of("sh"), List.of("-ec", script, server.toString()), version, origin);
+    return new Program(
+        Path.of("sh"), List.of("-ec", ADD_SERVER_ID + script, server.toString()), version, origin);
   }
 
   private static Path debianServer(Path home) {

@@ -63,7 +63,6 @@ record MySqlType(Store store) implements StoreType {
                 "--user=" + System.getProperty("user.name"),
                 "--bind-address=" + self.listens(),
                 "--port=" + self.port(Port.CLIENT),
-                "--server-id=" + self.port(Port.CLIENT),
                 "--socket=server.sock",
                 "--tmpdir=" + self.root(),
                 "--skip-name-resolve",

@@ -1,0 +1,63 @@
+package io.tenure.jdbc;
+
+import io.tenure.CoordinationClient;
+import io.tenure.Lease;
+import io.tenure.fencing.JdbcFencingGuard;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import javax.sql.DataSource;
+
+/** The samples of docs/backends/mysql.md and sqlite.md, so that the compiler checks them. */
+final class PageLines {
+  private PageLines() {}
+
+  interface Secrets {
+    char[] current(String name);
+  }
+
+  static List<JdbcBackend> connect(DataSource dataSource, Secrets secrets) {
+    // the application's connection pool
+    JdbcBackend pooled = JdbcBackend.using(dataSource);
+
+    // connections of its own
+    JdbcBackend own =
+        JdbcBackend.connect("jdbc:mysql://db.example:3306/app?sslMode=VERIFY_IDENTITY");
+
+    // with settings; of several hosts, the host that is not read-only is used
+    JdbcBackend built =
+        JdbcBackend.builder("jdbc:mariadb://db-1,db-2/app?sslMode=verify-full")
+            .user("tenure", () -> secrets.current("mariadb"))
+            .maxTtl(Duration.ofMinutes(1))
+            .build();
+    return List.of(pooled, own, built);
+  }
+
+  static void fence(DataSource dataSource, JdbcFencingGuard guard, Lease lease)
+      throws SQLException {
+    try (Connection transaction = dataSource.getConnection();
+        IdleTimeout timeout = IdleTimeout.set(transaction, Duration.ofSeconds(15))) {
+      transaction.setAutoCommit(false);
+      guard.admit(transaction, "accounts", lease.token());
+      debit(transaction);
+      transaction.commit();
+    }
+  }
+
+  static void sqlite(JdbcFencingGuard guard, Lease lease) throws SQLException {
+    CoordinationClient client =
+        CoordinationClient.create(JdbcBackend.connect("jdbc:sqlite:tenure.db"));
+    try (Connection data = DriverManager.getConnection("jdbc:sqlite:accounts.db")) {
+      guard.createTable(data);
+      data.setAutoCommit(false);
+      guard.admit(data, "accounts", lease.token());
+      debit(data);
+      data.commit();
+    }
+    client.close();
+  }
+
+  private static void debit(Connection transaction) {}
+}
