@@ -26,7 +26,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 
 /**
@@ -51,8 +50,7 @@ public class DriverFixture implements BackendFixture {
   private final CasBackend backend;
   private final RawRecords records;
   private final CasConnection janitor;
-  private final TappedDriver.Counts counts =
-      new TappedDriver.Counts(new AtomicLong(), new AtomicLong());
+  private final TappedDriver.Counts counts = new TappedDriver.Counts();
   private final Set<CasConnection> connections =
       Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
@@ -165,12 +163,12 @@ public class DriverFixture implements BackendFixture {
 
   @Override
   public long writes() {
-    return counts.buckets().get();
+    return counts.buckets();
   }
 
   @Override
   public long heartbeatWrites() {
-    return counts.sessions().get();
+    return counts.sessions();
   }
 
   /** Deletes the session's record, and then its rows, as a client that ends a session does. */

@@ -12,6 +12,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 
 /** A driver whose writes are counted, and whose requests wait while its link is cut. */
@@ -26,7 +28,44 @@ final class TappedDriver implements CasDriver {
    * The numbers of successful compare-and-swap writes, counted separately for session records and
    * for buckets, which hold entries and cells.
    */
-  record Counts(AtomicLong buckets, AtomicLong sessions) {}
+  static final class Counts {
+    private final AtomicLong buckets = new AtomicLong();
+    private final AtomicLong sessions = new AtomicLong();
+    private final ReadWriteLock runningSwaps = new ReentrantReadWriteLock();
+
+    /** Waits for running swaps, because other clients can see a swap before it is answered. */
+    long buckets() {
+      runningSwaps.writeLock().lock();
+      try {
+        return buckets.get();
+      } finally {
+        runningSwaps.writeLock().unlock();
+      }
+    }
+
+    long sessions() {
+      return sessions.get();
+    }
+
+    private boolean swap(CasDriver driver, List<Swap> swaps) throws Exception {
+      if (swaps.get(0).key().startsWith(Keys.SESSIONS)) {
+        return count(driver.swap(swaps), sessions);
+      }
+      runningSwaps.readLock().lock();
+      try {
+        return count(driver.swap(swaps), buckets);
+      } finally {
+        runningSwaps.readLock().unlock();
+      }
+    }
+
+    private static boolean count(boolean swapped, AtomicLong counter) {
+      if (swapped) {
+        counter.incrementAndGet();
+      }
+      return swapped;
+    }
+  }
 
   /** Lets requests and notifications pass unless it is shut. */
   static final class Gate {
@@ -71,8 +110,7 @@ final class TappedDriver implements CasDriver {
    * subscription that begins after a restart would look like a thread that a client has leaked.
    */
   static CasDriver withoutSubscription(CasDriver real) {
-    Counts ignored = new Counts(new AtomicLong(), new AtomicLong());
-    return new TappedDriver(real, Duration.ZERO, ignored, new Gate(), false);
+    return new TappedDriver(real, Duration.ZERO, new Counts(), new Gate(), false);
   }
 
   private CasDriver passed() throws InterruptedException, TimeoutException {
@@ -87,12 +125,7 @@ final class TappedDriver implements CasDriver {
 
   @Override
   public boolean swap(List<Swap> swaps) throws Exception {
-    boolean swapped = passed().swap(swaps);
-    if (swapped) {
-      (swaps.get(0).key().startsWith(Keys.SESSIONS) ? counts.sessions() : counts.buckets())
-          .incrementAndGet();
-    }
-    return swapped;
+    return counts.swap(passed(), swaps);
   }
 
   @Override
