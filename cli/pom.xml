@@ -83,12 +83,13 @@
       <artifactId>slf4j-simple</artifactId>
       <scope>runtime</scope>
     </dependency>
-
+    <!-- The README runs its first program with the CLI's jar as the class path. -->
     <dependency>
       <groupId>io.tenure</groupId>
       <artifactId>tenure-fencing</artifactId>
-      <scope>test</scope>
+      <scope>runtime</scope>
     </dependency>
+
     <dependency>
       <groupId>io.tenure</groupId>
       <artifactId>tenure-backend-inmemory</artifactId>
@@ -144,6 +145,9 @@
                 <dependency>org.apache.zookeeper:zookeeper</dependency>
                 <dependency>org.apache.zookeeper:zookeeper-jute</dependency>
               </ignoredUsedUndeclaredDependencies>
+              <ignoredNonTestScopedDependencies>
+                <dependency>io.tenure:tenure-fencing</dependency>
+              </ignoredNonTestScopedDependencies>
             </configuration>
           </execution>
         </executions>

@@ -28,7 +28,7 @@
   </properties>
 
   <dependencies>
-    <!-- Spring Boot's health classes have its annotations; the compiler looks for them. -->
+    <!-- The compiler needs Jackson's annotations, which Spring Boot's health classes use. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
@@ -150,7 +150,7 @@
       <optional>true</optional>
     </dependency>
 
-    <!-- A transaction manager for JTA, for the guard's tests. -->
+    <!-- The guard's tests use this JTA transaction manager. -->
     <dependency>
       <groupId>com.atomikos</groupId>
       <artifactId>transactions-jdbc</artifactId>
@@ -249,7 +249,7 @@
     <plugins>
       <!--
         Spring Boot 3 has the health classes in another package. A dependency can have only one version, so javac gets
-        those of version 3 as modules.
+        the libraries of Spring Boot 3 on its module path.
       -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -321,7 +321,7 @@
             <configuration>
               <excludes>
                 <exclude>**/MetricsTest.java</exclude> <!-- The module tenure-micrometer tests old versions itself. -->
-                <exclude>**/NativeImageTest.java</exclude> <!-- It uses version 4. -->
+                <exclude>**/NativeImageTest.java</exclude> <!-- This test needs Spring Boot 4. -->
               </excludes>
               <classpathDependencyExcludes>
                 <exclude>io.micrometer:*</exclude>

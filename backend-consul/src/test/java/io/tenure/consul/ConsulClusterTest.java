@@ -16,7 +16,7 @@ import java.util.List;
  */
 @NeedsStore("consul")
 class ConsulClusterTest extends ClusterContract {
-  private static final Duration SHORTEST_TTL = Duration.ofSeconds(1);
+  private static final Duration MIN_TTL = Duration.ofSeconds(1);
 
   @Override
   protected ClusterFixture newFixture() {
@@ -26,7 +26,7 @@ class ConsulClusterTest extends ClusterContract {
   private record Fixture(StoreCluster cluster) implements ClusterFixture {
     @Override
     public Backend newBackend(List<StoreServer> members) {
-      return ConsulBackend.builder(members.get(0).url()).sessionTtlMin(SHORTEST_TTL).build();
+      return ConsulBackend.builder(members.get(0).url()).sessionTtlMin(MIN_TTL).build();
     }
   }
 }

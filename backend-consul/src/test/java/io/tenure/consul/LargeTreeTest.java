@@ -21,7 +21,7 @@ class LargeTreeTest extends ConsulTest {
   private static final String PAYLOAD = "x".repeat(50_000);
 
   /** The whole tree, its names, and groups of up to 64 entries. */
-  private static final int MOST_REQUESTS = 8;
+  private static final int MAX_REQUESTS = 8;
 
   @Test
   void itsEntriesAreReadWithFewRequests() {
@@ -35,6 +35,6 @@ class LargeTreeTest extends ConsulTest {
 
     assertThat(PAYLOAD.length() * ENTRIES).isGreaterThan(Http.MAX_BYTES);
     answer(reader.read(queue, Detail.NAMES));
-    assertThat(requests.get()).isBetween(3, MOST_REQUESTS);
+    assertThat(requests.get()).isBetween(3, MAX_REQUESTS);
   }
 }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NeedsStore("zookeeper")
 class StoredDataTest extends StoredDataContract {
   private static final String ROOT = "/tenure";
-  private static final Duration LONGEST_SESSION = Duration.ofMinutes(30);
+  private static final Duration MAX_SESSION = Duration.ofMinutes(30);
 
   @TempDir static Path directory;
 
@@ -45,8 +45,7 @@ class StoredDataTest extends StoredDataContract {
   /** The server's tree, and a client for each session. */
   private static final class Raw implements RawStore {
     private final LocalServer server =
-        attempt(
-            () -> LocalServer.start(Files.createTempDirectory(directory, "data"), LONGEST_SESSION));
+        attempt(() -> LocalServer.start(Files.createTempDirectory(directory, "data"), MAX_SESSION));
     private final Map<String, ZooKeeper> sessions = new HashMap<>();
     private final ZooKeeper operator = connect();
 
@@ -61,7 +60,7 @@ class StoredDataTest extends StoredDataContract {
     private ZooKeeper connect() {
       return attempt(
           () -> {
-            int timeout = (int) LONGEST_SESSION.toMillis();
+            int timeout = (int) MAX_SESSION.toMillis();
             ZooKeeper client = new ZooKeeper(server.connectString(), timeout, event -> {});
             eventually(() -> assertThat(client.getState().isConnected()).isTrue());
             return client;

@@ -42,14 +42,14 @@ import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
  */
 final class ZooKeeperFixture implements BackendFixture {
   private static final Duration TICK = Duration.ofMillis(100);
-  private static final Duration LONGEST_SESSION = Duration.ofMinutes(10);
+  private static final Duration MAX_SESSION = Duration.ofMinutes(10);
   private static final int EVERY_VERSION = -1;
   private static final String CREDENTIALS = "contract:secret";
 
   /** Without its metrics a server of 3.6 or newer does not count its watches. */
   private static final String SETTINGS =
       "maxSessionTimeout="
-          + LONGEST_SESSION.toMillis()
+          + MAX_SESSION.toMillis()
           + "\nmetricsProvider.className=org.apache.zookeeper.metrics.impl.DefaultMetricsProvider";
 
   /** The deletion of an empty container is a write, which tests that count writes do not expect. */
@@ -78,7 +78,7 @@ final class ZooKeeperFixture implements BackendFixture {
 
   private ZooKeeper connect() {
     ZooKeeper connected =
-        operate(() -> new ZooKeeper(address(), (int) LONGEST_SESSION.toMillis(), event -> {}));
+        operate(() -> new ZooKeeper(address(), (int) MAX_SESSION.toMillis(), event -> {}));
     connected.addAuthInfo("digest", CREDENTIALS.getBytes(UTF_8));
     eventually(() -> assertThat(connected.getState().isConnected()).isTrue());
     return connected;

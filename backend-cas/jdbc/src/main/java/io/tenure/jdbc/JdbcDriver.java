@@ -163,11 +163,11 @@ final class JdbcDriver implements CasDriver {
 
   /** The server would close the connection, and the backend would try again without end. */
   private void checkSize(Sql sql) {
-    if (sql.mostBytes() > dialect.maxStatementBytes()) {
+    if (sql.maxBytes() > dialect.maxStatementBytes()) {
       throw new StoreException(
           Outcome.REFUSED,
           "the write needs up to %d bytes, but the server's max_allowed_packet is %d"
-              .formatted(sql.mostBytes(), dialect.maxStatementBytes()));
+              .formatted(sql.maxBytes(), dialect.maxStatementBytes()));
     }
   }
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class PoolConnection implements Connections {
   private static final long SPARE_WAIT_MILLIS = 250;
   private static final long FIRST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long LONGEST_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(10);
+  private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private final DataSource pool;
   private final Duration timeout;
@@ -111,7 +111,7 @@ final class PoolConnection implements Connections {
       pauseNanos = FIRST_PAUSE_NANOS;
     } else {
       nextSpareCheckNanos = System.nanoTime() + pauseNanos;
-      pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
+      pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
     }
     return hasSpare;
   }

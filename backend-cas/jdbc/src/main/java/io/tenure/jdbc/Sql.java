@@ -45,7 +45,7 @@ final class Sql {
   }
 
   /** Returns the size on the wire if the driver writes each byte as two characters. */
-  long mostBytes() {
+  long maxBytes() {
     long bytes = text.length();
     for (Object value : values) {
       bytes += value instanceof byte[] array ? 2L * array.length + 16 : 80;

@@ -22,10 +22,10 @@ final class Subscription {
   private static final ClientLog log = ClientLog.of(RedisBackend.class);
 
   /** A silent connection is replaced, because a firewall may have dropped it without notice. */
-  private static final Duration LONGEST_SILENCE = Duration.ofMinutes(3);
+  private static final Duration MAX_SILENCE = Duration.ofMinutes(3);
 
   private static final long FIRST_PAUSE_MILLIS = 50;
-  private static final long LONGEST_PAUSE_MILLIS = 5_000;
+  private static final long MAX_PAUSE_MILLIS = 5_000;
 
   private final Primary primary;
   private final String channel;
@@ -64,7 +64,7 @@ final class Subscription {
   private void deliverUntilFailure(ServerConnection connection) {
     try {
       while (true) {
-        List<?> message = items(connection.receive(Deadline.after(LONGEST_SILENCE)));
+        List<?> message = items(connection.receive(Deadline.after(MAX_SILENCE)));
         // A Redis Cluster sends "sunsubscribe" when the slot has moved.
         if (message.size() != 3 || !text(message.get(0)).equals("smessage")) {
           return;
@@ -80,7 +80,7 @@ final class Subscription {
   private Optional<ServerConnection> subscribeAgain() throws InterruptedException {
     for (long pauseMillis = FIRST_PAUSE_MILLIS;
         ;
-        pauseMillis = Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS)) {
+        pauseMillis = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS)) {
       TimeUnit.MILLISECONDS.sleep(
           ThreadLocalRandom.current().nextLong(pauseMillis / 2, pauseMillis));
       try {

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 final class KubernetesFixture implements BackendFixture {
   private static final String STORE = "tenure";
   private static final Duration TTL = Duration.ofMinutes(5);
-  private static final int MOST_WRITES_OF_A_TEST = 50;
+  private static final int MAX_WRITES_OF_A_TEST = 50;
 
   /**
    * The count of writes reads former versions of the Lease from etcd, so they must stay readable.
@@ -97,7 +97,7 @@ final class KubernetesFixture implements BackendFixture {
   public synchronized long writes() {
     Map<String, Object> after = cluster.inEtcd(STORE, 0);
     long all = Long.parseLong(Json.text(after, "version"));
-    for (long i = Math.min(all - counted, MOST_WRITES_OF_A_TEST); i > 0 && !after.isEmpty(); i--) {
+    for (long i = Math.min(all - counted, MAX_WRITES_OF_A_TEST); i > 0 && !after.isEmpty(); i--) {
       Map<String, Object> before =
           cluster.inEtcd(STORE, Long.parseLong(Json.text(after, "mod_revision")) - 1);
       sessionEnds += onlyEndsSessions(annotations(before), annotations(after)) ? 1 : 0;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  */
 class WatchThatKeepsBreakingTest extends ContenderFixture {
   private static final Duration LONGEST = Duration.ofSeconds(5);
-  private static final Duration LONGEST_OF_REQUESTS = Duration.ofSeconds(1);
+  private static final Duration MAX_REQUEST_PAUSE = Duration.ofSeconds(1);
   private static final int TIMES = 12;
 
   private Duration pause() {
@@ -44,7 +44,7 @@ class WatchThatKeepsBreakingTest extends ContenderFixture {
     breakBlockersWatch();
     script.time.pass(pause());
     breakManyTimes(
-        LONGEST_OF_REQUESTS,
+        MAX_REQUEST_PAUSE,
         () -> {
           store.read(8, 91, 1);
           breakBlockersWatch();
@@ -62,7 +62,7 @@ class WatchThatKeepsBreakingTest extends ContenderFixture {
     store.watch(1).breaks(Outcome.NOT_DONE);
     script.time.pass(pause());
     breakManyTimes(
-        LONGEST_OF_REQUESTS,
+        MAX_REQUEST_PAUSE,
         () -> {
           store.read(8, 91, 1);
           store.watch(1).breaks(Outcome.NOT_DONE);

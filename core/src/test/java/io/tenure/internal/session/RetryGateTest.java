@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * Requests are repeated until their result is definite; during an outage they wait for one probe.
  */
 class RetryGateTest {
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
   private final Script script = new Script();
   private final ScriptedStore store = script.store;
@@ -66,7 +66,7 @@ class RetryGateTest {
     store.read(1);
 
     assertThat(results).containsExactly("r0");
-    script.time.pass(LONGEST_PAUSE);
+    script.time.pass(MAX_PAUSE);
     assertThat(store.asked()).isEmpty();
     assertThat(retries()).containsExactly("r0", "r0");
   }
@@ -115,7 +115,7 @@ class RetryGateTest {
     store.fail("read", Outcome.STORE_REGRESSED);
 
     assertThat(results).containsExactly("r0 REFUSED", "r1 SESSION_GONE", "r2 STORE_REGRESSED");
-    script.time.pass(LONGEST_PAUSE);
+    script.time.pass(MAX_PAUSE);
     assertThat(store.asked()).isEmpty();
   }
 
@@ -207,10 +207,10 @@ class RetryGateTest {
     send(1);
     for (int i = 0; i < 10; i++) {
       failAll();
-      script.time.pass(LONGEST_PAUSE);
+      script.time.pass(MAX_PAUSE);
     }
     store.read(1);
-    script.time.pass(LONGEST_PAUSE.multipliedBy(2));
+    script.time.pass(MAX_PAUSE.multipliedBy(2));
 
     send(1);
     failAll();
@@ -233,7 +233,7 @@ class RetryGateTest {
     store.fail("read", Outcome.NOT_DONE);
     assertThat(results).containsExactly("r0 UNKNOWN", "r1 NOT_DONE");
     assertThat(underway.isAmbiguous()).isFalse();
-    script.time.pass(LONGEST_PAUSE);
+    script.time.pass(MAX_PAUSE);
     assertThat(store.asked()).isEmpty();
   }
 

@@ -90,7 +90,11 @@ final class StoreUri {
     }
   }
 
-  /** These backends read a login from the address, so they must be missing if it is refused. */
+  /**
+   * Returns the advice for a URI that is refused because it contains credentials. The backends for
+   * PostgreSQL, MySQL, MariaDB and Redis accept credentials in the URI, so for those stores a
+   * refusal means that the backend is missing from the class path.
+   */
   private static String remedyForCredentials(String uri) {
     if (uri.contains("postgres")) {
       return "for PostgreSQL, add the dependency io.tenure:tenure-backend-postgresql";

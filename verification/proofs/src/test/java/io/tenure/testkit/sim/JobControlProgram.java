@@ -20,7 +20,7 @@ final class JobControlProgram implements Consumer<Simulation> {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
   /** Each due time and each request may take three attempts. */
-  private static final Duration LONGEST_IDLE = INTERVAL.multipliedBy(3);
+  private static final Duration MAX_IDLE = INTERVAL.multipliedBy(3);
 
   @Override
   public void accept(Simulation sim) {
@@ -103,7 +103,7 @@ final class JobControlProgram implements Consumer<Simulation> {
     private void command(Replica replica, Jobs jobs) throws InterruptedException {
       if (replica.random().nextBoolean()) {
         Instant due = jobs.runNow(JOB);
-        if (jobs.awaitRun(JOB, due, LONGEST_IDLE).isPresent()) {
+        if (jobs.awaitRun(JOB, due, MAX_IDLE).isPresent()) {
           finished.add(due);
           sim.sometimes("manual runs finished");
         }
@@ -126,7 +126,7 @@ final class JobControlProgram implements Consumer<Simulation> {
     void requireProgress() {
       sim.require(
           "commands are obeyed",
-          sim.now().minus(lastActivity).compareTo(LONGEST_IDLE.multipliedBy(2)) < 0,
+          sim.now().minus(lastActivity).compareTo(MAX_IDLE.multipliedBy(2)) < 0,
           "nothing has happened since " + lastActivity);
     }
   }

@@ -15,7 +15,7 @@ final class ScheduleProgram implements Consumer<Simulation> {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
   /** A failed run is started again after a quarter of an interval, and missed ones follow. */
-  private static final Duration LONGEST_IDLE = INTERVAL.multipliedBy(3);
+  private static final Duration MAX_IDLE = INTERVAL.multipliedBy(3);
 
   @Override
   public void accept(Simulation sim) {
@@ -93,7 +93,7 @@ final class ScheduleProgram implements Consumer<Simulation> {
     void requireRecentRun() {
       sim.require(
           "a schedule goes on",
-          sim.now().minus(lastStart).compareTo(LONGEST_IDLE) < 0,
+          sim.now().minus(lastStart).compareTo(MAX_IDLE) < 0,
           "no run since " + lastStart + "; the latest finished is " + finished);
     }
   }

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 /** A singleton task that blocks, sometimes fails, and sometimes is slow to stop. */
 final class TaskProgram implements Consumer<Simulation> {
   /** The longest pause after a failure, and some time to resign. */
-  private static final Duration LONGEST_IDLE = Duration.ofSeconds(10);
+  private static final Duration MAX_IDLE = Duration.ofSeconds(10);
 
   @Override
   public void accept(Simulation sim) {
@@ -83,7 +83,7 @@ final class TaskProgram implements Consumer<Simulation> {
               || replica.isDead()
               || replica.isEnding()
               || !latch.isLeader()
-              || sim.now().minus(idleSince).compareTo(LONGEST_IDLE) < 0,
+              || sim.now().minus(idleSince).compareTo(MAX_IDLE) < 0,
           replica.name() + " leads, but has run nothing since " + idleSince);
     }
 
