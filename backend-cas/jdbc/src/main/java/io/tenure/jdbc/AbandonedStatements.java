@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Limits the statements that a backend has given up on, but that still occupy a connection of MySQL
+ * Limits the statements that a client has given up on, but that still occupy a connection of MySQL
  * or MariaDB. While writes wait for a backup's lock, a disk or a semi-synchronous replica, every
  * timeout would otherwise add a connection until the server has none left.
  *
- * <p>Each statement begins with a comment that identifies the backend. After a failure, the next
+ * <p>Each statement begins with a comment that identifies the client. After a failure, the next
  * request first looks for that comment in the server's process list. Thread-safe.
  */
 final class AbandonedStatements {

@@ -7,13 +7,20 @@ import io.tenure.spi.StoreException.Outcome;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.function.Function;
 
 /** Opens the drivers of one backend, and holds what must outlive a driver. Thread-safe. */
 final class Database implements CasDriver.Factory {
   private final Function<Duration, Connections> connections;
   private final SchemaChoice schema;
-  private final AbandonedStatements abandoned = new AbandonedStatements();
+
+  /** Each client has its own limit, which lasts while the client opens one driver after another. */
+  private final Map<ClientSpec, AbandonedStatements> abandoned =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
   private volatile boolean hasOpened;
 
   Database(Function<Duration, Connections> connections, SchemaChoice schema) {
@@ -25,7 +32,7 @@ final class Database implements CasDriver.Factory {
   public CasDriver open(ClientSpec client) throws SQLException {
     Connections opened = connections.apply(client.requestTimeout());
     try {
-      Dialect dialect = opened.use(this::prepare);
+      Dialect dialect = opened.use(connection -> prepare(connection, client));
       hasOpened = true;
       return new JdbcDriver(opened, dialect);
     } catch (SQLException | RuntimeException e) {
@@ -35,11 +42,16 @@ final class Database implements CasDriver.Factory {
   }
 
   /** Checks the database, and creates the table if it is missing. */
-  private Dialect prepare(Connection connection) throws SQLException {
+  private Dialect prepare(Connection connection, ClientSpec client) throws SQLException {
     String name = connection.getMetaData().getDatabaseProductName();
     Product product = Product.named(name).orElseThrow(() -> unsupported(name));
     return switch (product) {
-      case MYSQL, MARIADB -> MySql.prepare(connection, schema, abandoned, hasOpened);
+      case MYSQL, MARIADB ->
+          MySql.prepare(
+              connection,
+              schema,
+              abandoned.computeIfAbsent(client, unused -> new AbandonedStatements()),
+              hasOpened);
       case SQLITE -> Sqlite.prepare(connection, schema);
       case H2 -> H2.prepare(connection, schema);
     };

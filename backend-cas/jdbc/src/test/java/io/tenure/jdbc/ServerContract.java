@@ -197,6 +197,7 @@ abstract class ServerContract extends DriverContract {
     String waiting =
         "SELECT COUNT(*) FROM information_schema.processlist WHERE info LIKE '%UPDATE%' AND user = ";
     assertThat(Integer.parseInt(asRoot(server, waiting + "'" + database + "'"))).isBetween(1, 3);
+    assertThat(tags(driver(backend), "a")).as("the read of another client").containsExactly(1L);
     blocker.execute("ROLLBACK");
     eventually(() -> assertThat(tags(driver.get(), "a")).containsExactly(2L));
   }

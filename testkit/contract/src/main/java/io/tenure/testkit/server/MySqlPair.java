@@ -112,7 +112,10 @@ public final class MySqlPair implements Standby, AutoCloseable {
   public void rejoin() {
     if (!follows) {
       replica.restartEmpty();
+      // With two syncs for each transaction, the replay would take as long as the original writes.
+      asRoot(replica, "SET GLOBAL sync_binlog = 0, GLOBAL innodb_flush_log_at_trx_commit = 2");
       follow();
+      asRoot(replica, "SET GLOBAL sync_binlog = 1, GLOBAL innodb_flush_log_at_trx_commit = 1");
     }
   }
 
