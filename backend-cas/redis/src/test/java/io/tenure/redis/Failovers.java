@@ -10,8 +10,10 @@ import io.tenure.Lease;
 import io.tenure.internal.testkit.RedisCommands;
 import io.tenure.internal.testkit.SentinelGroup;
 import io.tenure.spi.DaemonThread;
+import io.tenure.testkit.server.Isolation;
 import io.tenure.testkit.server.NodeNetwork;
 import io.tenure.testkit.server.ServerSetup;
+import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,6 +45,11 @@ final class Failovers {
   }
 
   public static void main(String... args) throws InterruptedException {
+    if (!Isolation.isInside()) {
+      // The package must be downloaded before the process is isolated from the network.
+      Servers.redis().fetch();
+      System.exit(Isolation.run(Failovers.class, args));
+    }
     NodeNetwork network = NodeNetwork.create(HOSTS);
     try (SentinelGroup group = SentinelGroup.start(ServerSetup::apart)) {
       new Failovers(network, group).run(Integer.parseInt(args[0]));

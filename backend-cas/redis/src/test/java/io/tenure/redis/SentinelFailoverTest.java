@@ -2,9 +2,9 @@ package io.tenure.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.testkit.server.Isolation;
+import io.tenure.testkit.server.ChildProgram;
 import io.tenure.testkit.server.NeedsStore;
-import io.tenure.testkit.server.Servers;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -12,11 +12,12 @@ import org.junit.jupiter.api.Test;
 @Tag("release")
 class SentinelFailoverTest {
   @Test
-  void twentyFailoversUnderLoadNeverGiveTwoHolders() throws InterruptedException {
-    Servers.redis().fetch();
-
-    assertThat(Isolation.run(Failovers.class, "20"))
-        .as("the exit code of the program, which has printed its findings")
-        .isZero();
+  void twentyFailoversUnderLoadNeverGiveTwoHolders() throws Exception {
+    try (ChildProgram program = ChildProgram.start(Failovers.class, List.of("20"))) {
+      // The program takes longer than exitCode() waits, and bounds each of its own steps.
+      program.handle().onExit().get();
+      assertThat(program.exitCode()).as(program.output()).isZero();
+      assertThat(program.output()).contains("20 failovers");
+    }
   }
 }
