@@ -9,7 +9,8 @@ final class PageLines {
   private PageLines() {}
 
   static CoordinationClient connect() {
-    CoordinationClient client = CoordinationClient.create(RedisBackend.connect("redis://cache:6379"));
+    CoordinationClient client =
+        CoordinationClient.create(RedisBackend.connect("redis://cache:6379"));
     return client;
   }
 

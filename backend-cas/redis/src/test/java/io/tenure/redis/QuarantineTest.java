@@ -68,7 +68,8 @@ class QuarantineTest {
   private static void assertThatHealthMentions(StoreServer server, String text) {
     try (CoordinationClient client = client(server)) {
       client.leaderLatch("e").start();
-      eventually(() -> assertThat(client.health().problems()).anyMatch(line -> line.contains(text)));
+      eventually(
+          () -> assertThat(client.health().problems()).anyMatch(line -> line.contains(text)));
     }
   }
 }

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 class RedisClusterModeTest {
   @Test
   void clientsFindTheOwnerOfTheSlotAndFollowTheSlotWhenItMoves() {
-    try (StoreCluster cluster = volatileServer().configuration("cluster-enabled yes").startCluster(2)) {
+    try (StoreCluster cluster =
+        volatileServer().configuration("cluster-enabled yes").startCluster(2)) {
       StoreServer other = cluster.nodes().get(0);
       StoreServer owner = cluster.nodes().get(1);
       form(owner, other);
