@@ -3,6 +3,7 @@ package io.tenure.internal.cas;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.tenure.internal.support.Causes;
+import io.tenure.spi.Scheduler;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies steps to the buckets, one batch at a time. A <i>step</i> is a function that reads and
@@ -33,8 +35,13 @@ final class Committer {
   private static final long TRUST_NANOS = Duration.ofMillis(50).toNanos();
 
   private static final long MAX_BACKOFF_NANOS = Duration.ofMillis(50).toNanos();
+
+  /** How long the next batch waits for the threads that a large batch has just answered. */
+  private static final long LINGER_NANOS = 300_000;
+
   static final int MAX_BUCKETS = 32;
   private static final int MAX_STEPS = 256;
+  private static final int MIN_STEPS_TO_LINGER = 4;
   private static final int MAX_SESSIONS_PER_READ = 200;
 
   private final Context context;
@@ -45,6 +52,11 @@ final class Committer {
   private final List<Step<?>> batch = new ArrayList<>();
   private int conflicts;
   private boolean busy;
+
+  /** While the next batch waits for more steps, the timer that ends the waiting. */
+  private Scheduler.@Nullable Cancellable linger;
+
+  private int expectedSteps;
 
   private static final class Step<T> {
     final Collection<String> keys;
@@ -107,7 +119,10 @@ final class Committer {
             waiting.remove();
           }
           waiting.add(step);
-          if (!busy) {
+          if (linger != null && waiting.size() >= expectedSteps) {
+            linger.cancel();
+            startBatch();
+          } else if (!busy) {
             busy = true;
             // The batch starts behind the tasks that are already queued in the lane, so that the
             // steps that those tasks submit can join the batch.
@@ -118,6 +133,7 @@ final class Committer {
   }
 
   private void startBatch() {
+    linger = null;
     batch.clear();
     conflicts = 0;
     Set<String> keys = new HashSet<>();
@@ -236,9 +252,19 @@ final class Committer {
     }
   }
 
+  /**
+   * Answers a batch. Threads that acquire and release in a loop come back at once. If the next
+   * batch did not wait for them, they would split into two groups that take turns and pay for two
+   * commits.
+   */
   private void finish(List<Runnable> answers) {
+    expectedSteps = Math.min(answers.size() + waiting.size(), MAX_BUCKETS);
     answers.forEach(Runnable::run);
-    context.lane.execute(this::startBatch);
+    if (expectedSteps >= MIN_STEPS_TO_LINGER && waiting.size() < expectedSteps) {
+      linger = context.after(LINGER_NANOS, this::startBatch);
+    } else {
+      context.lane.execute(this::startBatch);
+    }
   }
 
   private void fail(Throwable thrown) {
