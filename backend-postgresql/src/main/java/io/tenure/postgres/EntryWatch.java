@@ -48,10 +48,11 @@ final class EntryWatch implements Subscription {
     } else if (!row.flag(0)) {
       return false;
     } else if (!row.flag(1)) {
-      // Record in RecentWrites that the entry is gone. Other requests call expectAnswer before they
-      // are sent, to detect that the session was checked against a restarted server in the
-      // meantime. Calling it after the read is safe here, because those checks run on this thread
-      // too, so none can have begun since the read.
+      // After a restart of the server, the session checks that no change in RecentWrites was lost.
+      // A
+      // change may be added only if no such check has begun since expectAnswer(). The checks run on
+      // this
+      // thread, so none has begun since the read, and expectAnswer() can be called this late.
       session.recent().expectAnswer().isGone(entry);
       end(listener::deleted);
     } else if (own && !revoked && EntrySpec.isRevoked(row.bytes(2))) {

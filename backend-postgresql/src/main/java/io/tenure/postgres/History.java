@@ -18,7 +18,10 @@ import java.util.Map;
  * This version never updates that row, so the two versions do not end each other's sessions.
  */
 final class History {
-  /** Distinguishes this version's histories from those of the first version. */
+  /**
+   * Begins the value in the sessions' column {@code history}. The first version of Tenure wrote
+   * values without this prefix.
+   */
   static final String PREFIX = "started ";
 
   /** An SQL expression for the current history. */
