@@ -4,6 +4,7 @@ import static io.tenure.internal.testkit.MySqlCommands.asRoot;
 import static io.tenure.testkit.Eventually.eventually;
 import static io.tenure.testkit.Eventually.failure;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -199,7 +200,9 @@ abstract class ServerContract extends DriverContract {
     assertThat(Integer.parseInt(asRoot(server, waiting + "'" + database + "'"))).isBetween(1, 3);
     assertThat(tags(driver(backend), "a")).as("the read of another client").containsExactly(1L);
     blocker.execute("ROLLBACK");
-    eventually(() -> assertThat(tags(driver.get(), "a")).containsExactly(2L));
+    // The driver refuses requests until the server has finished the abandoned statements.
+    eventually(() -> assertThatCode(() -> tags(driver.get(), "a")).doesNotThrowAnyException());
+    eventually(() -> assertThat(tags(driver(backend), "a")).containsExactly(2L));
   }
 
   @Test
