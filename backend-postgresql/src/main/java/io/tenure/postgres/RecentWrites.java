@@ -184,7 +184,9 @@ final class RecentWrites {
     return new Proof(Map.copyOf(facts));
   }
 
-  /** The facts that a server must confirm. */
+  /**
+   * One check of a restarted server, whose tables must still show all recent writes of the session.
+   */
   final class Proof implements AutoCloseable {
     private final Map<Subject, Fact> required;
 

@@ -1,4 +1,7 @@
-/** The summary at the end of a build. The tests of this package compare the docs with the code. */
+/**
+ * This package prints the list of tested stores at the end of a build. Its tests compare the docs
+ * with the code.
+ */
 @NullMarked
 package io.tenure.manual;
 

@@ -75,7 +75,10 @@ final class Resource implements AutoCloseable {
     }
   }
 
-  /** Applies each line to both registers, and answers with the guard's decision. */
+  /**
+   * Treats each line as a write to the guarded and to the unguarded register, and answers whether
+   * the guard has accepted the write.
+   */
   private void serve(Socket client) throws IOException {
     try (client;
         BufferedReader in =
