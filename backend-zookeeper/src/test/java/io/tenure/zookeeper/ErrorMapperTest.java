@@ -31,7 +31,12 @@ class ErrorMapperTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"LOOK,NOT_DONE", "READ,SESSION_GONE", "ENTRY,SESSION_GONE", "CELL,UNKNOWN"})
+  @CsvSource({
+    "SESSIONLESS_READ,NOT_DONE",
+    "READ,SESSION_GONE",
+    "ENTRY,SESSION_GONE",
+    "CELL,UNKNOWN"
+  })
   void anExpiredSessionEndsWhatBelongsToIt(Request request, Outcome expected) {
     assertThat(outcome(request, Code.SESSIONEXPIRED)).isEqualTo(expected);
   }
@@ -48,7 +53,7 @@ class ErrorMapperTest {
 
   /** The client reports this even if the server has applied the write. */
   @ParameterizedTest
-  @CsvSource({"LOOK,REFUSED", "READ,REFUSED", "ENTRY,UNKNOWN", "CELL,UNKNOWN"})
+  @CsvSource({"SESSIONLESS_READ,REFUSED", "READ,REFUSED", "ENTRY,UNKNOWN", "CELL,UNKNOWN"})
   void aWriteThatWasUnansweredWhenTheCredentialsWereRefusedIsUnknown(
       Request request, Outcome expected) {
     assertThat(outcome(request, Code.AUTHFAILED)).isEqualTo(expected);
