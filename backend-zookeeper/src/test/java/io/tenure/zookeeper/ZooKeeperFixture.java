@@ -71,6 +71,7 @@ final class ZooKeeperFixture implements BackendFixture {
           .start();
   private ZooKeeper operator = connect();
   private Optional<ManagedServer> management = Optional.empty();
+  private Optional<Link> newestLink = Optional.empty();
 
   ZooKeeperFixture() {
     operate(this::grantLeastRights);
@@ -125,7 +126,9 @@ final class ZooKeeperFixture implements BackendFixture {
   public Link newLink() {
     try {
       TcpProxy proxy = TcpProxy.to(server.host(), server.port());
-      return Link.through(proxy, backendAt(proxy.address()));
+      Link link = Link.through(proxy, backendAt(proxy.address()));
+      newestLink = Optional.of(link);
+      return link;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -288,6 +291,8 @@ final class ZooKeeperFixture implements BackendFixture {
         // This version cannot list a session's nodes, so the manual's step is required: the store
         // stays down until the clients have given up their sessions.
         server.kill();
+        // Behind a cut link, the client's connections succeed, so it would never give up.
+        newestLink.ifPresent(Link::heal);
         stayDown();
       }
       snapshot.restore();
