@@ -73,7 +73,7 @@ final class DrillTest {
       assertThat(drill.exitCode()).isEqualTo(2);
       assertThat(drill.output())
           .contains("drill: the store must not contain credentials")
-          .contains("the backend's builder")
+          .contains("use a store without authentication")
           .doesNotContain("canary");
     }
   }
