@@ -6,6 +6,7 @@ import io.tenure.spi.QueueName;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,13 +72,11 @@ final class ReportChecks {
             .toList();
     // Prefer the entries with the event's name. If the simulated store repeats the writes of a real
     // backend (see SimulatedStore.mirror), two separate locks can have the same token.
-    List<EntryKey> named =
-        keys.stream()
-            .filter(
-                key ->
-                    key.queue().equals(QueueNames.lock(name))
-                        || key.queue().equals(QueueNames.election(name)))
+    List<QueueName> queues =
+        Stream.of(name.split("\t"))
+            .flatMap(part -> Stream.of(QueueNames.lock(part), QueueNames.election(part)))
             .toList();
+    List<EntryKey> named = keys.stream().filter(key -> queues.contains(key.queue())).toList();
     if (!named.isEmpty()) {
       return named;
     }
