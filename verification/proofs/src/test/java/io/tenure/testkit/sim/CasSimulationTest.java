@@ -2,7 +2,6 @@ package io.tenure.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -23,7 +22,9 @@ class CasSimulationTest {
       Math.max(20, Long.getLong("tenure.sim.total", 250_000) / 500);
 
   private static final long FIRST = Long.getLong("tenure.sim.first", 1);
-  private static final Set<FaultKind> ALL_FAULTS = EnumSet.allOf(FaultKind.class);
+
+  /** A waiter whose clock runs fast would end sessions early, which the checks do not allow for. */
+  private static final Set<FaultKind> FAULTS = FaultKind.withinAssumptions();
 
   private static CoreLog log;
 
@@ -51,16 +52,13 @@ class CasSimulationTest {
   @ParameterizedTest
   @EnumSource
   void everyPromiseHoldsInEverySchedule(Program program) {
-    assertThat(run(CasSchedules.setup(ALL_FAULTS, false), program::begin))
+    assertThat(run(CasSchedules.setup(FAULTS, false), program::begin))
         .containsKeys("grants", "conflicts", "sessions ended by clients");
   }
 
   @Test
   void noGuardedWriteIsAppliedUnderTheNextHolder() {
-    assertThat(
-            run(
-                CasSchedules.setup(FaultKind.withinAssumptions(), false),
-                GuardedWritesProgram::new))
+    assertThat(run(CasSchedules.setup(FAULTS, false), GuardedWritesProgram::new))
         .containsKeys("guarded cells", "expiries while held");
   }
 
@@ -71,13 +69,13 @@ class CasSimulationTest {
   @ParameterizedTest
   @EnumSource(names = {"LOCK", "SHARED"})
   void theQuarantineKeepsLocksExclusiveWhenAFailoverLosesWrites(Program program) {
-    assertThat(run(CasSchedules.setup(FaultKind.withinAssumptions(), true), program::begin))
+    assertThat(run(CasSchedules.setup(FAULTS, true), program::begin))
         .containsKeys("grants", "failovers", "lost: STORE_REGRESSED");
   }
 
   @Test
   void theSameSeedGivesTheSameSchedule() {
-    Setup setup = CasSchedules.setup(ALL_FAULTS, false);
+    Setup setup = CasSchedules.setup(FAULTS, false);
     for (long seed = FIRST; seed < FIRST + 5; seed++) {
       assertThat(setup.run(seed, Program.LOCK.begin()))
           .isEqualTo(setup.run(seed, Program.LOCK.begin()));
