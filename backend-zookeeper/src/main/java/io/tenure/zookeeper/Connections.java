@@ -139,7 +139,7 @@ final class Connections implements AutoCloseable {
   /** Replaces a connection, so that all further requests use a new connection. */
   void replace(Connection old) {
     synchronized (this) {
-      if (newest == old) {
+      if (newest == old && !closed) {
         replaceNewest();
       }
     }

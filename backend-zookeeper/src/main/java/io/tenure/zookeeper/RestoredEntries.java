@@ -59,6 +59,12 @@ final class RestoredEntries {
     }
   }
 
+  /** Tells whether a restore may have brought back entries that no check has looked for. */
+  synchronized boolean isCheckDue() {
+    return (checkedInterruptions != connection.interruptions() || failures > 0)
+        && sessionNodes.hasReleased();
+  }
+
   private synchronized boolean beginCheck() {
     int before = checkedInterruptions;
     checkedInterruptions = connection.interruptions();

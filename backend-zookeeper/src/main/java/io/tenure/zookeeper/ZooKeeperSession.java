@@ -225,6 +225,11 @@ final class ZooKeeperSession implements StoreSession {
                 // no longer have to be removed from the server.
                 entryWatches.close(reason);
                 if (refusal == null) {
+                  // Without heartbeats there is no further check, and a connection that stays open
+                  // for reads would keep restored entries alive.
+                  if (restoredEntries.isCheckDue()) {
+                    connections.replace(connection);
+                  }
                   connections.sessionEnded(connection);
                   log.debug("session {} is closed", handle);
                   closed.complete(null);
