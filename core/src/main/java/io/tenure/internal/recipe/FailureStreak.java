@@ -63,7 +63,7 @@ final class FailureStreak {
   }
 
   /**
-   * Ends the streak for good because the task has ended, although its work may still be running.
+   * Ends the streak permanently because the task has ended, although its work may still be running.
    */
   void close() {
     closed = true;

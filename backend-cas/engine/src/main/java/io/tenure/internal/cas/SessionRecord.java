@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * The record of a session, which each heartbeat swaps. The record is created before any row of the
- * session, so a row whose session has no record belongs to a session that is dead for good.
+ * session, so a row whose session has no record belongs to a session that has ended permanently.
  *
  * @param ttl the session's time to live
  * @param heartbeats how often the session has been renewed
