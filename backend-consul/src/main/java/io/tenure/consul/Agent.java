@@ -61,10 +61,11 @@ final class Agent implements AutoCloseable {
     this.addresses = new AgentAddresses(settings.addresses(), System::nanoTime);
     this.timeout = timeout;
     this.timeouts = new RequestTimeouts(timeout);
-    // The request's own timer ends a slow request. The socket timeout is longer, so that the two
-    // timeouts do not race.
+    // A slow request is ended by Tenure's own timer, after the request timeout. The socket timeout
+    // is twice as long, so that it cannot fire first and race with that timer.
     this.requestTimeouts = Call.timeouts(timeout.dividedBy(2), timeout.multipliedBy(2));
-    // Consul's servers add up to a sixteenth of the wait time as jitter.
+    // Consul's servers add a random delay of up to a sixteenth of the wait time to a blocking
+    // query, so the socket timeout has to allow for that delay.
     Duration held = settings.maxWait().plus(settings.maxWait().dividedBy(16));
     this.waitTimeouts = Call.timeouts(timeout.dividedBy(2), held.plus(timeout));
     this.datacenter =
@@ -75,7 +76,10 @@ final class Agent implements AutoCloseable {
     this.waits = new Pool(settings, "wait", Pool.UNLIMITED);
   }
 
-  /** Renews a session, without waiting for other requests. */
+  /**
+   * Renews a session. Renewals have their own pool of threads and connections, so they do not wait
+   * for other requests.
+   */
   CompletableFuture<Reply> renew(String sessionId) {
     CompletableFuture<Reply> answer =
         send(
@@ -113,10 +117,12 @@ final class Agent implements AutoCloseable {
   }
 
   /**
-   * Destroys a session. Consul's leader also reports success for a session that it does not know,
-   * which includes a session that it has not yet applied from its log after an election. This
-   * method therefore verifies the result with a linearizable read. If the session still exists, it
-   * returns the reply of that read.
+   * Destroys a session, and then verifies with a linearizable read that the session is gone. The
+   * read is needed because Consul's leader also reports success for a session that it does not
+   * know, and a newly elected leader does not know a session until it has applied its log.
+   *
+   * @return the reply to the read if the session still exists, and otherwise the reply to the
+   *     destroy request
    */
   CompletableFuture<Reply> destroySession(String what, String sessionId) {
     return send(
@@ -133,7 +139,10 @@ final class Agent implements AutoCloseable {
         });
   }
 
-  /** Sets whether threads and connections for renewals are kept open. */
+  /**
+   * Sets whether the pool that sends session renewals keeps its idle threads and connections open,
+   * so that they are available for the next renewal.
+   */
   void reserveRenewals(boolean on) {
     renewals.keepIdle(on);
   }
@@ -209,10 +218,10 @@ final class Agent implements AutoCloseable {
   private StoreException unanswered(Call call, Request kind, String what) {
     boolean sent = call.abort();
     if (sent && !switchAgent(call)) {
-      // The agent stays in use, but its pending blocking queries may be stuck like this request.
-      // Only queries that are older than the failed request are cancelled, so a query is replaced
-      // at most once per timeout. The limit matters because the servers keep cancelled queries
-      // open.
+      // The request timed out, and the client stays with the same agent. The blocking queries that
+      // are pending on that agent may be stuck too, so they are cancelled and sent again. Consul's
+      // servers keep cancelled queries open, so a query must not be replaced often. Cancelling only
+      // the queries that are older than this request replaces each at most once per timeout.
       abortWaits(wait -> wait.isBefore(call));
     }
     return new StoreException(
@@ -263,8 +272,9 @@ final class Agent implements AutoCloseable {
       }
       if (reply.status() == TOO_MANY_CONNECTIONS
           || (reply.status() >= 500 && !ErrorMapper.isKeyRefused(reply))) {
-        // Another agent may do better. Status 429 means that a limit was reached, and 5xx usually
-        // means that the agent has no leader, or that a proxy cannot reach the agent.
+        // The client switches agents, because another agent may be able to serve the request.
+        // Status 429 means that this agent has reached a limit. A 5xx status usually means that the
+        // agent has no leader, or that a proxy cannot reach the agent.
         switchAgent(call);
       }
       return reply;
@@ -289,7 +299,7 @@ final class Agent implements AutoCloseable {
     waits.run(task);
   }
 
-  /** Prepares a blocking query. */
+  /** Creates the call for a blocking query to the current agent, without sending it. */
   Call waiting() {
     return new Call(waits, settings, addresses.current(), waitTimeouts);
   }
@@ -317,8 +327,9 @@ final class Agent implements AutoCloseable {
   /** Sends a blocking query, in the calling thread. */
   Snapshot query(Call call, String what, KeyRange range, long index) {
     if (settings.lent().isPresent()) {
-      // The application's client may have few connections. Waiting for the pending renewal keeps
-      // new queries from taking the connection that the renewal needs.
+      // The application's consul-api client may have only a few connections. A new blocking query
+      // therefore waits until the pending session renewal has ended, so that the query cannot take
+      // the connection that the renewal needs.
       renewal.handle((reply, error) -> "over").join();
     }
     String url = url(range) + "&index=" + index + "&wait=" + settings.maxWait().toMillis() + "ms";
@@ -340,8 +351,8 @@ final class Agent implements AutoCloseable {
   }
 
   /**
-   * Returns the budget for blocking queries that serve a single watch each. The budget shrinks
-   * after connection failures.
+   * Returns the limit on the number of watches that have a blocking query of their own, rather than
+   * sharing a query. The limit shrinks after connection failures.
    */
   ConnectionBudget dedicatedQueries() {
     return dedicatedQueries;

@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 
 /**
  * Chooses the agent that receives requests. The current address stays in use until a request to it
- * fails, and is then avoided for a time (see {@link #AVOIDANCE_FACTOR}). The next address is an
- * address that has never failed or, if all have failed, the address for which that time ends first.
- * This class is thread-safe.
+ * fails. The failed address is then avoided for a time (see {@link #AVOIDANCE_FACTOR}). The client
+ * switches to an address that has never failed. If all addresses have failed, it switches to the
+ * address whose avoidance period ends first. This class is thread-safe.
  */
 final class AgentAddresses {
   private static final Pattern ADDRESS =
@@ -23,9 +23,9 @@ final class AgentAddresses {
           "(https?)://([a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?|\\[[0-9a-fA-F:.]+])(:\\d{1,5})?/?");
 
   /**
-   * After a failure, an address is avoided for the duration of the failed request times this
-   * factor. Retrying an unresponsive agent costs a whole timeout, whereas retrying an agent that
-   * refuses connections costs almost nothing.
+   * After a request fails, its agent's address is avoided for this many times as long as the
+   * request took. The period depends on that duration because retrying an unresponsive agent costs
+   * a whole timeout, whereas retrying an agent that refuses connections costs almost nothing.
    */
   private static final int AVOIDANCE_FACTOR = 10;
 

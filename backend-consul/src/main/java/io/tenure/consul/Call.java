@@ -36,10 +36,10 @@ final class Call {
   }
 
   /**
-   * The timeouts of requests.
+   * Creates the HTTP client's request configuration with the given timeouts.
    *
    * @param connectIn how long connecting may take
-   * @param silence the longest time without data from the agent
+   * @param silence how long a request may wait without receiving data from the agent
    */
   static RequestConfig timeouts(Duration connectIn, Duration silence) {
     return RequestConfig.custom()

@@ -32,9 +32,9 @@ final class CellWrite {
   private static final int ATTEMPTS = 4;
 
   /**
-   * Each operation of the transaction is mapped to the position of its cell in the list of writes.
-   * This value is used instead for an operation that checks the guard, the queue entry that must
-   * still exist for the write to be applied.
+   * Stands for the guard in the list that maps each operation of the transaction to the position of
+   * its cell among the writes. The guard is the queue entry that must still exist for the write to
+   * be applied. The operations that check it belong to no cell, so they have no position.
    */
   private static final int GUARD = -1;
 
@@ -55,7 +55,8 @@ final class CellWrite {
   /**
    * The state of a cell as it was read before the write.
    *
-   * @param keys both keys of the cell, or empty if the cell has no {@linkplain Keys old key}
+   * @param keys the cell's current key and its {@linkplain Keys old key}, under which Tenure's
+   *     first version stores it. Empty if that version uses the same key
    */
   private record Found(Optional<Versioned> content, Optional<StoredCell> keys) {
     boolean isInOldKey() {
@@ -166,8 +167,8 @@ final class CellWrite {
     OptionalLong version = version(write.expected(), content);
     if (write.next().isEmpty()) {
       if (version.isPresent()) {
-        // Consul's conditional delete succeeds if the key does not exist, so the index is checked
-        // in a separate operation.
+        // The delete must fail if the key is missing, but Consul's conditional delete succeeds in
+        // that case. A separate operation therefore checks the key's index.
         transaction.checkIndex(key, version.getAsLong()).delete(key);
       } else {
         transaction.checkNotExists(key);

@@ -63,9 +63,10 @@ final class Cells {
             cell ->
                 cell.key().isPresent()
                     ? CompletableFuture.completedFuture(cell)
-                    // The key seems to be missing, but a prefix read silently omits keys that the
-                    // ACL token may not read. The key is therefore read again on its own, because
-                    // Consul refuses that read if the permission is missing.
+                    // The read did not return the key. That may mean a missing permission, because
+                    // a prefix read silently omits keys that the ACL token may not read. The key is
+                    // therefore read again on its own: Consul refuses that read with an error if
+                    // the permission is missing.
                     : agent
                         .read(what, new KeyRange(own, KeyRange.Scope.KEY))
                         .thenApply(permitted -> cell));

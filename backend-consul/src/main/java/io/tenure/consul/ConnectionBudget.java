@@ -41,7 +41,9 @@ final class ConnectionBudget {
   }
 
   /**
-   * Reserves a query if the budget allows it. After a result of true, the caller must release it.
+   * Reserves one blocking query if the budget has room for it.
+   *
+   * @return true if a query was reserved, in which case the caller must release it later
    */
   boolean acquire() {
     lock.lock();
@@ -63,7 +65,11 @@ final class ConnectionBudget {
     }
   }
 
-  /** Releases the caller's query if the budget is exceeded, and returns whether it did. */
+  /**
+   * Releases the caller's reservation if more queries are in use than the budget now allows.
+   *
+   * @return true if the reservation was released
+   */
   boolean releaseIfExceeded() {
     lock.lock();
     try {

@@ -28,9 +28,10 @@ final class ConnectionLimit {
   private ConnectionLimit() {}
 
   /**
-   * Probes an agent, with a timeout of a quarter of a second. The result is always false with TLS,
-   * where the agent sends no readable answer, and with an application's own client, whose address
-   * is unknown.
+   * Returns whether an agent has reached its connection limit, by opening a test connection with a
+   * timeout of a quarter of a second. The result is always false with TLS, because the agent's
+   * refusal cannot be read. It is also false with the application's consul-api client, because the
+   * agent's address is then unknown.
    */
   static boolean isReached(URI agent) {
     if (agent.isOpaque()) {

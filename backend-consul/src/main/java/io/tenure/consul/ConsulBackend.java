@@ -149,8 +149,8 @@ public final class ConsulBackend implements Backend {
     }
 
     /**
-     * Creates a builder that uses the application's client. Requests through that client cannot be
-     * cancelled, so blocking queries are kept short.
+     * Creates a builder that uses the application's consul-api client. Requests through that client
+     * cannot be cancelled, so blocking queries wait for only one second.
      */
     Builder(Function<ThreadFactory, Http> lent) {
       this(List.of(URI.create("consul-api:client")));

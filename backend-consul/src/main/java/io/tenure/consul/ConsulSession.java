@@ -57,7 +57,7 @@ final class ConsulSession implements StoreSession {
   private final AtomicBoolean closing = new AtomicBoolean();
   private final CompletableFuture<@Nullable Void> closed = new CompletableFuture<>();
 
-  /** The only field of a session in Consul's JSON that this backend needs. */
+  /** A session as Consul returns it in JSON. This backend needs only the session's id. */
   record Shown(@SerializedName("ID") String id) {}
 
   /**
@@ -118,8 +118,9 @@ final class ConsulSession implements StoreSession {
   }
 
   /**
-   * Matches Consul's exact message, because a proxy may also answer with status 404 and repeat the
-   * URL, which contains the session id.
+   * Returns whether Consul says that this session does not exist. The reply must have Consul's
+   * exact message, because a proxy may also answer with status 404 and repeat the URL, which
+   * contains the session id.
    */
   private boolean isNotFound(Reply reply) {
     return reply.status() == 404 && reply.body().contains("Session id '" + id + "' not found");
@@ -144,8 +145,8 @@ final class ConsulSession implements StoreSession {
   }
 
   /**
-   * Completes when the store's index has gone backwards, or when a request first fails because the
-   * session is gone.
+   * Returns a stage that signals the end of the session. It completes when Consul has lost history,
+   * for example through a restore, or when a request first fails because the session is gone.
    */
   @Override
   public CompletionStage<StoreException> ended() {

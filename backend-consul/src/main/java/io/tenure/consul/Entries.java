@@ -79,8 +79,9 @@ final class Entries {
   }
 
   /**
-   * Removes the entries and fails the request, because some of them were left over from an earlier
-   * attempt. The core enqueues all of them again if it still needs them.
+   * Removes the entries of an enqueue and fails the request. This is needed when only some of their
+   * keys already existed from an earlier attempt, because keys that were created at different times
+   * do not have the same index. The core enqueues all entries again if it still needs them.
    */
   private CompletableFuture<List<Enqueued>> removeAndFail(
       List<Enqueued> enqueued, Map<QueueName, EntrySpec> specs) {
@@ -253,9 +254,10 @@ final class Entries {
   }
 
   /**
-   * Checks an enqueue for signs of lost history. A new entry has a greater index than all earlier
-   * answers. A lower index means either that a retry found the existing entry or that the store
-   * lost history, and a read of the store's index tells which.
+   * Checks whether the answer to an enqueue shows that Consul has lost history, for example through
+   * a restore. A new entry has a greater index than any that the client saw before the request. If
+   * the index is not greater, either a retry found the existing entry or history was lost. This
+   * method then reads the store's index to tell the two cases apart.
    */
   private CompletableFuture<Enqueued> checkForRegression(Mark sentAt, Enqueued enqueued) {
     long index = enqueued.self().order();

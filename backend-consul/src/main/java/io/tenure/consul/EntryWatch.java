@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch on one entry until it is gone: its key was deleted, created again, or is no longer held
- * by a session.
+ * Watches one queue entry until the entry is gone. An entry is gone when its key was deleted, was
+ * deleted and created again, or is no longer held by a session.
  */
 final class EntryWatch extends EntrySubscription implements Follower {
   private final Keys keys;
@@ -82,10 +82,12 @@ final class EntryWatch extends EntrySubscription implements Follower {
   }
 
   /**
-   * Handles an entry that is missing from an answer whose index is lower than the index of the
-   * entry's creation. If the store was restored to a time before the entry existed, the watch
-   * fails, because the entry was neither released nor revoked. Otherwise the entry is reported as
-   * deleted.
+   * Handles a watched entry that is missing from an answer with a lower index than the index at
+   * which the entry was created. If the store was restored to a time before the entry existed, the
+   * watch fails, because the entry was neither released nor revoked. Otherwise the entry is
+   * reported as deleted.
+   *
+   * @param error the failure of the check for lost history, or null if that check passed
    */
   private void goneBeforeItsCreation(@Nullable Throwable error) {
     if (error != null

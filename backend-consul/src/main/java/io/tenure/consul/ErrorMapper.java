@@ -49,8 +49,9 @@ final class ErrorMapper {
   }
 
   /**
-   * Returns advice to append to an error message, or an empty string. Consul itself answers 404
-   * only for missing keys and sessions, so any other 404 comes from a different server.
+   * Returns advice to append to the error message for a reply, or an empty string. For status 404,
+   * the advice is that the address is not Consul's, because Consul itself answers 404 only for
+   * missing keys and sessions.
    */
   static String hint(Reply reply) {
     if (needsServerAgent(reply)) {
@@ -64,7 +65,11 @@ final class ErrorMapper {
     return reply.status() == 404 ? ": this is not Consul's HTTP API" : "";
   }
 
-  /** Checks the body too, because Consul also uses status 429 for its rate limit. */
+  /**
+   * Returns whether the agent has refused a request because of its connection limit. Status 429
+   * alone does not show that, because Consul also uses it for its rate limit, so the body is
+   * checked too.
+   */
   static boolean hasTooManyConnections(Reply reply) {
     return reply.status() == 429
         && (reply.body().contains("concurrent connections")
@@ -83,8 +88,9 @@ final class ErrorMapper {
         || reply.body().contains("Invalid Session TTL")) {
       return Outcome.REFUSED;
     }
-    // A server without a leader has not forwarded the request, and a busy server has not accepted
-    // it. After any other 503 or 408, which may come from a proxy, the outcome is unknown.
+    // These errors mean that the request was not applied: a server without a leader has not
+    // forwarded it, and a server that has reached a limit has not accepted it. Any other 5xx or 408
+    // status may come from a proxy, so a write may have been applied.
     if (reply.body().contains("No cluster leader")
         || reply.body().contains("rate limit exceeded")
         || status == 429) {

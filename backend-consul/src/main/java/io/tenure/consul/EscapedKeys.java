@@ -105,9 +105,9 @@ final class EscapedKeys {
 
   /** Waits for a change of a range, in the calling thread; see {@link Agent#await}. */
   Snapshot await(Call call, String what, KeyRange range, long index) {
-    // Some agents decode the key twice, and would wait on the wrong key for the whole wait time.
-    // Until the agent is known to decode the key correctly, the query therefore uses index 0, which
-    // is answered immediately.
+    // Some agents decode the percent escapes in a key twice, and would block on the wrong key for
+    // the whole wait time. Until this agent is known to decode keys correctly, the query therefore
+    // uses index 0, which Consul answers immediately.
     boolean isKnown = decodingCorrectly.contains(call.address());
     Snapshot now = agent.query(call, what, range, isKnown ? index : 0);
     if (!now.pairs().isEmpty()) {

@@ -83,7 +83,8 @@ final class Feed implements Runnable {
     try {
       follow();
     } catch (Error e) {
-      // This thread ends, but the reader must be notified.
+      // The Error ends this thread. The reader is notified first, because it would otherwise keep
+      // waiting for changes that are never delivered.
       reader.fail(new StoreException(Outcome.NOT_DONE, "cannot watch " + range.path(), e));
       throw e;
     }

@@ -12,7 +12,8 @@ interface Follower extends Feed.Reader {
   KeyRange sharedRange();
 
   /**
-   * Tells from the shared query's result whether {@link #range()} has to be read. May be called
+   * Returns whether this follower's own {@link #range()} may have changed and has to be read again,
+   * judging from the result of the query that it shares with other followers. It may be called
    * concurrently with {@link #onSnapshot}.
    *
    * @param shared the content of {@link #sharedRange()}

@@ -62,7 +62,11 @@ final class Followers implements AutoCloseable {
     }
   }
 
-  /** Starts a feed, or returns why it cannot be started. */
+  /**
+   * Starts a feed's loop of blocking queries on a separate thread.
+   *
+   * @return the reason why the feed could not be started, or empty if it was started
+   */
   private Optional<StoreException> start(Feed feed, Runnable atEnd) {
     feeds.add(feed);
     Runnable ended =
@@ -95,7 +99,10 @@ final class Followers implements AutoCloseable {
     feeds.forEach(Feed::stop);
   }
 
-  /** Serves one follower with its own query, until the query fails or the budget shrinks. */
+  /**
+   * Serves one watch with a blocking query that no other watch shares. It ends when the query
+   * fails, or when the {@link ConnectionBudget} has shrunk and no longer allows the query.
+   */
   private final class DedicatedQuery implements Feed.Reader {
     private final Follower follower;
     private boolean counted = true;

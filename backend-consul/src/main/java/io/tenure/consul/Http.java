@@ -7,7 +7,10 @@ import org.apache.http.client.methods.HttpRequestBase;
 
 /** Sends the HTTP requests of a {@link Pool}. Implementations are thread-safe. */
 interface Http extends Closeable {
-  /** Limits the size of untrusted answers. The limit is enough for the names of 80,000 entries. */
+  /**
+   * The maximum size of an answer, so that an untrusted server cannot exhaust the client's memory.
+   * It is enough for the names of 80,000 queue entries.
+   */
   int MAX_BYTES = 8 * 1024 * 1024;
 
   /** An answer exceeded the size limit. */

@@ -41,7 +41,8 @@ final class Json {
         return value;
       }
     } catch (JsonParseException e) {
-      // The exception's message may contain text of any length from the store.
+      // The parser's message may quote text of any length from the store, so the message is
+      // truncated before it is logged.
       log.debug(
           "cannot parse Consul's answer: {}", Reply.printable(String.valueOf(e.getMessage())));
     }

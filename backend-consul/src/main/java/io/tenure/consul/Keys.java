@@ -148,17 +148,26 @@ final class Keys {
     return root + "/" + path;
   }
 
-  /** The key that prevents a withdrawn entry from being created later. */
+  /**
+   * Returns the marker key that is written when an entry is withdrawn. While the marker exists, a
+   * delayed enqueue request cannot create that entry.
+   */
   String withdrawn(QueueName queue, String entryId) {
     return key(".withdrawn/" + queue.path()) + "/" + entryId;
   }
 
-  /** The key that is written with every change of a session's entries. */
+  /**
+   * Returns the key that is written with every change of a session's queue entries, so that lost
+   * writes can be detected; see {@link SessionRevisionKey}.
+   */
   String revisionKey(String session) {
     return root + "/.witness/" + session;
   }
 
-  /** Returns a key that is never written. Reading it yields the index of the whole store. */
+  /**
+   * Returns a key that is never written. Consul answers a read of a missing key with the index of
+   * the whole store, so reading this key yields that index.
+   */
   String neverWritten() {
     return root + "/.nowhere";
   }
@@ -176,7 +185,10 @@ final class Keys {
         : Optional.empty();
   }
 
-  /** Tells whether a key has an entry's name, in any queue. */
+  /**
+   * Returns whether the last segment of a key has the form of a queue entry's name, {@code
+   * kind.id}, whichever queue the key is in.
+   */
   static boolean isEntry(Pair pair) {
     return entryName(pair.key(), directory(pair.key())).isPresent();
   }
@@ -192,7 +204,8 @@ final class Keys {
   }
 
   /**
-   * Returns the URL path of a key. Percent signs are escaped again, because the agent decodes it.
+   * Returns the URL path of a key. Each percent sign in the key is escaped as {@code %25}, because
+   * the agent decodes the path.
    */
   static String url(String key) {
     return "/v1/kv/" + key.replace("%", "%25");

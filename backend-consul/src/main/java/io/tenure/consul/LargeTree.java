@@ -15,8 +15,9 @@ import java.util.stream.Stream;
  */
 final class LargeTree {
   /**
-   * Delays the requests of a watch, which reads the prefix again after each change. A request takes
-   * about 2 ms, so the watch uses a tenth of a CPU, as {@link Feed} does.
+   * Delays each request by 20 ms. It is used for watches, which read the whole prefix again after
+   * each change. A request takes about 2 ms, so the delay limits such a watch to a tenth of a CPU,
+   * the same share that {@link Feed} allows.
    */
   static final Executor THROTTLED =
       CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS, Runnable::run);

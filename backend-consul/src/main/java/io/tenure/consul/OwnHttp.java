@@ -44,7 +44,8 @@ final class OwnHttp implements Http {
             .register("http", PlainConnectionSocketFactory.getSocketFactory())
             .register("https", tls(settings))
             .build();
-    // HttpClient's default connections log all headers at DEBUG level, including the token.
+    // The connections are created without logging, because HttpClient's default connections log all
+    // headers at DEBUG level, which would reveal the ACL token.
     PoolingHttpClientConnectionManager connections =
         new PoolingHttpClientConnectionManager(
             schemes,
@@ -56,7 +57,10 @@ final class OwnHttp implements Http {
     return connections;
   }
 
-  /** Gets the context for each new connection, so that certificates can be replaced. */
+  /**
+   * Creates a socket factory that asks the settings for the TLS context on each new connection, so
+   * that certificates can be replaced while the client runs.
+   */
   private static SSLConnectionSocketFactory tls(Settings settings) {
     return new SSLConnectionSocketFactory(
         (SSLSocketFactory) SSLSocketFactory.getDefault(), (HostnameVerifier) null) {

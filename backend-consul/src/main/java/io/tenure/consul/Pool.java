@@ -66,7 +66,10 @@ final class Pool implements AutoCloseable {
     }
   }
 
-  /** Runs a worker until it ends from being idle, and then closes the idle connections. */
+  /**
+   * Runs the loop of a pool thread. When the thread ends, usually after its idle timeout, the
+   * pool's idle connections are closed too.
+   */
   private void runWorker(Runnable worker) {
     try {
       worker.run();

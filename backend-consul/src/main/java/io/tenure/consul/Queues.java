@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 /**
  * Reads queues.
  *
- * <p>An entry is a key with an entry's name that is held by a session. Keys without a session are
- * ignored, since they would never be deleted and would block the queue. The order is the raft index
- * of the creation, which is unique.
+ * <p>A key counts as a queue entry if it is named like an entry and is held by a session. Keys
+ * without a session are ignored, since they would never be deleted and would block the queue.
+ * Entries are ordered by the Raft index of their creation, which is unique.
  */
 final class Queues {
   private final Agent agent;
@@ -38,9 +38,10 @@ final class Queues {
     if (old.isEmpty()) {
       return agent.read(what, range);
     }
-    // The current prefix and the prefix of Tenure's first version are read concurrently, not
-    // atomically. That is safe, because entries join a queue only at its end: any entry that was
-    // ahead of a known entry is either in one of the two answers or has left the queue.
+    // The queue has keys under two prefixes: the current prefix and the prefix that Tenure's first
+    // version uses. They are read with two concurrent requests, not atomically. That is safe,
+    // because entries join a queue only at its end: any entry that was ahead of a known entry is
+    // either in one of the two answers or has left the queue.
     return agent
         .escapedKeys()
         .withOldKeys(

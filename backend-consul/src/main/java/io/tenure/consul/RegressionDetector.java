@@ -20,7 +20,10 @@ import java.util.concurrent.locks.ReentrantLock;
 final class RegressionDetector {
   private static final ClientLog log = ClientLog.of(RegressionDetector.class);
 
-  /** Instructions for operators, who may see only this message. */
+  /**
+   * The advice that is logged when the store has lost history. It is complete in itself, because an
+   * operator may see nothing but this message.
+   */
   private static final String ADVICE =
       "All sessions have ended, and tokens may repeat: raise the generation (see"
           + " docs/backends/consul.md, \"When tokens go backwards\")";
@@ -37,10 +40,11 @@ final class RegressionDetector {
   private CompletableFuture<String> epoch = new CompletableFuture<>();
 
   /**
-   * What the client knew about the store when it sent a request.
+   * What the client knew about the store when it sent a request. The answer is compared with it to
+   * detect that the store has lost history, for example through a restore.
    *
-   * @param epoch the epoch at that time. It completes with a description of the loss when the store
-   *     loses history
+   * @param epoch stands for the period until the next loss of history. It completes with a
+   *     description of that loss
    * @param index the highest index that the client had seen
    */
   record Mark(CompletableFuture<String> epoch, long index) {
@@ -50,8 +54,8 @@ final class RegressionDetector {
      * at any time after this mark was taken.
      */
     CompletableFuture<StoreException> regressed() {
-      // The epoch's future is completed while the detector's lock is held. Callbacks run on another
-      // thread, so that they do not run under that lock.
+      // The epoch future, which signals lost history, is completed while the detector's lock is
+      // held. The callbacks therefore run asynchronously, so that they do not run under that lock.
       return epoch.thenApplyAsync(RegressionDetector::regression);
     }
   }
@@ -95,8 +99,9 @@ final class RegressionDetector {
         .read("read the store's index", neverWritten)
         .thenAccept(
             now -> {
-              // Consul returns the index of the whole store only while the key does not exist. If
-              // someone has created the key, the answer has that key's index, and is ignored.
+              // This read asks for a key that should not exist, because Consul then answers with
+              // the index of the whole store. If someone has created the key, the answer has only
+              // that key's index, and is ignored.
               if (now.pairs().isEmpty()) {
                 answered(sentAt, now.index());
               }

@@ -9,24 +9,29 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The catalog node that sessions belong to. Each root has its own node, because Consul grants
- * session permissions by node.
+ * The node in Consul's catalog that Tenure's sessions belong to. Each root (key prefix) has its own
+ * node, because Consul grants session permissions by node.
  *
  * <p>When Consul removes a node, it ends the node's sessions before their TTL has passed. It
  * removes a client agent's node when the agent leaves, and a server's node some seconds after the
- * server has failed. On such a node, a heartbeat could not guarantee any validity. This node runs
- * no agent and has no checks, so only an operator can remove it.
+ * server has failed. If sessions belonged to an agent's or a server's node, a heartbeat could
+ * therefore not guarantee that a session lasts for any time at all. Tenure's node runs no agent and
+ * has no health checks, so only an operator can remove it.
  */
 final class SessionNode {
-  /** The fields are named as in Consul's JSON. Consul requires the address, but never uses it. */
+  /**
+   * The request that registers the node in Consul's catalog, with fields named as in Consul's JSON.
+   * Consul requires an address for the node, but never uses it.
+   */
   private record Registration(
       @Nullable String datacenter, String node, String address, Map<String, String> nodeMeta) {}
 
   private SessionNode() {}
 
   /**
-   * Returns the name of a root's node. Capital letters are marked with a plus sign, because Consul
-   * ignores the case of node names.
+   * Returns the name of the catalog node that owns the sessions of a root (key prefix). A plus sign
+   * is put before each capital letter, because Consul ignores the case of node names, and roots
+   * that differ only in case need different nodes.
    */
   static String of(String root) {
     return root.replace('/', '.').replaceAll("[A-Z]", "+$0") + "-sessions";

@@ -11,12 +11,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A key that is written with every change of a session's entries, in order to detect lost writes.
+ * A key that is written with every change of a session's queue entries, in order to detect writes
+ * that were lost, for example through a restore.
  *
- * <p>A lower store index reveals lost history (see {@link RegressionDetector}), but only until
- * other clients' writes have raised the index again. This key has no such gap, because only its
- * session writes it: if the key's index is lower than the index of the last acknowledged change,
- * that change was lost. Consul deletes the key with the session. This class is thread-safe.
+ * <p>A drop in the store's index also reveals such a loss (see {@link RegressionDetector}), but
+ * only until other clients' writes have raised the index again. Other clients cannot hide the loss
+ * from this key, because only its session writes it: if the key's index is lower than the index of
+ * the last acknowledged change, that change was lost. Consul deletes the key with the session. This
+ * class is thread-safe.
  */
 final class SessionRevisionKey {
   private static final ClientLog log = ClientLog.of(SessionRevisionKey.class);
@@ -26,7 +28,10 @@ final class SessionRevisionKey {
   private final String session;
   private final KeyRange range;
 
-  /** Makes each value unique, since Consul does not change the index if the value is unchanged. */
+  /**
+   * A counter that goes into each value of the key, so that every write has a new value. Consul
+   * would not advance the key's index for a write of the same value.
+   */
   private final AtomicLong changes = new AtomicLong();
 
   private final RemovedHeads removedHeads = new RemovedHeads();
@@ -98,8 +103,9 @@ final class SessionRevisionKey {
   }
 
   /**
-   * The end of the session deletes the key too, so a missing key proves a loss only if the session
-   * exists.
+   * Returns whether the session's last acknowledged write of this key was lost. A missing key
+   * proves a loss only if the session still exists, because Consul also deletes the key when the
+   * session ends.
    */
   private CompletableFuture<Boolean> isWriteLost(Snapshot now, long written) {
     return now.pairs().isEmpty()

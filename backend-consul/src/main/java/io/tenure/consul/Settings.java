@@ -58,13 +58,20 @@ record Settings(
     return lent.isPresent() ? DEDICATED_QUERIES_ON_LENT : ConnectionBudget.MAX_DEDICATED_QUERIES;
   }
 
-  /** Leaves out the token's supplier, which the record's default text would print. */
+  /**
+   * Returns only the addresses and the root. The record's default text would also print the
+   * supplier of the ACL token, which might reveal the token.
+   */
   @Override
   public String toString() {
     return addresses + " " + root;
   }
 
-  /** Calls a user's supplier. */
+  /**
+   * Calls a supplier that the application has provided, such as the supplier of the ACL token.
+   *
+   * @throws StoreException if the supplier throws or returns null
+   */
   static <T> T callSupplier(Supplier<T> source, String what) {
     try {
       return requireNonNull(source.get(), what);

@@ -33,9 +33,9 @@ final class SharedQuery implements Feed.Reader {
   }
 
   /**
-   * Adds a follower.
+   * Adds a watch to those that share this query.
    *
-   * @return true if the query has to be started
+   * @return true if the query is not running, so the caller has to start it
    */
   boolean join(Follower follower) {
     Member member = new Member(follower);

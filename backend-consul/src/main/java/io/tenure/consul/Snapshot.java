@@ -24,16 +24,18 @@ record Snapshot(Map<String, Pair> byKey, long index) {
   }
 
   /**
-   * Reads an answer.
+   * Parses Consul's answer to a read of a key or prefix.
    *
-   * @throws StoreException if it is not the answer to a query
+   * @throws StoreException if the answer is an error, or lacks the index that Consul sends with
+   *     every read
    */
   static Snapshot of(KeyRange range, String what, Reply reply) {
     boolean isEmpty = reply.status() == 404;
     if ((!reply.isOk() && !isEmpty) || reply.index().isEmpty()) {
       throw ErrorMapper.refused(ErrorMapper.Request.READ, what, reply);
     }
-    // With an index below 1 every query would return immediately.
+    // The next blocking query uses this index. It must be at least 1, because Consul answers a
+    // query with index 0 immediately instead of blocking.
     long index = Math.max(1, reply.index().getAsLong());
     if (isEmpty) {
       return new Snapshot(List.of(), index);
@@ -72,7 +74,10 @@ record Snapshot(Map<String, Pair> byKey, long index) {
         Math.min(index, other.index));
   }
 
-  /** Finds an entry, unless its key was created again or is no longer held by a session. */
+  /**
+   * Returns the key of a queue entry. The result is empty if the key is missing, was deleted and
+   * created again, or is no longer held by a session.
+   */
   Optional<Pair> find(Keys keys, Entry entry) {
     return find(keys.entry(entry))
         .filter(pair -> pair.holder().isPresent() && pair.createIndex() == entry.order());

@@ -106,7 +106,8 @@ final class Store implements StoreConnection {
   }
 
   private CompletableFuture<Reply> create() {
-    // By default Consul adds a health check, which can end a session long before its TTL.
+    // The request passes empty lists of health checks. By default Consul would add a health check,
+    // which can end a session long before its TTL.
     NewSession request =
         new NewSession(
             candidate, node, ttl.toMillis() + "ms", "delete", "0s", List.of(), List.of());
@@ -117,8 +118,8 @@ final class Store implements StoreConnection {
     ConsulSession session = new ConsulSession(parts, openedAt, id, ttl);
     setSessionOpen(session, true);
     session.closed().whenComplete((done, error) -> setSessionOpen(session, false));
-    // An immediate heartbeat reserves a connection for renewals before watches can take the last
-    // connection. It also reads the store's index.
+    // The first heartbeat is sent at once, so that the renewal pool has a connection before watches
+    // can use up the agent's connection limit. The heartbeat also reads the store's index.
     session.heartbeat();
     return session;
   }

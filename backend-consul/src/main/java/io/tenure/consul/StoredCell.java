@@ -26,23 +26,31 @@ import java.util.function.Supplier;
 record StoredCell(Optional<Pair> key, Optional<Pair> old, boolean isOldAccepted) {
   private static final byte[] NOTHING = {};
 
-  /** The value was written to the new key only. The old key may still hold an earlier value. */
+  /**
+   * The state of a cell whose value was written to the new key only. The old key, which Tenure's
+   * first version uses, may still hold an earlier value.
+   */
   private static final int ALONE = 0;
 
   /**
-   * The value was written to both keys. If the old key is missing, an old client deleted the cell.
+   * The state of a cell whose value was written to both the new key and the old key, which Tenure's
+   * first version uses. If the old key is missing in this state, a client of that version has
+   * deleted the cell.
    */
   private static final int COPIED = 1;
 
-  /** The cell was deleted, but its old key could not be removed. */
+  /**
+   * The state of a cell that was deleted although its new key exists. It is used if the old key,
+   * which Tenure's first version uses, could not be removed or was the cell's only key.
+   */
   private static final int DELETED = 2;
 
   private static final int STATES = 4;
 
   /**
-   * Returns the state in the two lowest bits of the new key's flags: {@link #ALONE}, {@link
-   * #COPIED} or {@link #DELETED}. The other bits hold the index that the write replaced, which
-   * makes each write unique.
+   * Returns a cell's state, {@link #ALONE}, {@link #COPIED} or {@link #DELETED}, which is stored in
+   * the two lowest bits of the key's Consul flags. The other bits hold the key's index from before
+   * the write, so that each write changes the flags.
    */
   private static int state(Pair key) {
     long flags = Long.parseUnsignedLong(String.valueOf(key.flags()));
@@ -72,7 +80,10 @@ record StoredCell(Optional<Pair> key, Optional<Pair> old, boolean isOldAccepted)
     return pair.map(Pair::modifyIndex).orElse(0L);
   }
 
-  /** Adds a write to a transaction, which fails if one of the keys has changed. */
+  /**
+   * Adds the operations that write or delete this cell to a transaction. The transaction fails if a
+   * key that it changes was modified after this snapshot was read.
+   */
   void add(Transaction transaction, Keys keys, Mutation write, Supplier<String> session) {
     String own = keys.cell(write.key());
     String copy = keys.oldCell(write.key());
@@ -99,8 +110,9 @@ record StoredCell(Optional<Pair> key, Optional<Pair> old, boolean isOldAccepted)
 
   private void delete(Transaction transaction, String own, String copy) {
     if (old.isPresent() && (key.isEmpty() || !isOldAccepted)) {
-      // The new key is kept with an empty value and marked as deleted. That shows the deletion to
-      // clients whose agents refuse the old key, the key that Tenure's first version uses.
+      // The cell's new key is written with an empty value and flagged as deleted, instead of being
+      // removed. That shows the deletion even to clients whose agents refuse the cell's old key,
+      // the key that Tenure's first version uses.
       transaction.replace(own, NOTHING, index(key), flags(DELETED, index(key)));
     } else {
       remove(transaction, own, key);

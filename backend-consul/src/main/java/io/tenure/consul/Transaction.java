@@ -154,7 +154,10 @@ final class Transaction {
     return add(new Operation("delete", key, null, null, null, null));
   }
 
-  /** Records that this transaction deletes an entry that is at the head of its queue. */
+  /**
+   * Notes that this transaction deletes the first entry of a queue. The deletion is then recorded
+   * in the {@link SessionRevisionKey}, where the next waiter can find it without reading the queue.
+   */
   Transaction deletesHead(Entry entry) {
     heads.add(entry);
     return this;

@@ -24,7 +24,10 @@ final class TransactionGroups {
    */
   private static final int MAX_SIZE = (Transaction.MAX_SIZE - 1) / MAX_OPERATIONS_EACH;
 
-  /** Longer changes are sent alone. Consul allows 512 KiB by default ({@code txn_max_req_len}). */
+  /**
+   * A change whose values are longer than this is sent on its own instead of being combined with
+   * others. Consul allows 512 KiB per transaction by default ({@code txn_max_req_len}).
+   */
   private static final int MAX_LENGTH_EACH = 16 * 1024;
 
   private final SessionRevisionKey revisionKey;

@@ -27,7 +27,9 @@ import java.util.concurrent.CompletableFuture;
 final class Cells {
   static final int MAX_WRITES = 100;
 
-  /** The lease id that means no lease, which makes a key persistent. */
+  /**
+   * The lease id that etcd takes to mean "no lease". A key that is written with it never expires.
+   */
   private static final long NO_LEASE = 0;
 
   private final Requests requests;
@@ -39,11 +41,11 @@ final class Cells {
   }
 
   /**
-   * A key that must exist for a write of cells to be applied, in addition to the expectations for
-   * the cells themselves. It is the key of either a queue entry or the session.
+   * An additional condition for a write of cells: a key that must exist. It is the key of either a
+   * queue entry or the session.
    *
-   * @param guard the revision at which the key must have been created, if the key is an entry. It
-   *     is empty for the session's key, which only has to exist
+   * @param guard for a queue entry, the revision at which its key must have been created. It is
+   *     empty for the session's key, which only has to exist
    */
   private record Condition(ByteString key, OptionalLong guard) {
     Compare compare() {

@@ -43,7 +43,10 @@ final class ChannelInterceptor implements ClientInterceptor {
 
   private static final String READ = KVGrpc.getRangeMethod().getFullMethodName();
 
-  /** The pending probes, by their key without the client's namespace. */
+  /**
+   * The pending probes, which are the reads that are sent only to find a client's channel. The
+   * map's key is the etcd key that a probe reads, without the client's namespace.
+   */
   private final Map<String, CompletableFuture<GrpcChannel>> probes = new ConcurrentHashMap<>();
 
   private ChannelInterceptor() {}
@@ -140,7 +143,8 @@ final class ChannelInterceptor implements ClientInterceptor {
       start = () -> super.start(listener, headers);
       answer =
           () -> {
-            // This class wraps only reads, whose answer is a RangeResponse.
+            // The cast is safe, because this class wraps only range reads, whose answer is a
+            // RangeResponse.
             @SuppressWarnings("unchecked")
             A nothing = (A) RangeResponse.getDefaultInstance();
             listener.onMessage(nothing);
@@ -179,7 +183,8 @@ final class ChannelInterceptor implements ClientInterceptor {
 
     @Override
     public void cancel(@Nullable String message, @Nullable Throwable cause) {
-      // A probe never starts the real call, so there is nothing to cancel.
+      // The real call is cancelled only if it was started, in which case start is null. It is never
+      // started for a probe, a read that this interceptor answers itself.
       if (start == null) {
         super.cancel(message, cause);
       }

@@ -21,9 +21,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class ClosureDetector {
   /**
-   * The call does not use the client's own threads, because jetcd stops them when it is closed. It
-   * waits for a connection, so that it also detects the closing of a client that is still
-   * connecting.
+   * The options of the stream whose end reveals that the application has closed its jetcd client.
+   * Its callbacks do not run on the client's executor, because jetcd stops that executor on
+   * closing. The stream waits for a connection instead of failing, so that it also detects the
+   * closing of a client that is still connecting.
    */
   private static final CallOptions OPTIONS =
       CallOptions.DEFAULT.withExecutor(Runnable::run).withWaitForReady();
@@ -38,8 +39,9 @@ final class ClosureDetector {
   }
 
   /**
-   * Opens the stream unless it is open. It is called repeatedly, because servers and proxies may
-   * end the stream.
+   * Opens the idle stream whose end reveals that the jetcd client was closed, unless the stream is
+   * already open. This method is called repeatedly, because servers and proxies may end the stream
+   * too.
    */
   void open() {
     connection

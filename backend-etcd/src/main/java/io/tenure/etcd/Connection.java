@@ -68,7 +68,11 @@ final class Connection implements AutoCloseable {
 
   /** Creates the backend's own clients. */
   interface Source {
-    /** Creates a client. The number selects the member that the client tries first. */
+    /**
+     * Creates a jetcd client.
+     *
+     * @param number selects the etcd member that the client tries first
+     */
     Transport client(int number);
 
     /**
@@ -93,7 +97,11 @@ final class Connection implements AutoCloseable {
     this.newestSinceNanos = clock.getAsLong() - PAUSE.toNanos();
   }
 
-  /** Connects with the backend's own clients. The first client gets the given number. */
+  /**
+   * Creates a connection that uses jetcd clients which the backend creates itself.
+   *
+   * @param number selects the etcd member that the first client tries first
+   */
   static Connection own(
       Source source, int number, String root, Duration timeout, LongSupplier clock) {
     return new Connection(source.client(number), number, Optional.of(source), root, timeout, clock);
@@ -207,9 +215,10 @@ final class Connection implements AutoCloseable {
   }
 
   /**
-   * Replaces a client whose member has failed and has not answered since, as soon as {@link #PAUSE}
-   * has passed since the previous replacement. If the replacement waited for another failure
-   * instead, the first request after an outage would fail on the old client and need a retry.
+   * Replaces the jetcd client if a request to its etcd member has failed and the member has not
+   * answered since. The replacement happens as soon as {@link #PAUSE} has passed since the previous
+   * replacement. It does not wait for another failure, because the first request after an outage
+   * would then fail on the old client and need a retry.
    */
   void replaceIfSuspect(GrpcChannel through) {
     long waitNanos;

@@ -110,9 +110,9 @@ final class Entries {
       Map<QueueName, EntrySpec> specs,
       Function<TxnRequest, CompletableFuture<TxnResponse>> send) {
     TxnRequest creation = creation(specs);
-    // If the transaction's conditions fail, the existing entries and their queues have to be read.
-    // That is rare, so the first request leaves those reads out. After a failure, the transaction
-    // is sent again with the reads in its failure branch.
+    // If the conditions for creating the entries fail, the existing entries and their queues have
+    // to be read. That is rare, so the first request leaves those reads out. If its conditions do
+    // fail, the transaction is sent again with the reads in its failure branch.
     return send.apply(creation)
         .thenCompose(
             answer ->
@@ -124,9 +124,9 @@ final class Entries {
   }
 
   /**
-   * Fills in the lease of each entry ahead of the new entries, in case the answer omits it (see
-   * {@link Owners}). If that fails, the outcome is unknown, because the new entries exist but their
-   * position is not known.
+   * Fills in the owning lease of each entry ahead of the new entries, in case etcd's answer omits
+   * the leases (see {@link Owners}). If that fails, the enqueue fails with an unknown outcome,
+   * because the new entries exist but their position in the queue is not known.
    */
   private CompletableFuture<TxnResponse> withOwners(
       String what, Set<QueueName> queues, TxnResponse answer) {
@@ -155,7 +155,10 @@ final class Entries {
     return creation.build();
   }
 
-  /** Builds the reads that find the entries of an earlier request, and their queues. */
+  /**
+   * Builds two reads for each requested entry: one for the entry's key, which an earlier attempt
+   * may have created, and one for its queue.
+   */
   private List<RequestOp> reads(Map<QueueName, EntrySpec> specs) {
     List<RequestOp> reads = new ArrayList<>();
     specs.forEach(
@@ -171,9 +174,10 @@ final class Entries {
   }
 
   /**
-   * Finds out whether an enqueue that failed for lack of space was applied. etcd applies the write
-   * that uses up the last space, but reports the same error for it as for later writes. The request
-   * has ended, so one read gives a definite answer.
+   * Finds out whether an enqueue was applied although etcd reported that it has no space left. etcd
+   * applies the write that uses up the last space, but reports the same error for it as for the
+   * later writes that it refuses. etcd has finished the request, so a single read gives a definite
+   * answer.
    */
   private CompletableFuture<TxnResponse> readIfNoSpace(
       String what, TxnRequest creation, Map<QueueName, EntrySpec> specs, Throwable error) {
@@ -201,7 +205,11 @@ final class Entries {
             });
   }
 
-  /** Builds the result for one entry, whose responses begin at the given index in the answer. */
+  /**
+   * Builds the result of enqueuing one entry, from the answer to the transaction.
+   *
+   * @param index the position of this entry's first response in the answer
+   */
   private Enqueued enqueued(QueueName queue, EntrySpec spec, TxnResponse answer, int index) {
     long version = answer.getHeader().getRevision();
     long order = version;

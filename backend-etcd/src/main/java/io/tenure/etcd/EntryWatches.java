@@ -51,8 +51,9 @@ final class EntryWatches {
   static final int MAX_UNUSED = 256;
 
   /**
-   * A watch without listeners ends once etcd has sent more than this number of messages for it,
-   * because starting a new watch costs about as many messages.
+   * An etcd watch that has no listeners is kept open for reuse only until etcd has sent more than
+   * this number of messages for it. Starting a new watch costs about as many messages, so keeping
+   * the old watch any longer would save nothing.
    */
   static final int MAX_WASTED = 3;
 
@@ -94,7 +95,7 @@ final class EntryWatches {
    *
    * @param own whether the watches are on the session's own entries
    * @param read reads several keys for the session with one request
-   * @param explain maps a failure for the session
+   * @param explain converts a watch's failure to the failure that the session reports
    */
   EntryWatches(
       Watches watches,
@@ -117,7 +118,10 @@ final class EntryWatches {
     return Watches.changesOf(key(name), own);
   }
 
-  /** Reads a key whose watch has begun. */
+  /**
+   * Reads a key after its watch has begun, to find a deletion or write that happened before the
+   * watch.
+   */
   void read(WatchedKey watched) {
     ByteString key = key(watched.name());
     reads
@@ -142,7 +146,8 @@ final class EntryWatches {
   /** Watches an entry. */
   Subscription watch(Entry entry, EntryListener listener) {
     Name name = new Name(entry.queue(), entry.kind(), entry.id());
-    // An unused watch on a replaced connection may no longer report events, so it is not reused.
+    // Watches without listeners are normally kept for reuse. If such a watch is on a connection
+    // that has since been replaced, it may no longer report events, so it is ended here.
     endUnused(name, (it, since) -> watches.isOnReplacedConnection(it));
     WatchedKey watched;
     boolean isNew;
@@ -238,7 +243,7 @@ final class EntryWatches {
   private void endOldestAfter(long nanos) {
     if (!timerPending) {
       timerPending = true;
-      // The task runs on the timer's thread, because it does not block.
+      // The task does not block, so it can run directly on the JDK's timer thread.
       CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, Runnable::run)
           .execute(
               () -> {

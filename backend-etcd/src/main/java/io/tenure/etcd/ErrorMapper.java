@@ -31,7 +31,10 @@ final class ErrorMapper {
   private static final String FUTURE_REVISION =
       "etcdserver: mvcc: required revision is a future revision";
 
-  /** gRPC's message for a request that is too long. The message for a long answer is different. */
+  /**
+   * The start of the error message with which etcd's gRPC server refuses a request that is too
+   * long. An answer that is too long for the client has a different message.
+   */
   private static final String REQUEST_TOO_LONG = "grpc: received message larger than max";
 
   /** Part of gRPC's message for an HTTP answer that comes from a proxy. */
@@ -172,15 +175,17 @@ final class ErrorMapper {
   }
 
   /**
-   * Returns whether the request was refused without any effect, because its token is expired or
-   * missing.
+   * Returns whether etcd refused the request without any effect, because its authentication token
+   * is expired or missing.
    */
   static boolean isTokenRefused(Throwable error) {
     String says = description(Status.fromThrowable(error));
     return isToken(says) || says.equals(NO_USER);
   }
 
-  /** Whether the server's reason is an expired token. */
+  /**
+   * Returns whether etcd's error message says that the authentication token is invalid or outdated.
+   */
   static boolean isToken(String says) {
     return says.contains(TOKEN_INVALID) || says.contains(TOKEN_OLD);
   }
@@ -204,8 +209,9 @@ final class ErrorMapper {
   }
 
   /**
-   * Returns whether another member may succeed, because this member does not answer, cannot serve
-   * requests, or is behind a proxy that answered in its place.
+   * Returns whether an error is specific to one etcd member, so that the request may succeed on
+   * another member. That is the case if the member does not answer, cannot serve requests, or is
+   * behind a proxy that answered in its place.
    */
   static boolean isMembersFault(Throwable error) {
     Status status = Status.fromThrowable(error);

@@ -303,7 +303,8 @@ public final class EtcdBackend implements Backend {
           spec ->
               Connection.own(
                   clients.apply(spec.requestTimeout()),
-                  // A random start distributes the clients over the members.
+                  // Each client starts with a random etcd member, which spreads the clients over
+                  // the cluster.
                   ThreadLocalRandom.current().nextInt(MAX_MEMBERS),
                   path,
                   spec.requestTimeout(),

@@ -118,8 +118,9 @@ final class EtcdSession implements StoreSession {
     return request(
         () -> {
           CompletableFuture<Duration> validity = proof.heartbeat();
-          // The heartbeat does not wait for the check that released entries are still gone, because
-          // a failure of that check's request must not end the session.
+          // Each heartbeat also checks that no restore has brought back released entries. The
+          // heartbeat does not wait for that check, because a failed request of the check must not
+          // end the session.
           removalCheck.run().thenRun(this::endIfRegressed);
           return validity;
         });

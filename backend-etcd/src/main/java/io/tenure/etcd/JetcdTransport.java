@@ -28,8 +28,8 @@ record JetcdTransport(Client client) implements Transport {
   }
 
   /**
-   * Sends a read through jetcd, which fetches a new token when one of its own requests is refused
-   * because of the old token.
+   * Makes jetcd renew its authentication token, by sending a read through jetcd's own API. If etcd
+   * refuses that read because the token has expired, jetcd fetches a new token.
    */
   @Override
   public CompletableFuture<?> renewToken(String root) {

@@ -48,7 +48,10 @@ final class Keys {
     return EntryName.parse(key.substring(queue(queue).size()).toStringUtf8());
   }
 
-  /** The key that is bound to the lease, and exists as long as the lease does. */
+  /**
+   * Returns the session's key, which is bound to the given etcd lease and so exists as long as the
+   * lease does.
+   */
   ByteString session(long leaseId) {
     return at(".session/" + Long.toHexString(leaseId));
   }
@@ -61,7 +64,10 @@ final class Keys {
     return session(leaseId).concat(ByteString.copyFromUtf8("/removed"));
   }
 
-  /** The key that prevents a withdrawn entry from being created later. */
+  /**
+   * Returns the marker key that is written when an entry is withdrawn. While the marker exists, a
+   * delayed enqueue request cannot create that entry.
+   */
   ByteString withdrawn(QueueName queue, String entryId) {
     return at(".withdrawn/" + queue.path() + "/" + entryId);
   }
@@ -69,7 +75,8 @@ final class Keys {
   /** The end of the range of all keys with a prefix that ends with a slash. */
   static ByteString end(ByteString prefixWithSlash) {
     ByteString head = prefixWithSlash.substring(0, prefixWithSlash.size() - 1);
-    // '0' is the character that follows '/'.
+    // '0' is the ASCII character after '/', so replacing the final slash with it gives the first
+    // key that sorts after all keys with the prefix.
     return head.concat(ByteString.copyFromUtf8("0"));
   }
 }

@@ -154,7 +154,8 @@ final class MemberResolver extends NameResolver {
     if (found.isEmpty() && !pendingLookups.isEmpty()) {
       return;
     }
-    // After a failure the channel retries with backoff.
+    // If no address was found, an error is reported. gRPC then asks this resolver again, with
+    // backoff.
     StatusOr<List<EquivalentAddressGroup>> result =
         found.isEmpty()
             ? StatusOr.fromStatus(Status.UNAVAILABLE.withDescription(NO_ADDRESS + members))
@@ -164,8 +165,9 @@ final class MemberResolver extends NameResolver {
   }
 
   /**
-   * Returns a separate group for each address, in a stable order, because one name may resolve to
-   * all members.
+   * Returns the known IP addresses of a member's host name, in a stable order. Each address is a
+   * separate gRPC address group, which stands for one server, because a single host name may
+   * resolve to all members of the cluster.
    */
   private Stream<EquivalentAddressGroup> addresses(Member member) {
     return KNOWN.getOrDefault(member.host(), List.of()).stream()

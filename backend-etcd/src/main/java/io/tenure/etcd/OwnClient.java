@@ -170,8 +170,8 @@ final class OwnClient {
     ClientBuilder builder = Client.builder();
     custom.accept(builder);
     if (builder.loadBalancerPolicy() == null) {
-      // The client uses one member at a time. Connection replaces the client when that member
-      // fails.
+      // With pick_first, the jetcd client uses one etcd member at a time. The class Connection
+      // replaces the client when that member fails.
       builder.loadBalancerPolicy("pick_first");
     }
     builder
@@ -179,7 +179,8 @@ final class OwnClient {
         .waitForReady(false)
         .keepaliveTime(PING_EVERY)
         .keepaliveTimeout(PING_TIMEOUT)
-        // etcd also closes connections that ping while no request is active.
+        // The client sends no pings while no request is active, because etcd closes connections
+        // that do.
         .keepaliveWithoutCalls(false)
         .interceptor(ChannelInterceptor.INSTANCE);
     if (!namespace.isEmpty()) {

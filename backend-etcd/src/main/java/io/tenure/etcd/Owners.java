@@ -12,12 +12,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds the owners of entries when an answer does not include them.
+ * Finds the lease that owns each queue entry when etcd's answer does not include the leases.
  *
- * <p>A key without a lease has no owner and blocks nobody. But an answer without values may omit
- * the leases, as etcd 3.7 does unless the request is built by {@link Protocol#owned}. If such an
- * answer were taken literally, every contender would get the lock. Each key that appears to have no
- * lease is therefore read again with its value, and that second answer decides.
+ * <p>A key without a lease has no owner, and does not block the queue. But an answer without values
+ * may omit the leases, as etcd 3.7 does unless the request is built by {@link Protocol#owned}. If
+ * such an answer were taken literally, every key would seem to have no owner, and every contender
+ * would get the lock. Each key that appears to have no lease is therefore read again with its
+ * value, and that second answer decides.
  */
 final class Owners {
   /** etcd allows 128 operations in a transaction by default ({@code --max-txn-ops}). */
@@ -32,8 +33,8 @@ final class Owners {
   }
 
   /**
-   * Fills in the owners in the answer to a transaction, in which every second response lists the
-   * keys of a queue.
+   * Fills in the leases that etcd has omitted from the keys in a transaction's answer. Every second
+   * response in that answer lists the keys of one of the given queues.
    */
   CompletableFuture<TxnResponse> of(Collection<QueueName> queues, TxnResponse answer) {
     CompletableFuture<TxnResponse> completed = CompletableFuture.completedFuture(answer);
@@ -55,7 +56,7 @@ final class Owners {
     return completed;
   }
 
-  /** Fills in the owners in an answer that lists the keys of a queue. */
+  /** Fills in the leases that etcd has omitted from an answer that lists the keys of a queue. */
   CompletableFuture<RangeResponse> of(QueueName queue, RangeResponse names) {
     List<KeyValue> known = new ArrayList<>();
     List<KeyValue> ownerless = new ArrayList<>();

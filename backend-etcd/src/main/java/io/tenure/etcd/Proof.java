@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /*
- * Why an answered keep-alive is not enough:
+ * Why an answered keep-alive does not prove that a lease was renewed:
  *
  * The leader renews a lease in its memory, without asking the other members. A leader that was
  * replaced without knowing it (for example because its disk hangs) still answers keep-alives after
@@ -17,14 +17,15 @@ import java.util.concurrent.atomic.AtomicLong;
  * 15247, fixed in 3.4.31 and 3.5.13.
  *
  * So each keep-alive is sent with a linearizable read of a key that is bound to the lease. A
- * majority confirms the read after it was sent. If the key exists, and the term of the read is not
- * newer than that of the keep-alive, then the renewing leader had not been replaced when the read
- * was sent. The read is never sent before the keep-alive, and a later leader restarts the TTL of
- * every lease, so the renewal holds.
+ * majority confirms the read after it was sent. If the key exists, and the Raft term in the read's
+ * answer is not newer than the term in the keep-alive's answer, then the renewing leader had not
+ * been replaced when the read was sent. The read is never sent before the keep-alive, and a later
+ * leader restarts the TTL of every lease, so the renewal holds.
  *
- * One case remains: the member that forwards the keep-alive to the stale leader may learn the new
- * term meanwhile, and put it into the answer, since an answer has the term of the member that sends
- * it. Therefore the first heartbeat with a newer term extends nothing.
+ * One case remains. An answer carries the term of the member that sends it to the client. A member
+ * that forwards the keep-alive to the stale leader may learn the new term meanwhile, so the stale
+ * renewal would appear to come from the new term. Therefore the first heartbeat that shows a newer
+ * term does not extend the time for which the client relies on the session.
  */
 
 /** Renews a lease, and works out how long the renewal is guaranteed to last. */
@@ -49,7 +50,8 @@ final class Proof {
     CompletableFuture<RangeResponse> sighting =
         requests.get("see the session", keys.session(leaseId)).thenApply(this::seen);
     CompletableFuture<Duration> proof = renewal.thenCombine(sighting, this::prove);
-    // The heartbeat fails with the first failure, without waiting for the other request.
+    // A heartbeat consists of a keep-alive and a read. It fails as soon as either request fails,
+    // without waiting for the other request.
     failWith(proof, renewal);
     failWith(proof, sighting);
     return proof;
@@ -74,9 +76,10 @@ final class Proof {
 
   private Duration prove(LeaseKeepAliveResponse renewal, RangeResponse sighting) {
     if (renewal.getTTL() <= 0) {
-      // The leader does not know the lease, but the session is not gone: the read has found the
-      // lease, and only the read is linearizable. The leader may have been elected a moment ago,
-      // and may not have applied the grant of the lease yet.
+      // etcd's leader answered the keep-alive as if the lease did not exist, but the read that was
+      // sent with the keep-alive found the lease's key. Only the read is linearizable, so the
+      // session is not reported as gone. The leader may have been elected a moment ago, and may not
+      // have applied the grant of the lease yet.
       throw new StoreException(
           Outcome.NOT_DONE,
           "etcd's leader did not renew the lease " + Long.toHexString(leaseId) + ", which exists");

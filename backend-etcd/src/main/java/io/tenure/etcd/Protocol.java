@@ -130,10 +130,10 @@ final class Protocol {
    * Reads the keys with a prefix, without their values but with their leases. The prefix must end
    * with a slash.
    *
-   * <p>etcd 3.7 answers a read without values from its index, which has no leases, unless it has to
-   * sort by value. This request therefore sorts by value, although the values are still not sent.
-   * Do not add a limit to it: because of that sort order, the answer would contain the keys with
-   * the lowest values instead of the first keys.
+   * <p>etcd 3.7 normally answers a read without values from its in-memory index, which has no
+   * leases. It does return the leases if it has to sort by value. This request therefore sorts by
+   * value, although the values are still not sent. Do not add a limit to it: because of that sort
+   * order, the answer would contain the keys with the lowest values instead of the first keys.
    */
   static RangeRequest owned(ByteString prefixWithSlash) {
     return all(prefixWithSlash, true).toBuilder().setSortTarget(SortTarget.VALUE).build();

@@ -21,8 +21,9 @@ import java.util.function.Supplier;
  */
 final class QueueHeads {
   /**
-   * A queue counts as long from this length on. In a shorter queue, reading the whole queue costs
-   * less than keeping a record of the removed heads.
+   * A queue with at least this many entries counts as long. In a long queue, a session records each
+   * entry that it removes from the head, so that the next waiter need not read the whole queue. In
+   * a shorter queue, reading the whole queue costs less than keeping that record.
    */
   static final int LONG = 32;
 
@@ -67,8 +68,9 @@ final class QueueHeads {
     String text = removed.with(List.of(own));
     byte[] record = text.getBytes(StandardCharsets.US_ASCII);
     String what = "remove " + own;
-    // This removal is not grouped with others. A session records its removed heads in a single
-    // key, and a transaction can write a key only once.
+    // This removal is sent on its own, not combined with other removals into one transaction. Each
+    // such removal writes the same key, the session's record of the entries that it has removed
+    // from the head of a queue, and an etcd transaction can write a key only once.
     return requests
         .txn(
             what,

@@ -42,8 +42,8 @@ final class Queues {
   }
 
   /**
-   * Reads an entry and the entries ahead of it. The answer stays short however many entries wait
-   * behind it.
+   * Reads an entry and the entries ahead of it in its queue. The entries behind it are left out, so
+   * the answer stays short however many there are.
    */
   CompletableFuture<QueueView> readUpTo(Entry entry) {
     RangeRequest all = Protocol.owned(keys.queue(entry.queue()));
@@ -67,7 +67,8 @@ final class Queues {
   }
 
   /**
-   * Lists the queues that have entries, page by page. Paging requires the keys to be sorted by key.
+   * Lists the queues in a directory that have entries. The keys are read in pages, sorted by key,
+   * so that each page can continue where the previous page ended.
    */
   CompletableFuture<List<String>> list(String directory) {
     ByteString prefix = keys.at(directory + "/");
@@ -120,7 +121,8 @@ final class Queues {
   }
 
   private static Optional<Entry> entry(Keys keys, QueueName queue, KeyValue kv, Detail detail) {
-    // A key without a lease has no owner, and would never be removed.
+    // A key without a lease does not count as an entry. It has no owner, so it would never be
+    // removed and would block the queue.
     return keys.entryName(queue, kv.getKey())
         .filter(name -> kv.getLease() != 0)
         .map(

@@ -12,19 +12,23 @@ import java.util.concurrent.locks.ReentrantLock;
  * Detects that the store lost history, because it was restored from a snapshot or replaced by
  * another cluster.
  *
- * <p>The store's revisions are the fencing tokens, so all older sessions have to end. Normally, the
- * revision of a linearizable answer is at least as high as the revision of every answer that had
- * arrived before its request was sent. A lower revision reveals the loss. Answers that are not
- * linearizable are ignored.
+ * <p>The store's revisions are the fencing tokens, so all sessions from before the loss have to
+ * end. Normally, the revision of a linearizable answer is at least as high as the revision of every
+ * answer that had arrived before its request was sent. A lower revision reveals the loss. Answers
+ * that are not linearizable are ignored.
  *
  * <p>Before 3.4.42, 3.5.28 and 3.6.9, a member that was paused can answer a linearizable read from
- * an earlier state (etcd issue 20418). A single outdated read therefore proves nothing. That read
- * fails, and the next read decides. This class is thread-safe.
+ * an earlier state (etcd issue 20418). A single outdated read therefore does not prove a loss. That
+ * read fails, and history counts as lost only if the next read is outdated too. This class is
+ * thread-safe.
  */
 final class RegressionDetector {
   private static final ClientLog log = ClientLog.of(RegressionDetector.class);
 
-  /** Instructions for operators, who may see only this message. */
+  /**
+   * The advice that is logged when the store has lost history. It is complete in itself, because an
+   * operator may see nothing but this message.
+   */
   private static final String ADVICE =
       "All sessions have ended, and tokens may repeat: raise the generation (see"
           + " docs/backends/etcd.md, \"When tokens go backwards\")";
@@ -51,7 +55,8 @@ final class RegressionDetector {
   private boolean doubtful;
 
   /**
-   * What the client knew about the store when it sent a request.
+   * What the client knew about the store when it sent a request. The answer is compared with it to
+   * detect that the store has lost history, for example through a restore.
    *
    * @param epoch a counter that increases with each loss of history
    * @param revision the highest revision that the client had seen
@@ -183,7 +188,10 @@ final class RegressionDetector {
     }
   }
 
-  /** Logs a loss of history that no session has reported. */
+  /**
+   * Logs that the store has lost history, for example through a restore, unless a session has
+   * already reported that loss.
+   */
   void logIfUnreported() {
     lock.lock();
     try {

@@ -16,17 +16,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that etcd's history still contains the removals of a session's entries.
+ * Detects a restore of etcd by checking that its history still contains the removals of a session's
+ * queue entries.
  *
- * <p>A restore can bring back a released entry, which would block its name for as long as the
- * session lives. A lower revision reveals the restore only until other clients' writes have raised
- * the revision again. This check instead reads the key at the revision of its removal. Only this
- * session removes its entries, so no later write can make a lost removal look intact. The check
- * writes nothing.
+ * <p>A restore can bring back a released entry, which would block its lock for as long as the
+ * session lives. A drop in etcd's revision reveals the restore only until other clients' writes
+ * have raised the revision again. This check instead reads the entry's key at the revision of its
+ * removal. Only this session removes its entries, so no later write can make a lost removal look
+ * intact. The check writes nothing.
  *
- * <p>A restore loses everything after one point in time, so it is enough to check two removals: the
- * last removal before the previous check, and the first removal after it. The check cannot see a
- * removal whose revision has been compacted. This class is thread-safe.
+ * <p>A restore loses all writes that followed the snapshot. If the snapshot is older than the
+ * previous check and any removal was lost, one of two removals was therefore lost too: the last
+ * removal before the previous check, or the first removal after it. Only these two are checked. The
+ * check cannot see a removal whose revision has been compacted. This class is thread-safe.
  */
 final class RemovalCheck {
   private static final ClientLog log = ClientLog.of(RemovalCheck.class);
@@ -44,7 +46,10 @@ final class RemovalCheck {
   @GuardedBy("this")
   private @Nullable Removal firstAfterCheck;
 
-  /** The removals of a check that etcd has not answered yet. The next check repeats them. */
+  /**
+   * The removals that the latest check asked etcd to confirm, as long as etcd has not answered. The
+   * next check asks about them again.
+   */
   @GuardedBy("this")
   private List<Removal> unanswered = List.of();
 
@@ -131,9 +136,9 @@ final class RemovalCheck {
     log.debug("cannot check whether etcd has lost history", failure);
     if (failure.outcome() == Outcome.REFUSED && !ErrorMapper.isFutureRevision(failure)) {
       finish(removals);
-      // The removal is forgotten only if it was checked alone. When two removals were checked
-      // together, etcd may have refused only the older revision, and the newer removal can still be
-      // checked.
+      // A removal is excluded from future checks only if it was the only removal in the refused
+      // request. If the request covered two removals, etcd may have refused only the older
+      // revision, and the newer removal can still be checked.
       if (removals.size() == 1) {
         forget(removals.get(0));
       }

@@ -31,7 +31,10 @@ import org.jspecify.annotations.Nullable;
  * an earlier answer. Linearizable answers are checked for lost history.
  */
 final class Requests {
-  /** This allows one attempt for each member of a typical cluster. */
+  /**
+   * The maximum number of attempts for a request. It allows one attempt for each member of a
+   * typical cluster.
+   */
   private static final int ATTEMPTS = 3;
 
   private final Connection connection;
@@ -68,8 +71,8 @@ final class Requests {
             answer ->
                 answer.getResponsesList().stream()
                     .map(each -> each.getResponseRange().toBuilder())
-                    // etcd's documentation does not promise that nested responses have their own
-                    // headers.
+                    // Each nested response gets the header of the whole answer, because etcd's
+                    // documentation does not promise that nested responses have their own headers.
                     .map(range -> range.setHeader(answer.getHeader()).build())
                     .toList());
   }

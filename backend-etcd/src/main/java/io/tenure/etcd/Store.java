@@ -90,8 +90,8 @@ final class Store implements StoreConnection {
   }
 
   /**
-   * Rounds the TTL up to whole seconds, as etcd requires. That is safe, because the session uses
-   * the TTL that etcd grants.
+   * Rounds the TTL up to whole seconds, as etcd requires. Rounding up is safe, because the session
+   * goes by the TTL that etcd grants, not by the TTL that was configured.
    */
   private long ttlSeconds() {
     return client.ttl().plusNanos(999_999_999).toSeconds();

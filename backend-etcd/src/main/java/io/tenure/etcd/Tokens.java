@@ -91,7 +91,8 @@ final class Tokens {
     } finally {
       lock.unlock();
     }
-    // This runs outside the lock, because the password comes from the user's code.
+    // The token is fetched outside the lock, because fetching it calls the application's password
+    // supplier.
     CompletableFuture.supplyAsync(this::request, CallbackExecutor.BLOCKING)
         .thenCompose(request -> fetch(request, channel, timeout))
         .whenComplete(

@@ -20,8 +20,9 @@ import java.util.concurrent.CompletableFuture;
  * which never runs because the outer transaction has no conditions.
  *
  * <p>With authentication, newer servers check each put against the permissions for every key of its
- * lease, even in the branch that never runs, and all other requests wait meanwhile. Transactions
- * with a token are therefore sent on their own, which takes half the time.
+ * lease, even in the branch that never runs, and all other requests wait meanwhile. Repeating the
+ * operations would double that time, so transactions that carry an authentication token are not
+ * combined.
  */
 final class TransactionGroups {
   /**
@@ -32,8 +33,9 @@ final class TransactionGroups {
   private static final int MAX_SIZE = 60;
 
   /**
-   * Longer transactions are sent alone. etcd allows 1.5 MiB by default ({@code
-   * --max-request-bytes}), and a group contains everything twice.
+   * A transaction with more bytes than this is sent on its own instead of being combined with
+   * others. etcd allows 1.5 MiB per request by default ({@code --max-request-bytes}), and a
+   * combined request contains each operation twice.
    */
   private static final int MAX_BYTES_EACH = 8 * 1024;
 

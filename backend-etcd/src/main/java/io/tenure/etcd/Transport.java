@@ -12,7 +12,9 @@ interface Transport {
    */
   CompletableFuture<GrpcChannel> channel(String root, Duration timeout);
 
-  /** Makes the channel's own credentials, if it has any, fetch a new token. */
+  /**
+   * Makes the channel's own credentials, if it has any, fetch a new authentication token from etcd.
+   */
   CompletableFuture<?> renewToken(String root);
 
   void close();

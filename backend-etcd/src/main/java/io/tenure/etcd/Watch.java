@@ -36,7 +36,10 @@ abstract class Watch {
     return "watch " + request().getKey().toStringUtf8();
   }
 
-  /** Uses up the watch's single retry, and returns whether the retry was still available. */
+  /**
+   * Returns true on the first call and false on all later calls, because a watch that etcd has
+   * refused may be retried only once.
+   */
   final boolean tryUseRetry() {
     boolean first = !triedAgain;
     triedAgain = true;

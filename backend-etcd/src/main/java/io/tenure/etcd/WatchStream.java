@@ -39,18 +39,21 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class WatchStream implements ClientResponseObserver<WatchRequest, WatchResponse> {
-  /** {@code watch_id} of etcd's WatchCreateRequest (3.4 and newer), which jetcd does not have. */
+  /**
+   * The protobuf field number of {@code watch_id} in etcd's WatchCreateRequest (3.4 and newer).
+   * jetcd's generated classes lack that field.
+   */
   private static final int WATCH_ID_FIELD = 7;
 
   /**
-   * This id is high enough not to collide with the ids that a server or proxy chooses, which count
-   * from 0.
+   * The first id that this client gives to a watch. It is high enough not to collide with the ids
+   * that a server or proxy chooses, which count from 0.
    */
   private static final long FIRST_ID = 1L << 32;
 
   /**
-   * A higher load factor saves memory for a client that holds many locks. Netty's default leaves
-   * more than half of the map unused.
+   * The load factor of the map of running watches. It is higher than Netty's default, which leaves
+   * more than half of the map unused, to save memory in a client that holds many locks.
    */
   private static final float LOAD_FACTOR = 0.75f;
 
@@ -250,8 +253,9 @@ final class WatchStream implements ClientResponseObserver<WatchRequest, WatchRes
         requested.clear();
         retired = true;
       } else if (response.getCanceled()) {
-        // The reason may be an expired token, which cannot be replaced on an open stream, so this
-        // stream takes no more watches.
+        // etcd has refused the watch, possibly because the stream's authentication token has
+        // expired. An open stream cannot change its token, so a stream that has a token accepts no
+        // more watches.
         retired = channel.credentials().isPresent();
       } else {
         watch.get().id(response.getWatchId());
@@ -281,8 +285,8 @@ final class WatchStream implements ClientResponseObserver<WatchRequest, WatchRes
   }
 
   /**
-   * Removes and returns the pending watch with this id. If only one request is pending, it returns
-   * that watch whatever the id.
+   * Removes and returns the pending watch that a response with the given watch id answers. If only
+   * one request is pending, the response must answer that request, so the id is ignored.
    */
   @GuardedBy("lock")
   private Optional<Watch> answered(long id) {

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
  */
 final class WatchedKey extends Watch {
   /**
-   * The parts of a key. They are stored instead of the key itself, because the entry keeps them in
-   * memory anyway.
+   * The parts from which a watched key is built. Storing them instead of the full key saves memory,
+   * because the queue entry already holds the same objects.
    */
   record Name(QueueName queue, String kind, String id) {}
 
@@ -79,7 +79,8 @@ final class WatchedKey extends Watch {
     if (found.getKvsCount() == 0) {
       goneBefore(found.getHeader().getRevision() + 1);
     } else {
-      // The current entry has replaced all earlier entries under this key.
+      // A key holds one entry at a time, so every entry with a lower create revision than the
+      // current entry is gone.
       goneBefore(found.getKvs(0).getCreateRevision());
       written(found.getKvs(0));
     }
@@ -114,7 +115,7 @@ final class WatchedKey extends Watch {
     return listeners.isEmpty();
   }
 
-  /** Adds a listener for the entry with a create revision. */
+  /** Adds a listener for the entry that was created under this key at the given revision. */
   Subscription add(long created, EntryListener listener) {
     Member added = new Member(created, listener);
     listeners =
@@ -129,8 +130,8 @@ final class WatchedKey extends Watch {
   }
 
   /**
-   * Removes and returns the listeners whose entries are known to be gone. Once the key has been
-   * read, the watch reports the deletion of the remaining entries.
+   * Removes and returns the listeners whose entries are known to be gone. The other listeners stay,
+   * because etcd's watch will report the deletion of their entries once the key has been read.
    */
   List<EntryListener> removeGone() {
     return remove(it -> it.created < oldest);

@@ -104,9 +104,10 @@ final class Watches implements WatchStream.Owner, AutoCloseable {
   }
 
   /**
-   * Handles a refused watch. A stream keeps its token, and some etcd versions report an expired
-   * token as a missing permission. The watch is therefore retried once, on a new stream with a new
-   * token.
+   * Handles a watch that etcd has refused. The cause may be an expired authentication token,
+   * because a stream keeps the token that it was opened with. Some etcd versions report an expired
+   * token as a missing permission. After either error, the watch is therefore retried once, on a
+   * new stream with a new token.
    */
   @Override
   public void refused(Watch watch, String reason) {

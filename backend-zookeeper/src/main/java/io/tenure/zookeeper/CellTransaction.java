@@ -150,8 +150,9 @@ final class CellTransaction {
 
   CompletableFuture<List<OpResult>> send() {
     if (!returnsZxid) {
-      // Creating a node does not return the transaction's id. Writing to the node in the same
-      // transaction does.
+      // The caller needs the transaction's id (zxid), which ZooKeeper does not return for the
+      // creation of a node. It does return the id for a write, so an empty write to the new node is
+      // added to the transaction.
       newMarker.ifPresent(marker -> add(Step.CREATE, "", Op.setData(marker, NOTHING, 0), NOTHING));
     }
     if (bytes > MAX_BYTES) {

@@ -26,8 +26,9 @@ import org.apache.zookeeper.data.ACL;
  */
 final class Cells {
   /**
-   * For each node that a session creates, this many of its ephemeral cells are checked to find out
-   * whether someone else has deleted them.
+   * For each node that a session creates, it checks this many of its ephemeral cells for a deletion
+   * by another client. A deleted cell then stops counting toward the session's limit on the total
+   * size of its paths.
    */
   private static final int CHECKS_PER_NEW_NODE = 4;
 
@@ -98,8 +99,8 @@ final class Cells {
     if (markers.isEmpty()) {
       return;
     }
-    // A cell whose creation is still pending is not mistaken for a deleted cell. ZooKeeper
-    // processes a session's requests in order, so the checks run after the creation.
+    // The checks below cannot mistake a cell whose creation is still pending for a deleted cell.
+    // ZooKeeper processes a session's requests in order, so the checks run after the creation.
     CompletableFuture<?> caughtUp = sessionNodes.unlessClosed(() -> handle.sync(Paths.anywhere()));
     for (String marker : markers) {
       ErrorMapper.unlessMissing(handle.stat(marker, null))

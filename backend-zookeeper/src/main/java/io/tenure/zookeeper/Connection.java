@@ -138,7 +138,8 @@ final class Connection {
     CompletableFuture<StoreException> ended = new CompletableFuture<>();
     sessions.put(ended, handle);
     ended.thenRun(() -> sessions.remove(ended));
-    // The session may have ended just before the future was registered.
+    // The session may have ended just before the future was registered, so this checks for ended
+    // sessions once more.
     endSessions("its ZooKeeper client is closed", on -> !on.isAlive());
     return ended;
   }
@@ -185,7 +186,8 @@ final class Connection {
     }
     CompletableFuture<Handle> waiter = new CompletableFuture<>();
     waiting.add(waiter);
-    // The client may have connected just before the waiter was registered.
+    // The client may have connected just before the waiter was registered, so this checks the
+    // connection once more.
     connectedNow(curator).ifPresent(waiter::complete);
     String servers = curator.getZookeeperClient().getCurrentConnectionString();
     CompletableFuture.delayedExecutor(
@@ -285,7 +287,8 @@ final class Connection {
     }
     StoreException reason = new StoreException(Outcome.REFUSED, "the ZooKeeper backend is closed");
     waiting.forEach(waiter -> waiter.completeExceptionally(reason));
-    // Report the end first, so that the session is not used while it is being closed.
+    // The sessions are reported as ended before the connection is closed, so that no session is
+    // used while it is being closed.
     endSessions("its connection is closed", handle -> true);
     open.ifPresentOrElse(opened -> source.close(opened, closed), () -> closed.complete(null));
     closed

@@ -18,10 +18,11 @@ import org.jspecify.annotations.Nullable;
  * The connections of one client. A client has a single connection, except while an earlier session
  * is being closed.
  *
- * <p>Each Tenure session has its own ZooKeeper session, for two reasons. First, the leader confirms
- * a new ZooKeeper session, so the client knows at once how long it will last, whereas an older
- * session needs a {@link Proof}. Second, ending a ZooKeeper session deletes all of its nodes
- * regardless of the client's permissions. This class is thread-safe.
+ * <p>Each Tenure session has its own ZooKeeper session, for two reasons. First, the leader itself
+ * confirms a new ZooKeeper session, so the client knows at once how long it will last. For an older
+ * session, the client needs several sync requests to find that out (see {@link Proof}). Second,
+ * ending a ZooKeeper session deletes all of its nodes regardless of the client's permissions. This
+ * class is thread-safe.
  */
 final class Connections implements AutoCloseable {
   private final Credentials credentials;
@@ -204,7 +205,8 @@ final class Connections implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException e) {
-      // The connection has logged the failure, and the session will expire after its timeout.
+      // A failure to close needs no handling here. The connection has logged it, and ZooKeeper will
+      // expire the session after its timeout.
     }
   }
 }

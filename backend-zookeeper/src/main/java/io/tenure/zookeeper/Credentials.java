@@ -18,11 +18,11 @@ import org.apache.zookeeper.ZooKeeper;
 
 /**
  * Authenticates the ZooKeeper clients of one Tenure client, and passes changed credentials on to
- * the clients that are running.
+ * the ZooKeeper clients that are running.
  *
- * <p>Running clients keep their old credentials, because ZooKeeper cannot remove credentials from a
- * session. A source is user code and may block or fail, so after its first answer only a separate
- * thread calls it. This class is thread-safe.
+ * <p>Running clients also keep their old credentials, because ZooKeeper cannot remove credentials
+ * from a session. A supplier of credentials is application code and may block or fail. Once it has
+ * returned its first credentials, only a separate thread calls it. This class is thread-safe.
  */
 final class Credentials implements AutoCloseable {
   private static final ClientLog log = ClientLog.of(Credentials.class);
@@ -51,7 +51,10 @@ final class Credentials implements AutoCloseable {
     this.sources = sources;
   }
 
-  /** Calls every source that has not answered yet, on the caller's thread. */
+  /**
+   * Fetches the credentials from every supplier that has not returned any yet, on the caller's
+   * thread.
+   */
   void load() {
     try {
       sources.stream().filter(source -> !recent.containsKey(source)).forEach(this::refresh);
@@ -101,7 +104,8 @@ final class Credentials implements AutoCloseable {
   }
 
   /**
-   * Authenticates a new client. A concurrent change may authenticate it twice, which is harmless.
+   * Adds the known credentials to a new ZooKeeper client. If the credentials change at the same
+   * time, the client may receive them twice, which is harmless.
    */
   void authenticate(ZooKeeper created) {
     clients.removeIf(client -> !client.getState().isAlive());

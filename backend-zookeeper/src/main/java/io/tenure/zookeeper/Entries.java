@@ -169,10 +169,11 @@ final class Entries {
   }
 
   /**
-   * Looks for entries whose creation was requested earlier. They are created again only if they
-   * certainly do not exist. The result is conclusive: on the same connection, the server processes
-   * the lookup after the lost request. A pending request on an earlier connection is either dropped
-   * by its server, or refused by the leader because the session has moved.
+   * Looks for entries whose creation was requested earlier but not answered. An entry that this
+   * lookup does not find can safely be created again, because the earlier request can no longer
+   * take effect. On the same connection, the server processes the lookup after that request. If the
+   * request was sent on an earlier connection, its server drops it, or the leader refuses it
+   * because the session has moved to another connection.
    */
   private CompletableFuture<List<Enqueued>> find(List<Creation> sent) {
     return Futures.all(
@@ -241,7 +242,11 @@ final class Entries {
             });
   }
 
-  /** Reports an unknown outcome after a failed read, because the entry may still exist. */
+  /**
+   * Converts a failed lookup of an entry to an error with an unknown outcome, because the entry may
+   * exist. An error that says that the session is gone is kept, because the entry ends with its
+   * session.
+   */
   private static StoreException unknownOutcome(Object spec, Throwable error) {
     StoreException known = ErrorMapper.explain(Request.ENTRY, "look up the entry " + spec, error);
     return known.outcome() == Outcome.SESSION_GONE
@@ -289,8 +294,8 @@ final class Entries {
   }
 
   /**
-   * Removes any second node with the same entry id, because this client would otherwise wait for
-   * itself.
+   * Removes any other node that has the same entry id as the given entry. Such a duplicate in the
+   * queue would make this client wait for itself.
    */
   private void removeDuplicates(Entry self, List<Entry> entries) {
     for (Entry entry : entries) {

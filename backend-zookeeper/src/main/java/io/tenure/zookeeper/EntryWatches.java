@@ -148,8 +148,9 @@ final class EntryWatches {
                 if (error != null) {
                   failed(error);
                 } else if (!ownerless.recordAndCheckOwner(path, content.stat())) {
-                  // A node without a session would never be deleted. It is treated as gone, and
-                  // later listings ignore it.
+                  // The watched node is persistent, so no session's end would ever delete it. It is
+                  // reported as gone so that it does not block the queue, and later listings ignore
+                  // it.
                   end(null);
                   unwatch();
                 } else if (EntrySpec.isRevoked(content.data())) {
@@ -189,7 +190,8 @@ final class EntryWatches {
         end(null);
       } else {
         end(ErrorMapper.explain(ErrorMapper.Request.READ, "watch an entry", error));
-        // A request that timed out may still be answered, and would set the watch then.
+        // The watch is removed although the read has failed, because a read that timed out may
+        // still reach the server and set the watch.
         unwatch();
       }
     }
@@ -198,8 +200,9 @@ final class EntryWatches {
     public void process(WatchedEvent event) {
       switch (event.getType()) {
         case NodeDeleted -> end(null);
-        // DataWatchRemoved means that another user of the same client has removed this watch
-        // together with its own.
+        // ZooKeeper's watches fire only once, so the watch is set again. DataWatchRemoved means
+        // that other code on the same ZooKeeper client has removed all watches on this path,
+        // including this watch.
         case NodeDataChanged, NodeCreated, DataWatchRemoved -> {
           if (isWanted()) {
             watch();

@@ -18,15 +18,15 @@ final class ErrorMapper {
    * expired.
    */
   enum Request {
-    /** Reads that belong to no session, so a retry may use another handle. */
+    /** Reads that belong to no Tenure session, so a retry may use another ZooKeeper session. */
     SESSIONLESS_READ(Outcome.NOT_DONE, Outcome.NOT_DONE),
     /** Reads that a session depends on. */
     READ(Outcome.NOT_DONE, Outcome.SESSION_GONE),
     /** Writes to nodes of the session, which are deleted with it. */
     ENTRY(Outcome.UNKNOWN, Outcome.SESSION_GONE),
     /**
-     * Writes to persistent nodes. The client may report an expired session although the server has
-     * applied the request before.
+     * Writes to persistent nodes. Their outcome is unknown even if ZooKeeper's client reports an
+     * expired session, because the server may have applied the write before the session expired.
      */
     CELL(Outcome.UNKNOWN, Outcome.UNKNOWN);
 

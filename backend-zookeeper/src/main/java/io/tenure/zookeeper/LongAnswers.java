@@ -12,9 +12,9 @@ import org.apache.zookeeper.client.ZKClientConfig;
  */
 final class LongAnswers extends ZKClientConfig {
   /**
-   * How many bytes an answer may have beyond {@code jute.maxbuffer}. There is still a limit,
-   * because a server that speaks another protocol would otherwise have its first bytes accepted as
-   * the length of a huge answer.
+   * How many bytes an answer may have beyond {@code jute.maxbuffer}. There has to be a limit in
+   * case the client connects to a server that speaks another protocol. The client would read that
+   * server's first bytes as the length of a huge answer, and accept that length.
    */
   private static final int HEADROOM_BYTES = 15 * 1024 * 1024;
 

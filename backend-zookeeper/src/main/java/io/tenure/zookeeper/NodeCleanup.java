@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * Deletes the nodes of a Tenure session that ended before its ZooKeeper session did, and retries
  * until the store has confirmed each deletion.
  *
- * <p>After a long disconnection, the client has closed its ZooKeeper session, but restarted servers
- * keep that session for another timeout. In that case, the nodes are deleted through the next
- * session.
+ * <p>After a long disconnection, ZooKeeper's client gives up its session, but servers that have
+ * restarted keep that session and its nodes for another session timeout. The deletions are then
+ * sent through the client's next ZooKeeper session.
  */
 final class NodeCleanup {
   private static final ClientLog log = ClientLog.of(NodeCleanup.class);

@@ -90,7 +90,8 @@ final class OwnFramework {
           e instanceof StoreException
               ? e
               : new StoreException(Outcome.REFUSED, "Curator could not be started", e));
-      // The next request starts a new framework, so this framework must not stay open.
+      // Curator failed to start, and the next request will start a new instance. This instance is
+      // closed so that it does not leak.
       begun.ifPresent(CuratorFramework::close);
     }
   }
@@ -177,8 +178,9 @@ final class OwnFramework {
   }
 
   /**
-   * Closes a client that Curator may have leaked: Curator replaces an expired client even while or
-   * after it is closed itself. Closing a client twice has no effect.
+   * Closes a ZooKeeper client that Curator may have leaked. Curator creates a new client when a
+   * session expires, even if Curator is being closed or already closed, and then leaves the new
+   * client open. Closing a client twice has no effect.
    */
   private static void close(Client client) {
     try {

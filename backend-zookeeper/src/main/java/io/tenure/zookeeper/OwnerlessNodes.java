@@ -28,7 +28,10 @@ final class OwnerlessNodes {
     return found.contains(path);
   }
 
-  /** Returns whether a node belongs to a session, and records the node if it does not. */
+  /**
+   * Returns whether a node belongs to a session, that is, whether it is ephemeral. A node that does
+   * not is remembered, so that later listings leave it out.
+   */
   boolean recordAndCheckOwner(String path, Stat stat) {
     if (stat.getEphemeralOwner() != 0) {
       return true;
@@ -40,10 +43,10 @@ final class OwnerlessNodes {
   }
 
   /**
-   * Counts the nodes at the front of a queue that belong to no session. A waiter finds such a node
-   * when it reads its predecessor, but an acquire that does not wait never makes that read, and
-   * would be refused forever. This method therefore reads the first node itself when it finds the
-   * same node at the front for the second time.
+   * Counts the nodes at the front of a queue that belong to no session, and that must therefore be
+   * ignored. A waiter recognizes such a node when it reads its predecessor. An acquire that does
+   * not wait never makes that read, and would be refused forever. This method therefore reads the
+   * nodes at the front itself, but only when the same node is first for the second time.
    *
    * @param ahead the paths of the nodes ahead, in order
    * @return how many of the nodes to ignore

@@ -60,8 +60,9 @@ final class Parents {
   }
 
   /**
-   * Chooses the error to report. If a level failed only because its parent is missing, the parent's
-   * error is the cause. If the level exists, errors of the levels above do not matter.
+   * Chooses the error to report for the creation of one level of a path. If the level could not be
+   * created because its parent is missing, the error from creating the parent is the real cause. If
+   * the level exists, errors from the levels above do not matter.
    */
   private static Optional<Throwable> reason(Optional<Throwable> above, Optional<Throwable> here) {
     return here.filter(error -> ErrorMapper.is(error, Code.NONODE)).isPresent() && above.isPresent()
@@ -70,8 +71,9 @@ final class Parents {
   }
 
   /**
-   * Throws unless a request that found no parent is worth retrying. The server may have deleted
-   * empty containers that are still cached, so only an attempt without the cache is conclusive.
+   * Decides whether a request that failed for lack of a parent node may be retried, and throws if
+   * not. A retry can help because the cache may list empty parents that the server has since
+   * deleted, and the retry creates them again.
    *
    * @param what describes the parent, for messages
    * @param refusal the result of {@link #ensure}
@@ -108,8 +110,8 @@ final class Parents {
     if (known.size() >= LIMIT) {
       known.clear();
     }
-    // If this node exists, all its ancestors exist too, even those that the client has no
-    // permission to create.
+    // This node exists, so all its ancestors are cached as existing too, even those that the client
+    // has no permission to create.
     known.addAll(Paths.levels(level));
   }
 

@@ -11,13 +11,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Uses sync requests to prove that ZooKeeper's leader keeps a session. The proof takes three syncs
- * in a row, as {@link TouchLedger} explains.
+ * Establishes how long ZooKeeper's leader is certain to keep a session. An answer from a follower
+ * does not show that the leader has extended the session. Proving that takes three sync requests in
+ * a row, as {@link TouchLedger} explains.
  *
  * <p>Each heartbeat is a sync. It is followed by a second sync after one ping period, the longest
- * time between two pings from the leader to a server. The next heartbeat is the third sync, and
- * completes the proof for this heartbeat, however long the pause between them is. The extra sync
- * costs a round trip to the leader, but no write.
+ * time between two pings from the leader to a server. The next heartbeat is the third sync. Its
+ * answer proves that the leader extended the session at the earlier heartbeat, however long the
+ * pause between the two is. The extra sync costs a round trip to the leader, but no write.
  */
 final class Proof {
   private static final ClientLog log = ClientLog.of(Proof.class);

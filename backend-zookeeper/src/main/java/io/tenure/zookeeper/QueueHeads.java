@@ -24,8 +24,9 @@ import org.apache.zookeeper.data.Stat;
  */
 final class QueueHeads {
   /**
-   * A queue counts as long from this length on. Listing a shorter queue is as cheap as reading the
-   * record of the last deleted head from the queue's node.
+   * A queue with at least this many entries counts as long. In a long queue, the deletion of the
+   * first entry is recorded in the queue's node, so that the next waiter need not list the queue.
+   * Listing a shorter queue is as cheap as reading that record.
    */
   static final int LONG = 32;
 
@@ -36,7 +37,9 @@ final class QueueHeads {
   private final Queues queues;
   private final SessionNodes sessionNodes;
 
-  /** The queues that were long when this session last joined them. */
+  /**
+   * The queues in which at least {@link #LONG} entries were ahead when this session last joined.
+   */
   private final Set<QueueName> longQueues = ConcurrentHashMap.newKeySet();
 
   QueueHeads(Handle handle, Paths paths, Queues queues, SessionNodes sessionNodes) {

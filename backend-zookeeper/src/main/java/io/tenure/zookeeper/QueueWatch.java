@@ -95,7 +95,8 @@ final class QueueWatch implements Subscription, Watcher {
               if (error != null) {
                 end(error);
               } else if (ended.get()) {
-                // The watch was closed while pending requests were still setting ZooKeeper watches.
+                // This subscription was closed during the read, and the read may have set new
+                // ZooKeeper watches since then, so they are removed again.
                 unwatch();
               } else if (changes.addAndGet(-answered) > 0) {
                 round();
@@ -161,7 +162,8 @@ final class QueueWatch implements Subscription, Watcher {
         event.getType() == Event.EventType.NodeDeleted && !path.equals(event.getPath());
     if (!entryGone) {
       changed();
-      // The deletion of an entry needs no read here, because the queue's own watch fires too.
+      // When an entry's node is deleted, the queue is not read again here. ZooKeeper also fires the
+      // watch on the queue's children, and that event triggers the read.
     }
   }
 

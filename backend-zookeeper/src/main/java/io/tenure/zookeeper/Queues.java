@@ -145,8 +145,9 @@ final class Queues {
   /**
    * Reads the entries of one queue.
    *
-   * <p>An entry's order is its sequence number, unless a sequence number in the view has
-   * overflowed. In that case the order is its {@code czxid}. See {@link EntryName#isInOrder()}.
+   * <p>Entries are ordered by their sequence numbers. If any sequence number in the listing has
+   * overflowed, they are ordered by their {@code czxid} instead, the id of the transaction that
+   * created them. See {@link EntryName#isInOrder()}.
    */
   record Place(Handle handle, QueueName queue, String path, OwnerlessNodes ownerless) {
     List<EntryName> entries(Children listed) {
@@ -174,8 +175,9 @@ final class Queues {
     }
 
     /**
-     * Returns the entries without payloads. This needs no request unless the sequence has
-     * overflowed.
+     * Converts the names of nodes to entries without payloads. This normally needs no request. If
+     * the queue's sequence numbers have overflowed, each node's stat is read, because the entries
+     * then have to be ordered by {@code czxid}.
      */
     CompletableFuture<List<Entry>> names(List<EntryName> names) {
       if (names.stream().allMatch(EntryName::isInOrder)) {

@@ -39,9 +39,9 @@ final class RestoredEntries {
   }
 
   /**
-   * Starts to look for released entries that a restore has brought back, if such a check is due.
-   * The request may cost the connection, so it is sent only if the session is guaranteed to last
-   * long enough to reconnect.
+   * Starts to look for released entries that a restore has brought back, if such a check is due. A
+   * ZooKeeper 3.5 server closes the connection when it receives the request, so the request is sent
+   * only if the session is guaranteed to last long enough to reconnect.
    *
    * @param validity how long the session is guaranteed to last, according to the heartbeat
    */
@@ -85,8 +85,9 @@ final class RestoredEntries {
   }
 
   /**
-   * Deletes the entries that the session does not know. The session knows each entry from before
-   * its creation until its removal, so no lease can depend on an unknown entry.
+   * Deletes the session's entry nodes that exist on the server but are not on the client's own list
+   * of entries. That is safe, because an entry is on the list from before its creation until its
+   * removal, so no lease can depend on an unlisted entry.
    */
   private void deleteUnknown(List<String> paths) {
     Set<String> known =

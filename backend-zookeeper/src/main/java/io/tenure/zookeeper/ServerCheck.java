@@ -28,8 +28,8 @@ final class ServerCheck {
   private static final int LIMIT_MILLIS = 1_500;
 
   /**
-   * How long the check waits for the server to close the connection. A server that keeps the
-   * connection open stays silent, because the client speaks first.
+   * How long the check waits to see whether the server closes the new connection. A server that
+   * accepts the connection sends nothing, because in ZooKeeper's protocol the client speaks first.
    */
   private static final int LISTEN_MILLIS = 300;
 
@@ -47,7 +47,10 @@ final class ServerCheck {
   }
 
   private enum Finding {
-    /** The server waits for a request, so a session may still begin. */
+    /**
+     * The server has kept the connection open and waits for a request, so it may still accept the
+     * client.
+     */
     OPEN,
     CLOSED,
     UNREACHABLE

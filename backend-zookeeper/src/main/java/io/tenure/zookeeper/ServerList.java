@@ -70,8 +70,9 @@ final class ServerList implements HostProvider {
   }
 
   /**
-   * May return more than the number of servers, because ZooKeeper's client divides its session
-   * timeout by this number to get the timeout of a connection attempt.
+   * Returns the number of servers, or the required number of connection attempts if that is
+   * greater. ZooKeeper's client divides its session timeout by this number to get the timeout of a
+   * connection attempt, so a greater number makes each attempt shorter.
    */
   @Override
   public int size() {
@@ -106,7 +107,8 @@ final class ServerList implements HostProvider {
     try {
       List<InetAddress> addresses = new ArrayList<>(List.of(InetAddress.getAllByName(host)));
       Collections.shuffle(addresses);
-      // Set a name, even if it is the address itself, to prevent a reverse look-up.
+      // The address is given the configured host string as its name, even if that string is an IP
+      // address. Without a name, Java would do a reverse DNS lookup.
       InetAddress named = InetAddress.getByAddress(host, addresses.get(0).getAddress());
       return new InetSocketAddress(named, server.getPort());
     } catch (UnknownHostException e) {
@@ -123,7 +125,8 @@ final class ServerList implements HostProvider {
   }
 
   /**
-   * Makes the client switch to the next server. The list itself is not changed.
+   * Makes ZooKeeper's client switch to the next server, without changing the list. The client drops
+   * its connection if this method returns true.
    *
    * @return true if there is another server
    */

@@ -74,7 +74,10 @@ final class SessionNodes {
     return bytesBeforePath + utf8Length(path);
   }
 
-  /** Refuses further requests, so that the list is complete from now on. */
+  /**
+   * Refuses further requests of the session, so that no more nodes can be created. From now on, the
+   * list contains every node that the session may have.
+   */
   void close() {
     synchronized (sendLock) {
       closed = true;
@@ -82,10 +85,12 @@ final class SessionNodes {
   }
 
   /**
-   * Sends a request for a node that is on the list.
+   * Sends a request unless the session was closed. Any node that the request may create must
+   * already be on this list of the session's nodes.
    *
-   * @param send sends without waiting
-   * @throws StoreException if the session was closed, since the node would not be removed
+   * @param send sends the request without waiting for the answer
+   * @throws StoreException if the session was closed, because a node that was created now would not
+   *     be removed
    */
   <T> T unlessClosed(Supplier<T> send) {
     synchronized (sendLock) {
@@ -138,7 +143,10 @@ final class SessionNodes {
     }
   }
 
-  /** Supersedes all requests for an entry. */
+  /**
+   * Records that an entry is being withdrawn, so that a creation of the entry that has not been
+   * sent yet is never sent.
+   */
   void withdrawing(EntryId id) {
     synchronized (sendLock) {
       supersede(id, new Object());
@@ -173,7 +181,7 @@ final class SessionNodes {
     }
   }
 
-  /** Whether any entry has ever left the list. */
+  /** Returns whether any entry has ever been removed from this list of the session's nodes. */
   synchronized boolean hasReleased() {
     return hasReleased;
   }
@@ -235,7 +243,8 @@ final class SessionNodes {
     cellsByMarker.entrySet().stream()
         .limit(max)
         .forEach(cell -> oldest.put(cell.getKey(), cell.getValue()));
-    // Reinserting the cells moves them to the end of the order.
+    // Reinserting the selected cells moves them to the end of the linked map, so that the next call
+    // selects the other cells first.
     cellsByMarker.keySet().removeAll(oldest.keySet());
     cellsByMarker.putAll(oldest);
     return List.copyOf(oldest.keySet());

@@ -30,10 +30,10 @@ record SessionTerms(ClientSpec spec, Duration tickTime) {
   }
 
   /**
-   * Returns the terms for the timeout that a server has granted. If the server granted more than
-   * the client requested, the timeout is the server's minimum, two ticks by default. That may
-   * reveal that the real tick is longer than the configured tick. The terms then use the real tick,
-   * because assuming a shorter tick would be unsafe.
+   * Returns these settings, with the tick corrected according to the session timeout that a server
+   * has granted. If the server granted more than the client requested, the timeout is the server's
+   * minimum, two ticks by default. If half of that timeout is longer than the configured tick, it
+   * is used as the tick, because assuming too short a tick would be unsafe.
    */
   SessionTerms granted(Duration timeout) {
     Duration shown = timeout.dividedBy(MIN_TICKS);

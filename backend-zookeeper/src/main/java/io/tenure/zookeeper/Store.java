@@ -83,10 +83,11 @@ final class Store implements StoreConnection {
                 return CompletableFuture.completedFuture(
                     session(connection, handle, proof, validity));
               }
-              // The leader confirms a ZooKeeper session when it begins. If the session has so far
-              // only served reads, that confirmation may be too old to guarantee enough time. A new
-              // proof that the leader keeps the session would take three quarters of a tick, so a
-              // new connection is opened instead.
+              // This connection cannot be used for the new session, so a new connection is opened.
+              // Usually the reason is that the connection has only served reads for a while: the
+              // leader confirmed its ZooKeeper session when it began, which is now too long ago to
+              // guarantee enough time. Getting a new confirmation would take three quarters of a
+              // tick.
               proof.end();
               connections.replace(connection);
               return openSession(askedAt);

@@ -50,17 +50,18 @@ final class TouchLedger {
   private long provedAt;
 
   /**
-   * A request that the client's server has recorded as a sign of life of the session, and that the
-   * leader is not yet proved to know about.
+   * A touch: a request that the client's server has recorded as a sign of life of the session. It
+   * is kept until two further syncs have proved that ZooKeeper's leader knows about it.
    *
    * @param at the time at which the request was sent
-   * @param since the time at which the latest step of the proof was answered. Only a sync that is
-   *     sent after this time can be the next step
+   * @param since the time at which the latest sync of that proof was answered. Only a sync that is
+   *     sent after this time can continue the proof
    */
   private record Touch(long at, long since) {}
 
   /**
-   * Starts without any proof.
+   * Creates a ledger that guarantees no time yet, because the leader is not yet known to have
+   * extended the session.
    *
    * @param timeoutNanos the session's timeout
    * @param pingNanos the longest time between two pings of the leader to each server
@@ -115,9 +116,9 @@ final class TouchLedger {
   }
 
   /**
-   * Adds a touch, a request that is waiting for the proof that the leader knows about it, unless
-   * the queue is full. Dropping the newest touch does least harm, because the oldest touches are
-   * proved first.
+   * Adds a touch, a request that the leader is not yet known to have counted as a sign of life of
+   * the session. If the queue is full, the new touch is dropped. That does less harm than dropping
+   * an older touch, because the oldest touches are the first to be confirmed.
    */
   private static void add(Deque<Touch> touches, Touch touch) {
     if (touches.size() < LIMIT) {

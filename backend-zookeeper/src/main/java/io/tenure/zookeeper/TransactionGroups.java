@@ -30,17 +30,19 @@ final class TransactionGroups {
   private static final int MAX_SIZE = 64;
 
   /**
-   * Entries with more bytes than this are created on their own. By default, a server closes the
-   * connection on a request of more than 1 MiB ({@code jute.maxbuffer}). A full group uses half of
-   * that, which leaves the other half for ACLs.
+   * An entry with more bytes than this is created on its own instead of being combined with others.
+   * By default, a server closes the connection on a request of more than 1 MiB ({@code
+   * jute.maxbuffer}). A full group of entries of this size uses half of that, which leaves the
+   * other half for ACLs.
    */
   private static final int MAX_LENGTH_EACH = 8 * 1024;
 
   private static final byte[] NOTHING = {};
 
   /**
-   * The kind of an exclusive entry. Such an entry waits for all entries ahead of it, so it loses
-   * nothing if its queue is listed some time after its creation instead of immediately.
+   * The kind of an exclusive entry, such as that of a plain lock. Such an entry has to wait for all
+   * entries ahead of it. It therefore does no harm if its queue is listed a little after the
+   * entry's creation, instead of together with it.
    */
   private static final String EXCLUSIVE = "w";
 
@@ -88,9 +90,10 @@ final class TransactionGroups {
   }
 
   CompletableFuture<NewEntry> create(Creation creation) {
-    // An entry of a long queue is created on its own. A grouped creation writes to the queue's
-    // node, which saves the listing only if the queue was empty. That write would also overwrite
-    // the record of the last deleted head, which QueueHeads keeps in that node.
+    // A large entry, or an entry of a long queue, is created on its own. A grouped creation also
+    // writes to the queue's node, and the result of that write saves listing the queue only if the
+    // queue was empty. In a long queue, the write would save nothing, and would overwrite the
+    // record of the last deleted head that QueueHeads keeps in that node.
     return creation.length() > MAX_LENGTH_EACH || heads.isLong(creation.queue())
         ? createAlone(creation)
         : creations.send(creation.queue(), creation);
@@ -124,8 +127,8 @@ final class TransactionGroups {
   }
 
   /**
-   * Creates an entry that is probably alone in its queue. The transaction's result shows whether it
-   * is alone, which saves the listing.
+   * Creates an entry that is probably the only entry in its queue. The transaction also returns the
+   * number of nodes in the queue, so the queue need not be listed if the entry is indeed alone.
    */
   private CompletableFuture<NewEntry> createOne(Creation creation) {
     if (!mayWriteQueues || !creation.spec().kind().equals(EXCLUSIVE)) {
@@ -144,9 +147,10 @@ final class TransactionGroups {
   }
 
   /**
-   * Fails early if the session has ended, to avoid a deadlock. ZooKeeper's client may report a
-   * failure while it holds its own lock, and the next group is sent from that callback. The
-   * callback must then not wait for another thread that is sending.
+   * Throws if the session has ended, so that the caller does not try to send, which could deadlock.
+   * ZooKeeper's client may report a failure while it holds its own lock, and the next group of
+   * changes is sent from that callback. Sending would then wait for any other thread that is
+   * sending, while that thread waits for the client's lock.
    */
   private void requireAlive() {
     if (!handle.isAlive()) {
@@ -161,17 +165,19 @@ final class TransactionGroups {
       ops.add(
           Op.create(
               each.prefix(), each.spec().payload(), each.acl(), CreateMode.EPHEMERAL_SEQUENTIAL));
-      // This write returns the transaction's id and the number of nodes in the queue. Op.create
-      // with CreateOptions would return the id too, but followers older than 3.9 cannot apply the
-      // transaction that a newer leader generates for it (ZOOKEEPER-4026), so they would miss the
-      // entry.
+      // This empty write to the queue's node is added because its result contains the transaction's
+      // id and the number of nodes in the queue. Op.create with CreateOptions would return the id
+      // too, but followers older than 3.9 cannot apply the transaction that a newer leader
+      // generates for it (ZOOKEEPER-4026), so they would miss the entry.
       ops.add(Op.setData(each.queuePath(), NOTHING, -1));
     }
     return sessionNodes
         .unlessClosed(
             () -> {
               if (!group.stream().allMatch(it -> sessionNodes.isNewest(it.id(), it.requestId()))) {
-                // NOT_DONE makes the group send each of its entries again on its own.
+                // One of the entries must no longer be created, so the transaction is not sent. For
+                // a group of several entries, the outcome NOT_DONE causes each entry to be retried
+                // on its own.
                 throw new StoreException(
                     group.size() == 1 ? Outcome.UNKNOWN : Outcome.NOT_DONE,
                     "an entry was withdrawn or requested again meanwhile");
@@ -213,7 +219,8 @@ final class TransactionGroups {
     Stat stat = new Stat();
     stat.setCzxid(queue.getMzxid());
     stat.setEphemeralOwner(handle.sessionId());
-    // The path of a result begins with the connect string's chroot.
+    // Only the node's name is taken from the result, because the path in a transaction's result
+    // begins with the connect string's chroot, which the client's paths do not include.
     String node = Paths.nodeOf(created.getPath());
     return new NewEntry(
         new Created(creation.queuePath() + "/" + node, stat),

@@ -11,9 +11,9 @@ import java.util.function.Function;
 /**
  * A backend for servers that are given by a URI.
  *
- * <p>If the URI does not state the servers' tick, this backend assumes ZooKeeper's default. If a
- * client requests a TTL that is too short for that default, the backend assumes a tick of half the
- * TTL, because only such servers grant the TTL.
+ * <p>If the URI does not state the servers' {@code tickTime}, this backend assumes ZooKeeper's
+ * default. If a client requests a TTL that is too short for that default, the backend assumes a
+ * tick of half the TTL, because servers with a longer tick would not grant that TTL.
  *
  * @param servers the connect string
  * @param tick the servers' tick, if it is known

@@ -72,8 +72,9 @@ final class UriConnection implements StoreConnection {
   }
 
   /**
-   * Fails the first read early if no server is reachable. Writes must not use this method, because
-   * an unanswered write may still be applied.
+   * If this is the connection's first read, makes it fail early when no server is reachable. Writes
+   * must not use this method, because an unanswered write may still be applied, and so must not be
+   * reported as not done.
    */
   private <T> CompletionStage<T> explained(CompletionStage<T> read) {
     if (!hasRead.compareAndSet(false, true)) {
@@ -92,8 +93,8 @@ final class UriConnection implements StoreConnection {
           .ifPresent(
               why -> answer.completeExceptionally(new StoreException(Outcome.NOT_DONE, why)));
     } catch (ExecutionException | InterruptedException e) {
-      // There is nothing to do here. If the read has failed, its sender handles the failure, and
-      // nothing interrupts this thread.
+      // Both exceptions can be ignored. If the read has failed, the code that sent it handles the
+      // failure. An InterruptedException does not occur, because nothing interrupts this thread.
     }
   }
 

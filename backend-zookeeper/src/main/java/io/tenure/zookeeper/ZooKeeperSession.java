@@ -221,12 +221,15 @@ final class ZooKeeperSession implements StoreSession {
           .thenCompose(over -> NodeCleanup.delete(connection, handle, leftovers))
           .whenComplete(
               (deleted, refusal) -> {
-                // The watches are closed last, because most of them have ended with their nodes and
-                // no longer have to be removed from the server.
+                // The watches are closed only after the session's nodes were deleted. Deleting a
+                // node ends the watches on it, so most watches then need no request to remove them
+                // from the server.
                 entryWatches.close(reason);
                 if (refusal == null) {
-                  // Without heartbeats there is no further check, and a connection that stays open
-                  // for reads would keep restored entries alive.
+                  // A restore may have brought back released entries of this session, and the
+                  // heartbeats that look for such entries have stopped. The connection is replaced,
+                  // which ends its ZooKeeper session and so deletes them. If it stayed open for
+                  // reads, they would remain.
                   if (restoredEntries.isCheckDue()) {
                     connections.replace(connection);
                   }

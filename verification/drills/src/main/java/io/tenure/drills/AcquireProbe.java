@@ -22,8 +22,8 @@ final class AcquireProbe {
    * The times until locks were granted, both counted from the fault.
    *
    * @param toAny the time until any of the requested locks was granted
-   * @param toFirst the time until the first requested lock was granted, whose first attempt may
-   *     have failed
+   * @param toFirst the time until the lock that was requested first was granted. It can be longer
+   *     than {@code toAny}, because that request may have failed during the fault and been retried
    */
   record Answer(Duration toAny, Duration toFirst) {}
 

@@ -45,12 +45,18 @@ abstract class Arguments {
         .registerConverter(Stores.class, converter(this::store));
   }
 
-  /** Finds a store that this program can start. By default, the store must form a cluster. */
+  /**
+   * Returns the kind of store with the given name. Unless a subclass overrides this method, only
+   * stores that this program can start as a cluster are accepted.
+   */
   Stores store(String name) {
     return Stores.named(name, Stores.clusters());
   }
 
-  /** Makes picocli show the parser's message without the name of its exception. */
+  /**
+   * Wraps a parser of option values as a picocli converter. If the parser rejects a value, picocli
+   * then shows only the parser's message, without the name of the exception's class.
+   */
   private static <T> ITypeConverter<T> converter(Function<String, T> parser) {
     return text -> {
       try {

@@ -51,7 +51,9 @@ public final class Availability {
   private boolean run() throws Exception {
     List<MeasuredStore> stores = start();
     String before = load();
-    // Steps that take milliseconds run alone; steps that wait for a TTL run concurrently.
+    // Failovers that take only milliseconds are measured on one store at a time, so that the
+    // measurements do not disturb each other. Failovers that mostly wait for a TTL are measured on
+    // all stores concurrently.
     oneByOne(stores, Series.STOP);
     oneByOne(stores, Series.CRASH_DIRECTORY);
     sideBySide(stores, Series.KILL);

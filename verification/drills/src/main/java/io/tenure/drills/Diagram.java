@@ -104,7 +104,7 @@ final class Diagram {
         default -> drawEvent(moment, x, y);
       }
     }
-    // These labels come last, so that they lie on top of the bars.
+    // The "frozen" labels are drawn last, so that the bars do not cover them.
     own.stream()
         .filter(moment -> moment.is(What.FROZEN))
         .forEach(moment -> label(x(moment.atNanos()) + 4, y + 15, "#123", "frozen"));
@@ -114,7 +114,8 @@ final class Diagram {
     switch (moment.report().what()) {
       case KILLED -> label(x - 4, y - 4, "#b3261e", "✕ killed");
       case STOP_REQUESTED -> {
-        // Only the first stop gets a label, because the drill stops all replicas at its end.
+        // Only the first stop request in the drill gets a label. The later requests are not part of
+        // the scenario: they just shut down the remaining replicas at the end.
         if (moments.stream()
             .filter(it -> it.is(What.STOP_REQUESTED))
             .findFirst()
@@ -127,7 +128,7 @@ final class Diagram {
       case LANDED ->
           label(x - 4, y - 4, "#b3261e", "late write, token " + moment.token() + ": APPLIED");
       default -> {
-        // The other events appear only in the printed timeline.
+        // Other kinds of event are not drawn. They appear only in the printed timeline.
       }
     }
   }

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.function.Predicate;
 
 /**
- * Waits for expected events of a history.
+ * Waits for expected events to appear in the {@link History} of a drill.
  *
  * @param patience the timeout, after which the program gives up
  */

@@ -23,7 +23,10 @@ final class FailoverChart {
   private static final int GAP = 14;
   private static final int LEGEND_CHARACTER_WIDTH = 7;
 
-  /** A series that the chart shows. The colours stay distinct for colour-blind readers. */
+  /**
+   * The legend text and bar colour for one kind of fault in the chart. The colours are chosen to
+   * stay distinct for colour-blind readers.
+   */
   private record Style(Series series, String legend, String colour) {}
 
   private static final List<Style> STYLES =

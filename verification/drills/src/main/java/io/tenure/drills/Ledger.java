@@ -12,11 +12,11 @@ import java.util.List;
 import org.h2.jdbcx.JdbcDataSource;
 
 /**
- * The target of the leader's writes: a table to which each write appends one row, in one
- * transaction with the guard.
+ * The ledger that the drill's leader writes to: a database table to which each write appends one
+ * row. The fencing guard checks the writer's token in the same transaction.
  *
- * <p>With the guard, the rows' ids are in the order of the commits, since an admitted transaction
- * excludes the others until it ends.
+ * <p>With the guard, the rows' ids are in the order of the commits, because a transaction that has
+ * passed the guard blocks all other writers until it ends.
  */
 final class Ledger {
   static final String USER = "drill";
@@ -36,7 +36,7 @@ final class Ledger {
   /**
    * Creates the ledger's client. Does no I/O.
    *
-   * @param guarded false to omit the guard
+   * @param guarded whether a fencing guard checks the token of each write
    */
   Ledger(String url, String password, boolean guarded) {
     this.guarded = guarded;

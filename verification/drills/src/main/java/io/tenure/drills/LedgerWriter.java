@@ -11,8 +11,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
- * Writes to the ledger for one replica: repeatedly while it leads, and once after it has lost its
- * lease.
+ * Writes to the ledger for one replica. It writes repeatedly while the replica leads. On command,
+ * it also prepares one write and holds it back, to send it after the replica has lost its lease.
  *
  * <p>While a write is held back, no other write starts. A replica that is paused during that time
  * therefore has no open transaction that would block the other replicas.
@@ -48,8 +48,8 @@ final class LedgerWriter {
   }
 
   /**
-   * Prepares a write under the current lease and holds it back, like a slow machine between the
-   * check of the lease and the write.
+   * Prepares a write under the current lease, but does not send it until {@link #send} is called.
+   * This simulates a process that stalls between checking its lease and writing.
    *
    * @param leading the lease, if this replica was the leader a moment ago
    */

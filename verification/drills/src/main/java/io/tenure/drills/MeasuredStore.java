@@ -69,7 +69,10 @@ final class MeasuredStore {
     return store.description();
   }
 
-  /** Measures one series, unless an earlier series of this store has failed. */
+  /**
+   * Measures the failover times for one kind of fault, unless an earlier measurement of this store
+   * has failed.
+   */
   void measure(Series series) throws InterruptedException {
     attempt(
         () -> {
@@ -86,7 +89,10 @@ final class MeasuredStore {
         });
   }
 
-  /** Ends the term of a pair's leader, and returns the failover time. */
+  /**
+   * A fault that ends the leadership of the leader in a pair of replicas. Injecting it returns the
+   * time until the other replica leads.
+   */
   @FunctionalInterface
   private interface Fault {
     Duration inject(ReplicaPair replicas) throws IOException, InterruptedException;
@@ -100,9 +106,9 @@ final class MeasuredStore {
   }
 
   /**
-   * Kills the store's leader repeatedly, with new servers for each run. Consul would remove a
-   * killed server permanently, and a returning server cannot vote at first, so a second kill in the
-   * same cluster would leave no majority.
+   * Measures repeatedly what happens when the store's leading server is killed, and starts a new
+   * cluster for each run. A second kill in the same cluster would leave no majority, because Consul
+   * permanently removes a killed server, and a server that rejoins cannot vote at first.
    */
   private void killStoreLeaders(String title) throws IOException, InterruptedException {
     List<AcquireProbe.Answer> answers = new ArrayList<>();

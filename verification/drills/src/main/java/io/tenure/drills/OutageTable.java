@@ -42,8 +42,8 @@ final class OutageTable {
   }
 
   /**
-   * Formats the availability. The value is rounded down, so that it never shows more nines than
-   * were reached.
+   * Formats the availability as a percentage, assuming one outage of the given length a day. The
+   * value is rounded down, so that it never shows more nines than were reached.
    */
   private static String availability(Duration onceADay) {
     if (onceADay.isZero()) {

@@ -18,8 +18,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class QueueObserver implements AutoCloseable {
   /**
-   * The observer's timeout is longer than a replica's, because the observer only has to find out
-   * whether the store is reachable, and a JVM's first connection is slow on a busy machine.
+   * The observer's request timeout. It is longer than a replica's, because a JVM's first connection
+   * is slow on a busy machine, and the observer only has to find out whether the store is
+   * reachable.
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -59,9 +60,9 @@ final class QueueObserver implements AutoCloseable {
   }
 
   /**
-   * Waits until the store's quarantine ends, which is the time in which clients grant nothing
-   * because the store may have lost writes. A quarantine can last longer than the timeout of a step
-   * of the drill.
+   * Waits until the store's quarantine ends. A quarantine is a period in which clients grant no
+   * locks because the store may have lost writes. The drill waits for it here, because it can last
+   * longer than the timeout of a later step.
    */
   private static void awaitStore(CoordinationClient client) throws InterruptedException {
     while (true) {

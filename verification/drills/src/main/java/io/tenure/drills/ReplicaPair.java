@@ -67,14 +67,15 @@ final class ReplicaPair implements AutoCloseable {
     return outage;
   }
 
-  /** Records a fault of the store. */
+  /** Adds an event that concerns the store, such as the kill of a server, to the history. */
   TimedReport note(Report report) {
     return history.add("store", report);
   }
 
   /**
-   * Waits until one TTL has passed since a fault, and returns the time without a leader, which is
-   * zero if the leader kept its lease.
+   * Returns how long the election had no leader after a fault of the store. It first waits until
+   * one TTL has passed since the fault. If the leader has kept its lease until then, the result is
+   * zero.
    */
   Duration outageSince(TimedReport fault) throws InterruptedException {
     TimedReport before = leader.orElseThrow();
@@ -126,8 +127,9 @@ final class ReplicaPair implements AutoCloseable {
   private void join(String name) throws IOException, InterruptedException {
     TimedReport started = replicas.start(name);
     TimedReport waits = expect.awaitReplica(name, What.STANDBY, started);
-    // The observer has seen the standby's entry in the queue, but the standby itself may not have
-    // seen it yet. Wait for one more write by the leader, which gives the standby time to do so.
+    // A separate observer client has seen the new replica's entry in the queue, but the replica
+    // itself may not have seen its entry yet. Waiting for one more write by the leader gives the
+    // replica time to do so.
     expect.awaitReplica(leader.orElseThrow().replica(), What.APPENDED, waits);
   }
 

@@ -76,7 +76,8 @@ final class ReplicaProcess implements AutoCloseable {
   TimedReport kill() {
     mayEnd = true;
     TimedReport killed = history.add(name, Report.of(What.KILLED));
-    // Process.destroyForcibly() would discard the last output, so the handle is used instead.
+    // The process is killed through its ProcessHandle, because Process.destroyForcibly() would also
+    // close its streams and discard output that has not been read yet.
     process.toHandle().destroyForcibly();
     return killed;
   }

@@ -8,7 +8,10 @@ interface ReplicatedStore extends RunningStore {
   /** Finds the leading server, and returns the action that kills it and starts the failover. */
   Runnable leaderKiller();
 
-  /** Returns what follows the store's name in a table, if the store is measured in several ways. */
+  /**
+   * Returns a suffix for the store's name in the table of results, which tells apart several setups
+   * of the same store. It is empty by default.
+   */
   default String variant() {
     return "";
   }

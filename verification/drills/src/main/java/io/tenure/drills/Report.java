@@ -22,11 +22,16 @@ record Report(What what, long token, String detail) {
     ELECTED,
     /** The replica's write was applied; the detail is the row's id. */
     APPENDED,
-    /** The replica has prepared a write under a held lease, and holds it back. */
+    /**
+     * The replica has prepared a write while holding its lease, and waits for the command to send
+     * it.
+     */
     HOLDING,
-    /** The replica was asked to hold a write back, but does not lead. */
+    /** The replica was asked to prepare a write and delay it, but is not the leader. */
     NOT_LEADING,
-    /** The replica's prepared write was applied; the detail is the row's id. */
+    /**
+     * The write that the replica had prepared and delayed was applied; the detail is the row's id.
+     */
     LANDED,
     /** The replica's write was refused; the detail is the newer token that the guard has seen. */
     REFUSED,

@@ -50,7 +50,10 @@ record StartedDatabase(PostgresCluster servers, List<PgBouncer> poolers)
     return start(!poolers.isEmpty());
   }
 
-  /** The standby is promoted at once, so the time that a failover manager takes is left out. */
+  /**
+   * Returns an action that kills the primary and promotes the standby at once. The measured outage
+   * therefore excludes the time that a real failover manager would need to react.
+   */
   @Override
   public Runnable leaderKiller() {
     StoreServer primary = servers.cluster().leader();

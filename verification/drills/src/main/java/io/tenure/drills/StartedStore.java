@@ -4,7 +4,10 @@ import io.tenure.testkit.server.ServerSetup;
 import io.tenure.testkit.server.StoreCluster;
 import java.util.function.Supplier;
 
-/** One server or a cluster, in separate processes, started like those of the tests. */
+/**
+ * A single server or a cluster of a store. Each server runs in its own process, and is started the
+ * same way as in the tests.
+ */
 final class StartedStore implements ReplicatedStore {
   private final Stores kind;
   private final StoreCluster cluster;
@@ -26,8 +29,9 @@ final class StartedStore implements ReplicatedStore {
   @Override
   public String uri() {
     if (kind == Stores.REDIS) {
-      // The server syncs every write to disk, so the drill can turn off the quarantine, which is
-      // the wait before any grant after the store may have lost writes.
+      // This URI option turns off the quarantine, the period in which clients grant no locks
+      // because Redis may have lost writes. The drill does not need it, because its Redis server
+      // syncs every write to disk.
       return kind.uri(cluster.addresses() + "?allowTwoHoldersAfterDataLoss=true");
     }
     boolean single = kind == Stores.CONSUL && cluster.nodes().size() > 1;

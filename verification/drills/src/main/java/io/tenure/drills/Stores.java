@@ -11,7 +11,10 @@ import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** The stores that the drills can start. To use a running store, they need only its URI. */
+/**
+ * The kinds of store that the drills can start themselves. To use a store that is already running,
+ * the drills need only its URI.
+ */
 enum Stores {
   ETCD(Servers::etcd),
   CONSUL(Servers::consul),
@@ -20,13 +23,13 @@ enum Stores {
   REDIS(Servers::redis),
   MARIADB(Servers::mariadb),
 
-  /** A temporary file. */
+  /** SQLite has no server to start. The store is a temporary file. */
   SQLITE(
       () -> {
         throw new IllegalStateException("SQLite has no server");
       }),
 
-  /** An API server in front of an etcd. */
+  /** A Kubernetes API server, which keeps its data in an etcd server. */
   KUBERNETES(Servers::etcd);
 
   private static final int QUORUM_SIZE = 3;
@@ -57,7 +60,7 @@ enum Stores {
   }
 
   /**
-   * Returns a kind of store.
+   * Returns the kind of store with the given name, among all kinds that the drills can start.
    *
    * @throws IllegalArgumentException if there is none with that name
    */
@@ -108,7 +111,10 @@ enum Stores {
     return StartedStore.start(this, servers, size);
   }
 
-  /** Starts each setup of this store whose availability is measured. */
+  /**
+   * Starts this store with replication, once for each setup whose availability is measured.
+   * PostgreSQL has two setups, with and without PgBouncer.
+   */
   List<ReplicatedStore> startReplicated() {
     return switch (this) {
       case POSTGRESQL -> List.of(StartedDatabase.start(false), StartedDatabase.start(true));

@@ -40,7 +40,10 @@ final class Timeline {
     }
   }
 
-  /** Records the end of the leader's term, from which the time until the next leader is counted. */
+  /**
+   * Records an event if it is the first to end the current leader's term. The time until the next
+   * leader is elected is counted from that event.
+   */
   private void recordEndOfTerm(TimedReport moment) {
     boolean ends =
         switch (moment.report().what()) {

@@ -9,7 +9,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Ends a build with the store versions that its tests used, which each module has recorded. */
+/**
+ * Prints, at the end of a build, the versions of the stores that the build's tests used. Each
+ * module has recorded its versions in a file.
+ */
 public final class StoresTested {
   /**
    * How deep to search for the files {@code target/stores-tested.txt}. The deepest file is in a
@@ -19,7 +22,10 @@ public final class StoresTested {
 
   private StoresTested() {}
 
-  /** Prints the summary. The arguments are the repository's root and the start of the build. */
+  /**
+   * Prints the list of stores. The arguments are the repository's root directory and the time at
+   * which the build started.
+   */
   public static void main(String... args) throws IOException {
     SortedSet<String> stores = since(Instant.parse(args[1]), Path.of(args[0]));
     if (!stores.isEmpty()) {
