@@ -74,8 +74,9 @@ public abstract class BackendContract {
     probe =
         backend.open(
             new ClientSpec("probe", ttl, renewEvery, fixture.safetyMargin(), Eventually.BOUND));
-    // This read makes the probe connect now, so that no test counts the probe's connection as a
-    // client's. The read is repeated, because a restarted store may fail at first.
+    // This read makes the probe (the connection that inspects the store) connect now. If the probe
+    // connected during a test, the test would count it as a client's connection. The read is
+    // retried, because a restarted store may fail at first.
     QueueName queue = new QueueName("contract/probe");
     Eventually.eventually(
         () -> assertThat(probe.read(queue, Detail.NAMES)).succeedsWithin(Eventually.BOUND));

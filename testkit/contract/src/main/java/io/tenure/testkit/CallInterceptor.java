@@ -133,7 +133,8 @@ final class CallInterceptor {
 
   private synchronized Fault begin(StoreCall call) {
     counts.merge(call, 1L, Long::sum);
-    // A cut-off client's call is dropped anyway, so the scripted fault is kept for a later call.
+    // While the client is cut off, its call is dropped anyway. The next scripted fault is then not
+    // used up, but kept for a later call.
     Fault scripted = cut ? null : next.getOrDefault(call, new ArrayDeque<>()).poll();
     return scripted != null ? scripted : each.getOrDefault(call, new Fault.None());
   }

@@ -28,7 +28,7 @@ final class Caller<T> {
     try {
       result.complete(call.call());
     } catch (Throwable e) {
-      // Every exception is a result that the test may expect.
+      // Pass on every exception, including errors, because the test may expect the call to throw.
       result.completeExceptionally(e);
     } finally {
       flagged.complete(Thread.currentThread().isInterrupted());

@@ -71,8 +71,9 @@ abstract class CancelContract extends ContractGroup {
 
     void assertGivenUp() {
       switch (means) {
-        // The result is empty even if the store has not answered, because the timeout is shorter
-        // than the request timeout.
+        // A call that times out returns an empty result instead of throwing, even if the store has
+        // not answered. It could throw for a missing answer only if its timeout were at least the
+        // client's request timeout.
         case TIME_OUT -> assertThat(answer(result)).isEmpty();
         case CANCELLED_FUTURE -> assertFailedWith(CancellationException.class);
         case INTERRUPT -> assertFailedWith(InterruptedException.class);

@@ -38,7 +38,10 @@ abstract class CellContract extends ContractGroup {
     return ((CasResult.Swapped) cells.compareAndSwap("k", expected, bytes(next))).version();
   }
 
-  /** Deletes the cell that a test leaves on purpose. */
+  /**
+   * Deletes the cell "k", which would otherwise outlive the test's clients and fail the check that
+   * a test leaves nothing in the store.
+   */
   private static void clear(Cells cells) throws InterruptedException {
     long version = cells.get("k").orElseThrow().version();
     assertThat(cells.delete("k", Expected.version(version))).isEqualTo(new CasResult.Swapped(0));

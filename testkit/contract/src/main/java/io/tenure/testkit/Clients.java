@@ -88,8 +88,8 @@ public final class Clients implements AutoCloseable {
         CoordinationClient.builder(faults)
             .namespace(namespace)
             .candidate(candidate)
-            // The default safety margin grows with the TTL, so with a long TTL some tests would
-            // wait too long.
+            // Use the fixture's fixed safety margin. The default margin grows with the TTL, so with
+            // a long TTL some tests would wait too long.
             .safetyMargin(fixture.safetyMargin())
             .onEvent(events);
     timing.andThen(settings).accept(builder);

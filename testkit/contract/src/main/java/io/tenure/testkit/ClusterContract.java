@@ -215,9 +215,9 @@ public abstract class ClusterContract {
       waiting.thenAccept(second);
       probe.awaitRenewal(BOUND);
       victims.forEach(StoreServer::kill);
-      // The loss must be reported within a TTL from now. The store's leader may still confirm
-      // renewals until it notices that it has lost its majority, but the safety margin makes up for
-      // that short time.
+      // The client must report the loss within a TTL from now. The store's leader may still confirm
+      // renewals for a short time, until it notices that it has lost its majority. The bound holds
+      // anyway, because a lease ends one safety margin earlier than a TTL after its last renewal.
       long endedNanos = System.nanoTime();
 
       Moment<LossReason> reported = probe.reported().await("the loss", reason -> true);
@@ -237,6 +237,7 @@ public abstract class ClusterContract {
   void afterAnOutageANameIsFreeBeforeTheSessionsFromBeforeItCouldExpire() {
     // A store that restarts also restarts the TTL of every session. The old sessions would
     // therefore block the lock for a whole TTL after the outage, unless their clients close them.
+    // This test uses a long TTL, and checks that the lock is granted much sooner.
     Duration ttl = fixture.ttl().multipliedBy(3);
     List<StoreServer> members = followersFirst();
     Lease first = granted(get(acquire(joinFor(ttl, "a", members))));
@@ -277,8 +278,9 @@ public abstract class ClusterContract {
   void theClientOfAPausedFollowerLosesItsLeaseBeforeAnotherClientAcquires() {
     StoreServer victim = cluster.followers().get(0);
     if (!hasQuorum()) {
-      // The paused follower is a standby, so the test checks two other things: a client of only the
-      // standby gets no lease, and a client of the primary keeps its lease.
+      // This store has no quorum, so the follower is a standby, which grants no leases that a
+      // client could lose. The test instead checks that a client connected only to the standby gets
+      // no lease, and that a client of the primary keeps its lease while the standby is paused.
       Recorder<CoordinationEvent> events = new Recorder<>();
       CompletableFuture<Lease> never = acquire(join("c", List.of(victim), events));
       events.await("a retry", CoordinationEvent.Retrying.class::isInstance);

@@ -54,38 +54,41 @@ abstract class ContractGroup {
     eventually(
         bound,
         () -> {
-          // Check the threads first, because the other checks send requests to the store on every
-          // attempt.
+          // Check the threads first. This block is retried until all checks pass, and the other
+          // checks would send requests to the store on every retry while threads are still ending.
           assertThat(newThreads()).as("threads of closed clients").isEmpty();
           assertThat(fixture.keys(namespace)).as("keys left in the store").isEmpty();
           assertThat(fixture.watches()).as("watches left in the store").isZero();
         });
-    // If a request to open a session timed out on a stalled machine, only expiry ends that session.
+    // The sessions get a longer time limit. On a stalled machine, a request to open a session may
+    // time out although the store opens the session. No client closes that session, so it lasts
+    // until it expires.
     eventually(
         traits.worstExpiry(Clients.longTtl(traits)).plus(Eventually.BOUND),
         () -> assertThat(sessions()).as("sessions left in the store").isZero());
   }
 
   /**
-   * Calls {@link BackendFixture#restart()}, and replaces the probe. The old probe's session might
-   * expire during the restart, and the threads of its next session would look like leaked client
-   * threads.
+   * Calls {@link BackendFixture#restart()}, and replaces the probe, which is the connection that
+   * inspects the store. If the old probe were kept, its session might expire during the restart,
+   * and the threads of its next session would look like leaked client threads.
    */
   final boolean restartStore() {
     return withNewProbe(fixture::restart);
   }
 
   /**
-   * Takes a backup while the probe is closed, because the probe's restored session would outlive
-   * the test.
+   * Takes a backup while the probe (the connection that inspects the store) is closed. If the
+   * backup contained the probe's session, a restore would bring that session back, and it would
+   * outlive the test.
    */
   final Runnable backUpStore() {
     return withNewProbe(fixture::backUp);
   }
 
   /**
-   * Restores a {@linkplain BackendFixture#backUp backup}, and replaces the probe as {@link
-   * #restartStore} does.
+   * Restores a {@linkplain BackendFixture#backUp backup}, and replaces the connection that inspects
+   * the store, as {@link #restartStore} does.
    */
   final void restoreStore(Runnable backup) {
     withNewProbe(

@@ -136,8 +136,9 @@ abstract class CostContract extends ContractGroup {
       waiting.add(waiter.lock("x").acquireAsync());
       awaitEntries(lockQueue("x"), i + 1);
     }
-    // The first waiter has two watches. It watches the holder's entry, and already watches its own
-    // entry because it gets the lock as soon as the holder leaves.
+    // The first waiter has two watches: one on the holder's entry, and one on its own entry. It
+    // starts the second watch in advance, because it becomes the holder as soon as the current
+    // holder leaves.
     eventually(() -> assertThat(waiters.get(0).faults().openWatches()).isEqualTo(2));
     waiters.stream()
         .skip(1)

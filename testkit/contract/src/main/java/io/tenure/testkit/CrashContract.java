@@ -136,8 +136,9 @@ abstract class CrashContract extends ContractGroup {
   }
 
   /**
-   * A client that looks crashed as soon as its socket, on which no process listens any more, is
-   * moved into the crash directory.
+   * A client whose crash a test can imitate. Its entries refer to a socket on which no process
+   * listens any more. Other clients consider it crashed as soon as {@link #crash} moves that socket
+   * into the crash directory.
    */
   private final class Victim {
     private final Path deadSocket;
@@ -159,7 +160,10 @@ abstract class CrashContract extends ContractGroup {
     }
   }
 
-  /** A real scheduler that makes the ids of a client's entries begin with a tag. */
+  /**
+   * A real scheduler that puts a tag into the ids of a client's entries. The tag identifies a
+   * socket in the crash directory, so the entries appear to belong to that socket's client.
+   */
   private record Tagging(String tag, Scheduler real) implements Scheduler {
     Tagging(String tag) {
       this(tag, Scheduler.create("tenure-victim-timer"));

@@ -50,8 +50,9 @@ abstract class FaultContract extends ContractGroup {
   }
 
   /**
-   * Creates the client that suffers the fault. A fault in opening a session needs a short TTL,
-   * because both the attempt and the expiry of an unanswered session can take a whole TTL.
+   * Creates the client into which the test injects a fault for the given call. For {@code
+   * OPEN_SESSION} the client gets a short TTL. Both the attempt to open a session and the expiry of
+   * a session whose answer was lost can take a whole TTL, and the test waits for them.
    */
   private TestClient victim(StoreCall call) {
     if (call == StoreCall.OPEN_SESSION) {
@@ -101,8 +102,9 @@ abstract class FaultContract extends ContractGroup {
   }
 
   /**
-   * Makes the client call {@code WITHDRAW} if the test needs that call. The method leaves an
-   * enqueue request unanswered, because a client withdraws only the entries of such requests.
+   * Makes the client call {@code WITHDRAW} if that is the call under test. A client uses {@code
+   * WITHDRAW} only to delete an entry whose enqueue request was never answered, so this method
+   * leaves the next enqueue request unanswered.
    */
   private static void prepare(TestClient a, StoreCall call) {
     if (call == StoreCall.WITHDRAW) {
@@ -135,7 +137,9 @@ abstract class FaultContract extends ContractGroup {
     }
     blocker.close();
     if (faulty == StoreCall.WATCH_ENTRY) {
-      a.faults().disruptWatches(); // Otherwise only the periodic read would notice.
+      // The fault may have swallowed the watch's event, so make the client watch again. Otherwise
+      // only its periodic read of the queue would notice the release.
+      a.faults().disruptWatches();
     }
     Lease lease = answer(waiting);
     assertThat(lease.isHeld()).isTrue();
@@ -147,7 +151,9 @@ abstract class FaultContract extends ContractGroup {
     a.election("e").observe(seen);
     eventually(() -> assertThat(a.faults().calls(StoreCall.WATCH)).isPositive());
     if (faulty == StoreCall.WATCH) {
-      a.faults().disruptWatches(); // A watch that never starts would just stay silent.
+      // The fault may have kept the watch from starting, and the client would then wait forever.
+      // End the watch, so that the client starts a new watch.
+      a.faults().disruptWatches();
     }
     eventually(() -> assertThat(seen.all()).isNotEmpty());
 

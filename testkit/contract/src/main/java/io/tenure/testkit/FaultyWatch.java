@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A watch on a queue with scripted faults. A fault affects only the call that starts the watch.
- * Until that call has been answered, the watch holds back the newest view of the queue.
+ * Until that call has been answered, the listener receives nothing, and the watch keeps only the
+ * newest view (snapshot) of the queue to deliver afterwards.
  */
 final class FaultyWatch implements Subscription {
   private final CallInterceptor interceptor;
@@ -67,8 +68,8 @@ final class FaultyWatch implements Subscription {
   }
 
   private synchronized void view(QueueView view) {
-    // Views are dropped while the client is cut off. The watch fails when the connection is
-    // restored, so no dropped view arrives late.
+    // Views (snapshots of the queue) are dropped while the client is cut off. The watch fails when
+    // the connection is restored, so no dropped view arrives late.
     if (!over && !interceptor.isCut()) {
       waiting = view;
       deliver();
@@ -76,8 +77,9 @@ final class FaultyWatch implements Subscription {
   }
 
   /**
-   * Delivers the waiting view under this watch's lock, so that views arrive one at a time. This is
-   * safe because the core's listener never blocks.
+   * Passes the undelivered view (snapshot) of the queue to the listener. The caller holds this
+   * watch's lock, so that views arrive one at a time. Holding the lock is safe, because the core's
+   * listener never blocks.
    */
   private void deliver() {
     QueueView view = waiting;

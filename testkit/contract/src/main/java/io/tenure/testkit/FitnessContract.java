@@ -13,7 +13,10 @@ import java.util.function.IntSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the fittest of three replicas leads. */
+/**
+ * Tests that, of three replicas, the replica that reports the highest fitness value becomes the
+ * leader.
+ */
 abstract class FitnessContract extends ContractGroup {
   private static final IntSupplier SAME = () -> 1;
 
@@ -203,8 +206,8 @@ abstract class FitnessContract extends ContractGroup {
     fitness.set(2);
     awaitPlace(c, 2);
 
-    // The four writes are: c asks to move ahead, b leaves, b enqueues again, and c clears its
-    // request.
+    // Moving c ahead of b takes four writes: c asks to move ahead, b leaves the queue, b enqueues
+    // again behind c, and c clears its request.
     eventually(() -> assertThat(fixture.writes()).isEqualTo(writes + 4));
     throughout(aWhile(), () -> assertThat(fixture.writes()).isEqualTo(writes + 4));
     assertThat(first.faults().calls(StoreCall.READ)).isZero();

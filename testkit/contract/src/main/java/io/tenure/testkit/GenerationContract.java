@@ -148,8 +148,9 @@ abstract class GenerationContract extends ContractGroup {
 
   @Test
   void aRaiseWhoseOutcomeCannotBeReadIsUnknown() throws InterruptedException {
-    // Two reads precede the write. The first gets the current value, and the second checks whether
-    // a raise is still needed.
+    // Raising the generation reads twice before it writes: first to get the current value, and then
+    // to check whether a raise is still needed. Let these two reads succeed, and fail the third,
+    // which would find out whether the write was applied.
     HeldAnswer first = backend.next(StoreCall.GET).holdAnswer();
     HeldAnswer second = backend.next(StoreCall.GET).holdAnswer();
     backend.next(StoreCall.GET).fail(Outcome.NOT_DONE);

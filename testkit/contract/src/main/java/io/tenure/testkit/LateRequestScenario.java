@@ -19,7 +19,10 @@ abstract class LateRequestScenario extends FencingScenario {
     super(contract);
   }
 
-  /** The result of the scenario: the answer to R1, and the second and third lease. */
+  /**
+   * The result of the scenario: the answer to the delayed request R1, B's lease ({@code second}),
+   * and the lease with which A leads again ({@code third}).
+   */
   private record Result(Answer r1, Lease second, Lease third) {}
 
   @Test

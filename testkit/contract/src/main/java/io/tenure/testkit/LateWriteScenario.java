@@ -23,9 +23,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
- * Repeats {@link LateRequestScenario} with the store's own cells: the write R1 is delayed on its
- * way to the store. When R1 arrives, the cell again has the value that R1 expects, so only the
- * guard can reject R1.
+ * Repeats {@link LateRequestScenario} with the store's own cells: a write of the former holder,
+ * called R1, is delayed on its way to the store. When R1 arrives, the cell again has the value that
+ * R1 expects. The compare-and-swap alone would therefore succeed, and only a check of the writer's
+ * lease can reject R1.
  */
 abstract class LateWriteScenario extends FencingScenario {
   private static final Pattern ENTRY_ID = Pattern.compile("[0-9a-f]{32}");
@@ -92,7 +93,10 @@ abstract class LateWriteScenario extends FencingScenario {
             CellWrite.put("job", Expected.absent(), "R1".getBytes(UTF_8))));
   }
 
-  /** Writes the cell and restores its value, so that everything is as before. */
+  /**
+   * Creates the cell and deletes it again, so that the cell is absent as before and a delayed write
+   * cannot tell that it was changed.
+   */
   private static void writeAndRestore(Cells cells) throws InterruptedException {
     CasResult taken = cells.compareAndSwap("job", Expected.absent(), "R2".getBytes(UTF_8));
     long version = ((CasResult.Swapped) taken).version();
@@ -108,7 +112,8 @@ abstract class LateWriteScenario extends FencingScenario {
   }
 
   /**
-   * Runs the scenario. The other clients enqueue before R1 is sent, so that R1's delay stays short.
+   * Runs the scenario with the given delayed write, R1. The other clients enqueue for the lock
+   * before R1 is sent, so that R1 has to be delayed only for a short time.
    */
   private <T> CompletableFuture<T> runScenario(Write<T> r1) throws InterruptedException {
     TestClient a = joinWithLongTimeouts("a");
@@ -118,8 +123,8 @@ abstract class LateWriteScenario extends FencingScenario {
     String entry = onlyEntry(queue);
     CompletableFuture<Lease> waiting = b.lock(NAME).acquireAsync();
     eventually(() -> assertThat(fixture.keys(queue.path())).hasSize(2));
-    // A second client with the same candidate id takes A's role, because the first client is cut
-    // off.
+    // A must acquire the lock again later, but the requests of its first client will be delayed. A
+    // second client with the same candidate id therefore acquires the lock in its place.
     CompletableFuture<Lease> again = joinWithLongTimeouts("a").lock(NAME).acquireAsync();
     eventually(() -> assertThat(fixture.keys(queue.path())).hasSize(3));
 

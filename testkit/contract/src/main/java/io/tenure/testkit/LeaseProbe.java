@@ -21,7 +21,8 @@ final class LeaseProbe implements AutoCloseable {
   private volatile long heldAtNanos = System.nanoTime();
 
   /**
-   * The latest deadline that the probe has seen. It is too early by at most the duration of one
+   * The latest deadline of the lease that this probe has seen. The value is computed from two
+   * readings of the clock, so it may be earlier than the true deadline by up to the duration of one
    * check.
    */
   private volatile long deadlineNanos = heldAtNanos;
@@ -70,7 +71,8 @@ final class LeaseProbe implements AutoCloseable {
   /** Waits until a renewal has moved the deadline. */
   void awaitRenewal(Duration bound) {
     Duration remaining = lease.remaining();
-    // This time is not before the current deadline, so only a renewed deadline can exceed it.
+    // The lease's current deadline is at or before this time, so a later deadline proves that the
+    // lease was renewed.
     long latestNanos = System.nanoTime() + remaining.toNanos();
     eventually(bound, () -> assertThat(deadlineNanos - latestNanos).isPositive());
   }

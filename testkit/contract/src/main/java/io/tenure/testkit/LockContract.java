@@ -113,8 +113,8 @@ abstract class LockContract extends ContractGroup {
     List<CompletableFuture<Lease>> waiting = new ArrayList<>();
     for (int i = 1; i <= 3; i++) {
       int place = i;
-      // The test waits for the future that thenApply returns, so each grant is recorded before the
-      // test sees it.
+      // Keep the future that thenApply returns, rather than that of acquireAsync. It completes only
+      // after the grant was added to "served", so the test never reads that list too early.
       waiting.add(
           a.lock("x")
               .acquireAsync()

@@ -80,7 +80,8 @@ abstract class LongQueueContract extends SpiGroup {
 
   /**
    * Entries that one request creates in different queues may have the same order number. A backend
-   * must not mistake the removal of the other queue's first entry for a removal from this queue.
+   * may remember the order number of a removed first entry, and must not apply that number to
+   * another queue, where it would hide entries that are ahead of the waiter.
    */
   @Test
   void theHeadOfAnotherQueueDoesNotCount() {

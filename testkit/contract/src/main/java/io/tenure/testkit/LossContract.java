@@ -151,7 +151,8 @@ abstract class LossContract extends ContractGroup {
     Lease lease = a.lock("x").acquire();
     HeldAnswer renewed = a.faults().each(StoreCall.HEARTBEAT).holdAnswer();
     renewed.awaitAnswer();
-    timers.stall(); // Only isHeld() may detect the deadline.
+    // Stop the timers, so that only isHeld() can detect that the deadline has passed.
+    timers.stall();
     try {
       eventually(() -> assertThat(lease.isHeld()).isFalse());
       renewed.deliver();
@@ -329,7 +330,7 @@ abstract class LossContract extends ContractGroup {
     List<TestClient> dying =
         IntStream.range(0, 6).mapToObj(i -> clients.joinShortLived("dying-" + i)).toList();
     // Add unrelated clients so that there are many sessions. On Kubernetes, a waiter reads all
-    // sessions only if there are few, and the test must not depend on that shortcut.
+    // sessions at once only if there are few. The test must also pass without that shortcut.
     for (int i = 0; i < 6; i++) {
       clients.joinWithFrequentRenewals("bystander-" + i).lock("y" + i).acquire();
     }

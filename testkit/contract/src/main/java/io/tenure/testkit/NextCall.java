@@ -16,7 +16,10 @@ public final class NextCall {
     script.accept(new Fault.AnswerLost());
   }
 
-  /** Makes the call, and never completes it. For a watch, the event is lost. */
+  /**
+   * Makes the call, and never completes it. If the call starts a watch, the client never receives
+   * the watch's event.
+   */
   public void neverAnswer() {
     script.accept(new Fault.NeverAnswered());
   }

@@ -27,7 +27,8 @@ abstract class OrphanContract extends ContractGroup {
   @Test
   @DisplayName("Immortal locks: an enqueue whose answer was lost is found and removed")
   void anEntryWhoseAnswerWasLostIsRemovedWhenItsCallerGivesUp() throws InterruptedException {
-    // CURATOR-79: the create was applied, its answer lost, and the orphan blocked every client.
+    // Guards against Curator's bug CURATOR-79: the store created an entry, but the answer was lost.
+    // The orphaned entry then blocked every client.
     TestClient a = clients.join("a", settings -> settings.requestTimeout(Duration.ofMillis(250)));
     a.faults().each(StoreCall.ENQUEUE).neverAnswer();
     a.faults().next(StoreCall.WITHDRAW).loseAnswer();
@@ -40,8 +41,9 @@ abstract class OrphanContract extends ContractGroup {
   }
 
   /**
-   * The first enqueue request may still be in transit, and would recreate the entry after a plain
-   * removal.
+   * The client has sent its enqueue request twice, and the first request may still be in transit.
+   * That request would recreate the entry after a plain removal, so the release must use {@code
+   * WITHDRAW}, which also makes the store ignore late requests.
    */
   @Test
   void anEntryWhoseEnqueueWasRepeatedIsWithdrawnAtItsRelease() throws InterruptedException {
@@ -61,7 +63,8 @@ abstract class OrphanContract extends ContractGroup {
   @Test
   @DisplayName("Immortal locks: nothing renews an acquire that was interrupted")
   void anInterruptedAcquireLeavesNoEntryThatRenewalsKeepAlive() throws InterruptedException {
-    // Redisson 2714: the watchdog renewed a lock without a holder.
+    // Guards against Redisson's issue 2714: its renewal timer (the watchdog) kept renewing a lock
+    // that no caller held.
     TestClient a = clients.join("a");
     HeldAnswer enqueued = a.faults().next(StoreCall.ENQUEUE).holdAnswer();
     Caller<Lease> caller = Caller.start(() -> a.lock("x").acquire());
@@ -91,7 +94,8 @@ abstract class OrphanContract extends ContractGroup {
   @Test
   @DisplayName("A waiter that timed out is not granted the lock later")
   void aWaiterThatTimedOutIsNeverGranted() throws InterruptedException {
-    // jetcd 291: the lock was granted to a call that had already returned.
+    // Guards against jetcd's issue 291: the lock was granted to a call that had already timed out
+    // and returned.
     Lease holder = clients.join("a").lock("x").acquire();
     Duration wait = Duration.ofMillis(501);
     HeldTimers timeout = new HeldTimers(wait);

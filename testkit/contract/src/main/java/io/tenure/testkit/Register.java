@@ -73,12 +73,15 @@ final class Register implements AutoCloseable {
     return number;
   }
 
-  /** Returns the number of applied requests that change the number. */
+  /** Returns how many "set" and "add" requests the register has applied. */
   synchronized int orders() {
     return orders;
   }
 
-  /** Applies requests from now on, but holds the answers until the future is completed. */
+  /**
+   * From now on, the register still applies requests, but holds back their answers until the caller
+   * completes the returned future.
+   */
   CompletableFuture<Void> holdAnswers() {
     answering = new CompletableFuture<>();
     return answering;
@@ -118,7 +121,10 @@ final class Register implements AutoCloseable {
     threads.shutdownNow();
   }
 
-  /** Asks the store for the leader, and trusts the name in the request. */
+  /**
+   * A filter that admits a request if the owner named in its claim is the current leader, according
+   * to the store. The filter does not check the token.
+   */
   private static final class LeadersOnly extends Filter {
     private final LeaderElection election;
 

@@ -33,12 +33,15 @@ abstract class RegressionContract extends ContractGroup {
   @DisplayName("Two leaders: an entry of the client's expired session is not its current entry")
   @Tag("full")
   void anEntryOfTheClientsExpiredSessionIsNotItsCurrentEntry() throws InterruptedException {
-    // CURATOR-696: after a reconnect the latch took the dying session's node for its own.
+    // Guards against Curator's bug CURATOR-696: after a reconnect, the latch mistook the node of
+    // its old, expiring session for its current node.
     TestClient a = clients.joinShortLived("a");
     Lease first = a.lock("x").acquire();
     a.cutOff();
     answer(first.lost());
-    a.heal(); // The store may still have the entry, since the client's deadline is earlier.
+    // The store may still have the old entry, because the client gives up its lease before the
+    // store expires the session.
+    a.heal();
     Lease second = a.lock("x").acquire();
 
     assertThat(second.token().isNewerThan(first.token())).isTrue();
@@ -51,7 +54,8 @@ abstract class RegressionContract extends ContractGroup {
   @Test
   @DisplayName("Two leaders: a predecessor's departure does not imply that there are no others")
   void theDepartureOfAWaitingPredecessorGrantsNothing() throws InterruptedException {
-    // CURATOR-653: ownership was concluded from the predecessor's deletion alone.
+    // Guards against Curator's bug CURATOR-653: a waiter assumed that it held the lock just because
+    // the entry directly ahead of it was deleted.
     Lease holder = clients.join("a").lock("x").acquire();
     CompletableFuture<Lease> before = clients.join("b").lock("x").acquireAsync();
     awaitEntries(lockQueue("x"), 2);
@@ -69,13 +73,15 @@ abstract class RegressionContract extends ContractGroup {
   @Test
   @DisplayName("Two leaders: a lease that lapsed while waiting is not granted")
   void aWaiterWhoseLeaseLapsedIsNotGranted() throws InterruptedException {
-    // etcd 11456, Jepsen 2020: the lock was returned without checking the lease again.
+    // Guards against etcd's issue 11456 (Jepsen, 2020): a waiter was granted the lock without a
+    // check that its lease was still valid after the wait.
     TestScheduler timers = TestScheduler.create();
     AtomicLong nowNanos = new AtomicLong();
     Lease holder = clients.join("a").lock("x").acquire();
     TestClient b = clients.join("b", settings -> settings.scheduler(timers).ticker(nowNanos::get));
-    // Renewals stay unanswered, because neither a timer nor the answer to a renewal may make the
-    // client notice that its deadline has passed before the grant is due.
+    // Leave all renewals unanswered. The test checks that the client notices its expired deadline
+    // at the moment of the grant, so neither the answer to a renewal nor a timer may reveal the
+    // expiry earlier.
     b.faults().each(StoreCall.HEARTBEAT).neverAnswer();
     HeldAnswer departure = b.faults().each(StoreCall.WATCH_ENTRY).holdAnswer();
     CompletableFuture<Lease> waiting = b.lock("x").acquireAsync();
@@ -108,8 +114,8 @@ abstract class RegressionContract extends ContractGroup {
   @Test
   @DisplayName("No leader until a restart: every failure is retried")
   void everyFailureBeforeAnElectionIsRetried() throws InterruptedException {
-    // CURATOR-724, fluss 4362, druid 17786: after one ignored error there was no leader until a
-    // restart.
+    // Guards against CURATOR-724, Fluss issue 4362 and Druid issue 17786: after one ignored error,
+    // there was no leader until the application was restarted.
     TestClient a = clients.joinShortLived("a");
     for (Outcome outcome : Outcome.values()) {
       a.faults().next(StoreCall.OPEN_SESSION).fail(outcome);
@@ -145,7 +151,8 @@ abstract class RegressionContract extends ContractGroup {
   @Test
   @DisplayName("Unnoticed loss: failed renewals are reported before the loss")
   void failedRenewalsAreReportedBeforeTheLoss() throws InterruptedException {
-    // jetcd 1383, 965: the keep-alive ended without a report.
+    // Guards against jetcd's issues 1383 and 965: the renewal of a lease (the keep-alive) stopped,
+    // and the application was not notified.
     TestClient a = clients.joinShortLived("a");
     LeaderLatch latch = a.latch("e").start();
     LatchEvents latchEvents = new LatchEvents();
@@ -168,7 +175,8 @@ abstract class RegressionContract extends ContractGroup {
   @Test
   @DisplayName("Work has stopped before its lock is released")
   void workHasStoppedBeforeAnotherProcessLeads() throws InterruptedException {
-    // client-go's ReleaseOnCancel: the lease is released while the work still runs.
+    // Guards against the flaw of the option ReleaseOnCancel in Kubernetes' client-go, which
+    // releases the lease while the leader's work still runs.
     Recorder<String> steps = new Recorder<>();
     TestClient a = clients.join("a");
     LeaderLatch latch = a.latch("e");
@@ -235,7 +243,8 @@ abstract class RegressionContract extends ContractGroup {
   @Test
   @DisplayName("Callbacks run neither on a store's thread nor under a lock of the library")
   void aCallbackThatBlocksStopsNeitherTheClientNorTheStore() throws InterruptedException {
-    // Flink deadlocks: listeners were called inside the recipe's monitor, on the event thread.
+    // Guards against deadlocks in Flink, where listeners were called on the client's event thread
+    // while that thread held the election's internal lock.
     CountDownLatch end = new CountDownLatch(1);
     TestClient a = clients.join("a");
     TestClient b = clients.join("b");

@@ -183,7 +183,8 @@ abstract class ScheduleContract extends ContractGroup {
             try {
               new CountDownLatch(1).await();
             } catch (InterruptedException e) {
-              // The run is nearly finished, so it completes despite the interrupt.
+              // Restore the interrupt flag and return normally. This imitates a run that is nearly
+              // finished when it is interrupted, and so still completes.
               Thread.currentThread().interrupt();
             }
           });

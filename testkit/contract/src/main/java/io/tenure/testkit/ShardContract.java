@@ -18,7 +18,8 @@ abstract class ShardContract extends ContractGroup {
   private static final int SHARDS = 7;
 
   /**
-   * The member that currently works on each shard. A second member is recorded in {@code overlaps}.
+   * The member that currently works on each shard. If a second member starts on a shard at the same
+   * time, that violation is recorded in {@code overlaps}.
    */
   private final Map<Integer, String> owners = new ConcurrentHashMap<>();
 
@@ -90,7 +91,8 @@ abstract class ShardContract extends ContractGroup {
     awaitShares(Map.of("a", 7));
     start(clients.join("b"));
     awaitShares(Map.of("a", 4, "b", 3));
-    // Client a leads, so it has written the table that assigns the shards.
+    // Expire the session of client a, which is also the leader that has written the table of shard
+    // assignments.
     fixture.expireSession(first.session());
     awaitShares(Map.of("a", 3, "b", 4));
     awaitEntries(electionQueue("e%2F" + SHARDS), 2);

@@ -37,7 +37,7 @@ abstract class SharedContract extends ContractGroup {
     CompletableFuture<Lease> next = permit("waiter").acquireAsync();
     throughout(aWhile(), () -> assertThat(next).isNotDone());
 
-    // The release of any holder makes room, not only the release of the first holder.
+    // A waiter gets a permit when any holder releases, not only when the first holder does.
     held.get(1).close();
 
     assertThat(answer(next).isHeld()).isTrue();

@@ -29,8 +29,14 @@ public enum StoreCall {
   WRITE,
   /** {@link StoreSession#close()}. */
   CLOSE_SESSION,
-  /** {@link StoreSession#watch} and {@link StoreSession#watchOwn}; the answer is the deletion. */
+  /**
+   * {@link StoreSession#watch} and {@link StoreSession#watchOwn}. The event that reports the
+   * entry's deletion counts as the answer to this call.
+   */
   WATCH_ENTRY,
-  /** {@link StoreConnection#watch}; its answers are the views. */
+  /**
+   * {@link StoreConnection#watch}. The views (snapshots) of the queue that the watch delivers count
+   * as the answers to this call.
+   */
   WATCH
 }

@@ -150,7 +150,8 @@ abstract class StoreContract extends SpiGroup {
     assertThat(answer(session.withdraw(queue, spec.id()))).isTrue();
     assertThat(entries(otherQueue)).extracting(Entry::id).containsExactly(spec.id());
 
-    // The withdrawal from the first queue must not block the same id in this queue.
+    // Withdrawing an entry makes the store ignore later requests with its id. That must apply only
+    // to the first queue, so the same id can still be enqueued again in the other queue.
     answer(session.remove(other));
     assertThat(entries(otherQueue)).isEmpty();
     assertThat(answer(session.enqueue(otherQueue, spec)).self().order())

@@ -173,7 +173,8 @@ public final class TcpProxy implements AutoCloseable {
               try {
                 body.run();
               } catch (IOException e) {
-                // This is how a connection normally ends when either side closes it.
+                // Log only at trace level, because a connection normally ends with an IOException
+                // when either side closes it.
                 log.trace("{} ended", job, e);
               }
             },

@@ -82,9 +82,9 @@ abstract class TokenContract extends ContractGroup {
   }
 
   /**
-   * Tokens must grow across a restart. A fixture may be unable to restart its store only if the
-   * store lives in this process. The store's revisions then end with the process, and so does every
-   * client that has an older token.
+   * Tokens must grow across a restart of the store. A fixture may skip the restart only if its
+   * store lives in this process. Such a store loses its revisions when the process ends, but that
+   * is harmless, because every client with an older token ends too.
    */
   @Test
   void tokensGrowAcrossARestartOfTheStore() throws InterruptedException {
@@ -228,8 +228,9 @@ abstract class TokenContract extends ContractGroup {
 
   /**
    * Acquires and releases a lease, and then restores a backup that brings the lease's entry back.
-   * The owner stays cut off until other clients have written enough to hide that the store's
-   * revision went backwards.
+   * The owner stays cut off until another client has written enough to raise the store's revision
+   * above its value before the restore. The owner therefore cannot detect the restore from a lower
+   * revision.
    */
   private Lease releasedAndRestored(TestClient owner) throws InterruptedException {
     Lease lease = owner.lock("x").acquire();
@@ -277,7 +278,8 @@ abstract class TokenContract extends ContractGroup {
   }
 
   /**
-   * Returns a TTL that usually outlasts the restore. The tests also pass if the session expires.
+   * Returns a TTL with which a session usually survives the restore of a backup. The tests also
+   * pass if the session expires.
    */
   private Duration patientTtl() {
     return fixture.ttl().multipliedBy(4);

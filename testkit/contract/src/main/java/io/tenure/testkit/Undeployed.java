@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 public final class Undeployed {
   private Undeployed() {}
 
-  /** A record class that {@link #forgetRecords} uses to replace the JDK's cached record types. */
+  /**
+   * A dummy record that {@link #forgetRecords} uses to push the application's record types out of a
+   * cache in the JDK.
+   */
   private record Link(@Nullable Link next) {}
 
   /**
@@ -38,8 +41,8 @@ public final class Undeployed {
    */
   public static void assertLeavesNothing(
       Class<? extends Consumer<String>> application, String argument) throws Exception {
-    // Start the JDK's timer before the application does. The whole JVM shares that timer, and it
-    // would keep the class loader that uses it first reachable.
+    // Start the JDK's timer thread for CompletableFuture before the application can. The whole JVM
+    // shares that thread, and it keeps a reference to the class loader of the code that starts it.
     CompletableFuture.runAsync(
             () -> {}, CompletableFuture.delayedExecutor(1, TimeUnit.NANOSECONDS, Runnable::run))
         .get();
@@ -50,15 +53,17 @@ public final class Undeployed {
     eventually(
         () -> {
           System.gc();
-          // An assertion on the class loader itself would keep the loader reachable if it failed.
+          // Assert on a boolean. A failed assertion on the class loader itself would hold a
+          // reference to the loader, and so keep it from being collected.
           assertThat(loader.refersTo(null)).isTrue();
         });
   }
 
   /**
-   * Makes the JDK drop its reference to the application's class loader. The JDK caches the types of
-   * the record whose methods it linked last, until memory is short. This method replaces that cache
-   * entry by linking a record in another class loader.
+   * Makes the JDK drop its reference to the application's class loader. When a record's {@code
+   * equals}, {@code hashCode} or {@code toString} is first called, the JDK caches that record's
+   * types. The entry stays until another record replaces it or memory is short. This method
+   * replaces the entry by calling those methods on a record in another class loader.
    */
   private static void forgetRecords() throws Exception {
     try (URLClassLoader another =

@@ -45,7 +45,10 @@ abstract class WatchContract extends SpiGroup {
     assertThat(mine.deleted()).isNotDone();
   }
 
-  /** A backend may keep a closed watch for some seconds, in order to reuse it. */
+  /**
+   * The test waits for the watch to end in the store, because a backend may keep a closed watch for
+   * some seconds in order to reuse it.
+   */
   @Test
   @Tag("full")
   void aClosedWatchEndsInTheStore() {

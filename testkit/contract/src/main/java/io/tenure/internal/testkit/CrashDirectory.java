@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A temporary crash directory, which is deleted when it is closed.
+ * A temporary crash directory, in which the clients of one machine keep the sockets through which
+ * they detect each other's crashes. The directory is deleted when this object is closed.
  *
  * @param path the directory
  */

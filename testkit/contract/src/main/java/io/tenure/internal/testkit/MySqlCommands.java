@@ -45,7 +45,10 @@ public final class MySqlCommands {
     }
   }
 
-  /** Like {@link #run}, as the server's administrator, and with time for a busy machine. */
+  /**
+   * Runs statements like {@link #run}, but as the server's administrator, and with a timeout that
+   * is long enough for a busy machine.
+   */
   public static String asRoot(StoreServer server, String... statements) {
     try {
       return run(server.url(), Duration.ofMinutes(3), statements);

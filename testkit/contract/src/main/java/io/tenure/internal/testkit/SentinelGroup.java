@@ -21,15 +21,15 @@ import java.util.function.UnaryOperator;
  * @param sentinels the Sentinels, in the order of their hosts
  */
 public record SentinelGroup(StoreCluster servers, StoreCluster sentinels) implements AutoCloseable {
-  /** The longest TTL that the {@link #uri} allows. */
+  /** The longest session TTL that a client may use with the address from {@link #uri}. */
   public static final Duration MAX_TTL = Duration.ofSeconds(5);
 
   private static final Duration MAX_LAG = Duration.ofSeconds(3);
   private static final Duration OLD_PRIMARY_TIMEOUT = MAX_LAG.plusSeconds(2);
 
   /**
-   * The quarantine that results from the {@link #uri}: the time for which clients grant nothing
-   * after the store may have lost writes.
+   * The time for which clients grant no leases after the store may have lost writes. It follows
+   * from the settings in the address from {@link #uri}.
    */
   public static final Duration QUARANTINE = MAX_TTL.plus(OLD_PRIMARY_TIMEOUT);
 

@@ -118,7 +118,10 @@ public class DriverFixture implements BackendFixture {
     };
   }
 
-  /** Returns a link that holds back the driver's calls while it is cut, until they time out. */
+  /**
+   * Returns a link that can be cut. While it is cut, the driver's calls block until the link is
+   * restored or they time out.
+   */
   @Override
   public Link newLink() {
     TappedDriver.Gate gate = new TappedDriver.Gate();
@@ -171,7 +174,10 @@ public class DriverFixture implements BackendFixture {
     return counts.sessions();
   }
 
-  /** Deletes the session's record, and then its rows, as a client that ends a session does. */
+  /**
+   * Deletes the session's record, and then the session's rows (its entries and cells), in the same
+   * order as a client that ends a session.
+   */
   @Override
   public void expireSession(String sessionId) {
     records.force(Keys.session(sessionId), null);
@@ -188,8 +194,9 @@ public class DriverFixture implements BackendFixture {
   }
 
   /**
-   * Returns the rows that remain after the fixture's own client has checked the sessions that own
-   * rows. That check is needed because only clients end dead sessions, and the store does not.
+   * Returns the stored rows (entries and cells), without those of dead sessions. In this kind of
+   * store, only clients remove dead sessions, so the fixture's own client first checks every
+   * session that owns a row.
    */
   private List<Row> liveRows() {
     Map<String, List<Row>> rows = records.rows();
@@ -255,7 +262,10 @@ public class DriverFixture implements BackendFixture {
     records.edit(records.keys().bucketOf(Row.nameOf(queue)), edit);
   }
 
-  /** Returns false, because the threads of the backend itself are recognized by their names. */
+  /**
+   * Returns false. The contract already recognizes the backend's own threads, because their names
+   * begin with "tenure-".
+   */
   @Override
   public boolean isClientThread(Thread thread) {
     return false;

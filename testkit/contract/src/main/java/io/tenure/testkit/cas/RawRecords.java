@@ -57,7 +57,10 @@ final class RawRecords implements AutoCloseable {
     return keys;
   }
 
-  /** Transfers only the records that have changed since the last read. */
+  /**
+   * Returns the wanted records. The store sends only the values that have changed since the last
+   * read, and the other values come from a cache.
+   */
   synchronized Map<String, Stored> read(Collection<String> wanted) {
     Map<String, Long> knownTags = new HashMap<>();
     wanted.forEach(

@@ -33,7 +33,11 @@ final class TappedDriver implements CasDriver {
     private final AtomicLong sessions = new AtomicLong();
     private final ReadWriteLock runningSwaps = new ReentrantReadWriteLock();
 
-    /** Waits for running swaps, because other clients can see a swap before it is answered. */
+    /**
+     * Returns the number of successful writes to buckets, which are the records that hold entries
+     * and cells. The method first waits for writes in progress, because other clients can see a
+     * write before it is answered and counted.
+     */
     long buckets() {
       runningSwaps.writeLock().lock();
       try {
@@ -67,7 +71,10 @@ final class TappedDriver implements CasDriver {
     }
   }
 
-  /** Lets requests and notifications pass unless it is shut. */
+  /**
+   * The switch with which a test cuts the driver's link to the store. Requests and notifications
+   * pass only while the gate is open.
+   */
   static final class Gate {
     private volatile CountDownLatch opened = new CountDownLatch(0);
 
@@ -106,8 +113,9 @@ final class TappedDriver implements CasDriver {
   }
 
   /**
-   * Returns a driver for the fixture itself. It does not subscribe, because the thread of a
-   * subscription that begins after a restart would look like a thread that a client has leaked.
+   * Returns a driver for the fixture itself, which does not subscribe to change notifications. A
+   * subscription that begins after a restart starts a new thread, which the tests would report as a
+   * thread that a client has leaked.
    */
   static CasDriver withoutSubscription(CasDriver real) {
     return new TappedDriver(real, Duration.ZERO, new Counts(), new Gate(), false);

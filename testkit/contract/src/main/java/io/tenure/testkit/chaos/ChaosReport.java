@@ -18,7 +18,10 @@ public final class ChaosReport {
       |---|--:|---|--:|--:|--:|--:|--:|
       """;
 
-  /** The time that a waiter needs to be notified, which the documented bound does not include. */
+  /**
+   * The extra time that a waiter may need to learn that the lock is free. The documented failover
+   * bound does not include this time, so the check adds it.
+   */
   private static final Duration REACTION = Duration.ofSeconds(1);
 
   private final String store;

@@ -18,7 +18,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * One run of the fault-injection test. The run starts a cluster and four client processes, injects
  * one fault after the other with time to recover after each, and checks the histories of the
- * clients. The cluster has three nodes, or for PostgreSQL a primary and a synchronous standby.
+ * clients. The cluster usually has three nodes. PostgreSQL has a primary and a synchronous standby
+ * instead, and MariaDB and MySQL have a primary and an asynchronous replica.
  */
 public final class ChaosRun {
   /** The number of nodes in a cluster, which is also the number of hosts that the network needs. */

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds violations in a history. A slow machine never causes a false violation, because each
- * recorded time errs on the safe side.
+ * Finds violations of Tenure's guarantees in a history. A slow machine never causes a false
+ * violation, because the recorded times can only understate how long a lease was held.
  */
 final class Checker {
   private final History history;
@@ -46,8 +46,9 @@ final class Checker {
   }
 
   /**
-   * Checks that each confirmed hold of a name ended before the next hold began, and that their
-   * tokens grow.
+   * Checks that the leases of one name did not overlap, that their tokens grow, and that no lost
+   * lease was held again. A lease counts only for the time during which it was confirmed to be
+   * held.
    */
   private void checkHolds(List<Hold> holds) {
     Hold latest = null;
@@ -91,8 +92,9 @@ final class Checker {
   }
 
   /**
-   * Checks that no write arrived after a write with a newer token while its own lease was still
-   * certainly held, whether or not the write was guarded.
+   * Reports each write that arrived after a write with a newer token, although the older lease was
+   * certainly still held. Such a write proves that there were two holders, whether or not the
+   * resource checked its token.
    */
   private void checkWrites() {
     for (StaleWrite stale : StaleWrite.in(history)) {

@@ -75,7 +75,8 @@ final class ClientProcesses implements AutoCloseable {
           try {
             await(program, Workload.FINISHED);
           } catch (IllegalStateException e) {
-            // The checker reports the unanswered calls.
+            // Only log the problem here, because the checker later reports the client's unanswered
+            // calls as violations.
             log.warn("{} does not finish", name, e);
           }
         });

@@ -41,8 +41,8 @@ final class FaultInjector {
         hitsLeader ? cluster.leader() : followers.get(planned.victim() % followers.size());
     long start = System.nanoTime();
     testbed.inject(planned.kind(), node);
-    // The duration is chosen so that some leases survive the shortest faults, and no lease survives
-    // the longest.
+    // The fault lasts between half a TTL and two TTLs, so that some leases survive the shortest
+    // faults, and no lease survives the longest.
     pause(ttl.dividedBy(2), planned);
     testbed.repair();
     String victim = node.name() + (hitsLeader ? ", the leader" : "");

@@ -44,7 +44,10 @@ record Hold(
         granted.client(), granted.name(), granted.token(), granted.nanos(), held, end, revived);
   }
 
-  /** Returns whether the lease was certainly held for some span of time. */
+  /**
+   * Returns whether a check after the grant found the lease still held. The lease was then
+   * certainly held from {@code fromNanos} to {@code heldNanos}.
+   */
   boolean isProved() {
     return heldNanos >= fromNanos;
   }

@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
  */
 final class MySqlTestbed implements Testbed {
   /**
-   * How long clients grant nothing after a failover. The time equals the TTL of a chaos run, and
-   * needs no allowance for the old primary, which is killed and so accepts no more writes.
+   * How long clients grant no leases after a failover. The time equals the TTL of a chaos run. No
+   * extra time is needed for the old primary to stop accepting writes, because the test kills it.
    */
   private static final Duration QUARANTINE = Duration.ofSeconds(5);
 

@@ -70,7 +70,10 @@ interface PlainClient extends AutoCloseable {
     }
   }
 
-  /** Asks before it writes, because the JDBC driver logs every write that a replica refuses. */
+  /**
+   * Writes to MariaDB or MySQL. The method first asks whether the server is read-only, because the
+   * JDBC driver logs every write that a replica refuses.
+   */
   private static void update(String url) throws IOException {
     Duration timeout = Duration.ofMillis(TIMEOUT_MILLIS);
     if (!MySqlCommands.run(url, timeout, "SELECT NOT @@global.read_only").equals("1")) {

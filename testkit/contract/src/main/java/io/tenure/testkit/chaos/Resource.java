@@ -31,8 +31,8 @@ final class Resource implements AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
 
   /**
-   * The applied writes. The lock guards this list, so the list has the order in which the writes
-   * were applied.
+   * The applied writes. Each write is applied and added while {@code lock} is held, so the list has
+   * the order in which the writes were applied.
    */
   private final List<Write> writes = new ArrayList<>();
 
@@ -141,7 +141,8 @@ final class Resource implements AutoCloseable {
               try {
                 job.run();
               } catch (IOException e) {
-                // This is how the listener and the connection of a killed client normally end.
+                // Log only at debug level, because an IOException is normal when the listening
+                // socket is closed or a client is killed.
                 log.debug("{} ended", name, e);
               }
             },

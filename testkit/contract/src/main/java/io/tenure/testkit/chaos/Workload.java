@@ -261,8 +261,8 @@ public final class Workload {
     BufferedReader answers =
         new BufferedReader(new InputStreamReader(resource.getInputStream(), UTF_8));
     while (true) {
-      // The clock is read first, so a successful check proves that the lease was held after this
-      // time, and the computed end is never too late.
+      // Read the clock before checking the lease. A successful check then proves that the lease was
+      // held after "looked", and "until" is never later than the lease's true deadline.
       long looked = System.nanoTime();
       long until = looked + lease.remaining().toNanos();
       if (!lease.isHeld()) {
@@ -274,7 +274,8 @@ public final class Workload {
         history.add(looked, What.RELEASED, lease.name(), call, token);
         return true;
       }
-      // This sleep stands for the work under the lease. A pause of the client usually hits here.
+      // This sleep stands for the work under the lease. When the test pauses the client, the pause
+      // usually begins here, between the check of the lease and the write.
       TimeUnit.MILLISECONDS.sleep(STEP_MILLIS);
       String order = String.join(" ", id, lease.name(), "" + token, "" + looked, "" + until);
       resource.getOutputStream().write((order + "\n").getBytes(UTF_8));

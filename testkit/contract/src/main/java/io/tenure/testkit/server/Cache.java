@@ -16,7 +16,9 @@ import java.util.stream.Stream;
  * other JVMs wait.
  */
 final class Cache {
-  /** A file lock excludes other JVMs, but not other threads of this one. */
+  /**
+   * Excludes the other threads of this JVM, because the cache's file lock excludes only other JVMs.
+   */
   private static final ReentrantLock threads = new ReentrantLock();
 
   private final Path directory;
@@ -35,8 +37,9 @@ final class Cache {
 
   /**
    * Returns the cache for programs that are built on this machine. It is separate from {@link
-   * #ofThisUser}, because tests that ask for no version get the newest item of that cache, and a
-   * build must not change which version they get.
+   * #ofThisUser}, because tests that ask for no version get the newest program in that cache. If
+   * built programs were stored there, building a newer version would change the version that those
+   * tests use.
    */
   static Cache ofBuilds() throws IOException {
     return of("builds", "builds");

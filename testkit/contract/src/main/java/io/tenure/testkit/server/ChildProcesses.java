@@ -73,7 +73,7 @@ final class ChildProcesses {
               .start();
       return trial.waitFor(5, TimeUnit.SECONDS) && trial.exitValue() == 0;
     } catch (IOException e) {
-      // setpriv exists only on Linux: elsewhere the shutdown hook must suffice.
+      // setpriv exists only on Linux. On other systems, only the shutdown hook kills the children.
       return false;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -23,7 +23,7 @@ final class ContainerEngine {
     return answers;
   }
 
-  /** Testcontainers is an optional dependency. */
+  /** Returns whether Testcontainers, which is an optional dependency, is on the class path. */
   private static boolean isLibraryThere() {
     try {
       Class.forName(

@@ -66,7 +66,7 @@ final class ContainerRuntime implements NodeRuntime {
 
   @Override
   public void kill() {
-    // An engine sends no signals to a paused container.
+    // Resume first, because a container engine sends no signals to a paused container.
     resume();
     if (isRunning()) {
       client().killContainerCmd(container.getContainerId()).exec();
@@ -130,7 +130,8 @@ final class ContainerRuntime implements NodeRuntime {
 
   @Override
   public void discard() {
-    // Testcontainers removes the containers that it stops.
+    // Stopping is enough to delete the data, because Testcontainers removes the containers that it
+    // stops.
     container.stop();
   }
 }

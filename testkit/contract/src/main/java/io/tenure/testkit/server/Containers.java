@@ -126,7 +126,8 @@ final class Containers {
                 inside));
       }
     }
-    // Images differ in their entry points and users; in all of them the program is on the PATH.
+    // Set the entry point and the user explicitly, because they differ between images. Every image
+    // has the store's program on its PATH.
     command.withEntrypoint(type.store().id()).withUser("0").withExposedPorts(exposed);
     Objects.requireNonNull(command.getHostConfig(), "host configuration")
         .withPortBindings(bindings);

@@ -20,7 +20,8 @@ final class Http {
     HttpURLConnection connection = (HttpURLConnection) URI.create(url).toURL().openConnection();
     connection.setConnectTimeout(TIMEOUT_MILLIS);
     connection.setReadTimeout(TIMEOUT_MILLIS);
-    // A keep-alive connection would outlive the server and keep a thread running.
+    // Disable keep-alive, because an idle connection would outlive the server and keep a thread of
+    // the JDK running.
     connection.setRequestProperty("Connection", "close");
     headers.forEach(connection::setRequestProperty);
     try {

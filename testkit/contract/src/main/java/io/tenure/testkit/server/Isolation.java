@@ -46,13 +46,14 @@ public final class Isolation {
     List<String> command = new ArrayList<>(enter);
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("-D" + INSIDE + "=true");
-    // The user is root in the namespace. With root's home directory, the program would use a
-    // different cache of servers.
+    // Pass on the real home directory. Inside the namespace the user is root, so the program would
+    // otherwise look for cached servers in root's home directory.
     command.add("-Duser.home=" + System.getProperty("user.home"));
-    // The JVM's performance data files are named after process ids, which are unique only within
-    // the namespace.
+    // Disable the JVM's performance data files. They are named after process ids, which are unique
+    // only within the namespace, so they could collide with the files of other JVMs.
     command.add("-XX:-UsePerfData");
-    // The program has no network, so it must choose the server version that this JVM has fetched.
+    // Pass on the server version. The program has no network to download another version, so it
+    // must choose the version that this JVM has fetched.
     Optional.ofNullable(System.getProperty(SERVER_VERSION))
         .ifPresent(version -> command.add("-D" + SERVER_VERSION + "=" + version));
     command.addAll(List.of("-XX:+UseSerialGC", "-Xmx512m"));

@@ -360,7 +360,7 @@ public final class KubernetesServer implements AutoCloseable {
 
   /** Stops the server and its etcd, starts both on their data, and waits until they serve. */
   public void restart() {
-    // A graceful stop would wait until the clients' watches end.
+    // Kill the API server, because a graceful stop would wait until the clients' watches end.
     kill();
     etcd.restart();
     start();
@@ -381,8 +381,8 @@ public final class KubernetesServer implements AutoCloseable {
             throw new IllegalStateException(
                 this + " has ended; see " + runtime.log().orElseThrow());
           }
-          // The server writes the key after the certificate, so the key shows that the certificate
-          // is complete.
+          // The server writes its key file after its certificate file. Once the key file exists,
+          // the certificate that the request needs is complete.
           return Files.exists(key())
               && send("GET", "/readyz", "text/plain", "").statusCode() == 200;
         });

@@ -105,14 +105,15 @@ public final class MySqlPair implements Standby, AutoCloseable {
   }
 
   /**
-   * Restarts the former primary without data, because it has writes that the new primary lacks. The
-   * empty server then replays the whole log.
+   * Turns the former primary into a replica. Its data is deleted first, because it has writes that
+   * the new primary lacks. The empty server then replays the new primary's whole log.
    */
   @Override
   public void rejoin() {
     if (!follows) {
       replica.restartEmpty();
-      // With two syncs for each transaction, the replay would take as long as the original writes.
+      // Turn off the two disk syncs per transaction while the replica catches up. With them,
+      // replaying the primary's log would take as long as the original writes.
       asRoot(replica, "SET GLOBAL sync_binlog = 0, GLOBAL innodb_flush_log_at_trx_commit = 2");
       follow();
       asRoot(replica, "SET GLOBAL sync_binlog = 1, GLOBAL innodb_flush_log_at_trx_commit = 1");

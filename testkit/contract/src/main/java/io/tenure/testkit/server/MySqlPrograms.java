@@ -14,14 +14,19 @@ import java.util.regex.Pattern;
 final class MySqlPrograms {
   private static final Pattern VERSION = Pattern.compile(" Ver (\\d+\\.\\d+\\.\\d+)");
 
-  /** Debian's program needs the libraries that were unpacked with it. */
+  /**
+   * A script line that lets the server from Debian's package find the libraries that were unpacked
+   * with it.
+   */
   private static final String USE_UNPACKED_LIBRARIES =
       """
       export LD_LIBRARY_PATH="$(echo "${0%/*}"/../lib/*-linux-*)"
       """;
 
   /**
-   * A server that starts empty gets a new id, because a replica skips the events with its own id.
+   * Script lines that give a server a new random id whenever it starts without data. A replica
+   * skips replication events that carry its own id, so with its old id the server would not get its
+   * own earlier writes back.
    */
   private static final String ADD_SERVER_ID =
       """
@@ -64,7 +69,8 @@ final class MySqlPrograms {
     if (onPath.isPresent()) {
       Path server = onPath.get().toRealPath();
       String answer = Command.run(server.toString(), "--version");
-      // MariaDB also installs itself under the name mysqld.
+      // Check which product the version text names, because MariaDB also installs itself under the
+      // name mysqld.
       if (answer.contains("MariaDB") == isMariaDb) {
         return program(
             isMariaDb ? START_MARIADB : START_MYSQL, server, version(answer), "on the PATH");

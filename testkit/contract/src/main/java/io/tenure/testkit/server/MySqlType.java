@@ -71,7 +71,9 @@ record MySqlType(Store store) implements StoreType {
                 "--innodb-use-native-aio=OFF",
                 "--innodb-buffer-pool-size=64M"));
     if (!options.fsync()) {
-      // The server still reports that it is durable, which is true if only its process crashes.
+      // This flag skips the disk syncs, but leaves the variables unchanged from which Tenure
+      // concludes that the server is durable. Commits still survive a crash of the server's
+      // process.
       arguments.add("--innodb-flush-method=nosync");
     }
     arguments.addAll(options.arguments());

@@ -34,7 +34,10 @@ final class Ports {
   private final int first;
   private final int last;
 
-  /** The ports that this JVM has tried, since a file lock excludes only other JVMs. */
+  /**
+   * The ports that this JVM has already tried. They are skipped, because the file lock keeps only
+   * other JVMs from taking a port twice.
+   */
   private final Set<Integer> tried = new HashSet<>();
 
   /** This channel is never closed, because closing it would release every lock. */
@@ -71,7 +74,8 @@ final class Ports {
   synchronized int next() {
     while (tried.size() < last - first) {
       int port = ThreadLocalRandom.current().nextInt(first, last);
-      // The lock comes first, because isFree() briefly binds the port and could disturb its owner.
+      // Lock the port before calling isFree(). That call briefly binds the port, which could make a
+      // server fail to start if another JVM has reserved the port for it.
       if (tried.add(port) && lock(port) && isFree(port)) {
         return port;
       }

@@ -19,9 +19,10 @@ final class PostgresType implements StoreType {
   static final String PROGRAM = "postgres";
 
   /**
-   * PostgreSQL refuses to run as root. For root, {@code $run} therefore starts the server in a user
-   * namespace in which the user is not root. Inside that namespace, {@code setpriv} must ask again
-   * for the server to be killed with this JVM.
+   * Script lines that set {@code $run}, a prefix for PostgreSQL's commands. PostgreSQL refuses to
+   * run as root, so for root the prefix starts the command in a user namespace in which the user is
+   * not root. Inside that namespace, {@code setpriv} must ask the kernel again to kill the server
+   * when this JVM ends.
    */
   static final String WITHOUT_ROOT =
       """

@@ -59,8 +59,8 @@ final class ProcessRuntime implements NodeRuntime {
             .directory(root.toFile())
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-    // The stores also read settings from the environment, and etcd and Consul reject a setting that
-    // is given twice.
+    // Remove inherited store settings from the environment. The stores read settings from there
+    // too, and etcd and Consul reject a setting that is given twice.
     builder.environment().keySet().removeIf(ProcessRuntime::isSetting);
     try {
       Files.createDirectories(root);
@@ -125,7 +125,8 @@ final class ProcessRuntime implements NodeRuntime {
    * moment, and prevent the next start.
    */
   private void killChildren(Process parent) {
-    // An interrupted test still has to stop its servers.
+    // Clear the interrupt flag until the end of this method, because an interrupted test still has
+    // to stop its servers.
     boolean interrupted = Thread.interrupted();
     try {
       if (parent.isAlive() && !children().isEmpty()) {
@@ -151,8 +152,8 @@ final class ProcessRuntime implements NodeRuntime {
     }
     paused = true;
     Signals.pause(pid().orElseThrow());
-    // PostgreSQL serves its clients from child processes. The paused parent cannot start new
-    // children.
+    // Pause the children too, because PostgreSQL serves its clients from child processes. The
+    // parent is already paused, so it cannot start new children in the meantime.
     children().forEach(Signals::pause);
   }
 

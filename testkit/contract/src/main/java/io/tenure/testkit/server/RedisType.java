@@ -20,8 +20,8 @@ final class RedisType implements StoreType {
   static final String PROGRAM = "redis-server";
 
   /**
-   * Redis rewrites its configuration when its role changes, so it runs on a copy that survives
-   * restarts.
+   * The start script. Redis rewrites its configuration file when its role changes, so the script
+   * runs Redis on a copy of that file, and keeps the copy across restarts.
    */
   private static final String START =
       """
@@ -29,7 +29,10 @@ final class RedisType implements StoreType {
       exec "$0" ./redis.conf "$@"
       """;
 
-  /** Debian's program needs the libraries that were unpacked with it. */
+  /**
+   * A script line that lets the server from Debian's package find the libraries that were unpacked
+   * with it.
+   */
   private static final String USE_UNPACKED_LIBRARIES =
       """
       export LD_LIBRARY_PATH="$(echo "${0%/*}"/../lib/*-linux-*)"

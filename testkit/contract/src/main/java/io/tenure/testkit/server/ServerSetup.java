@@ -92,8 +92,9 @@ public final class ServerSetup {
   }
 
   /**
-   * Lets etcd or ZooKeeper acknowledge writes before they are on disk. They survive a killed
-   * process, but not a power failure: for tests only, and never for measurements.
+   * Lets the servers acknowledge writes before they are on disk. The writes survive a killed
+   * process, but not a power failure, so use this option only for tests and never for measurements.
+   * Redis then saves nothing at all, and Consul does not support the option.
    *
    * @return this setup
    */

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Sends the signals that the JVM cannot send itself to a local process. */
+/** Sends signals such as SIGSTOP to local processes, because Java has no API for these signals. */
 final class Signals {
   static final long END_SECONDS = 30;
 
@@ -51,9 +51,9 @@ final class Signals {
     }
   }
 
-  /** Sends a signal that needs no confirmation. */
+  /** Sends a signal, and does not wait for it to take effect. */
   static void send(String name, long pid) {
-    // kill is a builtin of the shell; some images have no such program.
+    // Use the shell's builtin kill, because some container images have no separate kill program.
     List<String> command = List.of("sh", "-c", "kill -" + name + " " + pid);
     try {
       Process kill = new ProcessBuilder(command).redirectErrorStream(true).start();

@@ -271,8 +271,8 @@ public final class StoreServer implements AutoCloseable {
   }
 
   /**
-   * Connects to the client port, because a healthy node may not listen on a separate client port
-   * yet.
+   * Returns whether the client port accepts connections. A node may report on its status port that
+   * it is healthy before it listens on its client port.
    */
   private boolean isReachable() throws IOException {
     try (Socket socket = new Socket()) {

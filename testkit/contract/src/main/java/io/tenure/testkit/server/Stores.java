@@ -110,7 +110,8 @@ public final class Stores {
 
   private static void write() {
     String line = report.line();
-    // System.err is bypassed, because Maven would attribute the line to the last test.
+    // Write directly to the file descriptor, because Maven captures System.err and would attribute
+    // the line to the last test.
     new PrintStream(new FileOutputStream(FileDescriptor.err), true, UTF_8).println(line);
     Path file = Directories.servers().resolveSibling("stores-tested.txt");
     try {

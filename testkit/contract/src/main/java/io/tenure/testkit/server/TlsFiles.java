@@ -22,7 +22,7 @@ public record TlsFiles(
   static final String CERTIFICATE = "cert.pem";
   static final String KEY = "key.pem";
 
-  /** Checks for null. */
+  /** Checks that none of the files is null. */
   public TlsFiles {
     Objects.requireNonNull(authority, "authority");
     Objects.requireNonNull(certificate, "certificate");

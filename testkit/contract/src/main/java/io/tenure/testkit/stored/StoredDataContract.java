@@ -282,10 +282,10 @@ public abstract class StoredDataContract {
   }
 
   /**
-   * Checks that this version writes the keys that an earlier client looks for, and saves the data
-   * in {@code target/stored} so that it can be recorded. This test runs last, because it asks for
-   * an empty store. If an environment variable names an external store, that request deletes the
-   * data that the other tests read.
+   * Checks that this version writes the keys that an earlier client looks for. The test also saves
+   * the data in {@code target/stored}, from where it can be copied as a new recorded file. This
+   * test runs last, because it calls {@link #newStore} for an empty store. If an environment
+   * variable names an external store, that call deletes the data that the other tests read.
    */
   @Test
   @Order(Integer.MAX_VALUE)

@@ -60,7 +60,10 @@ final class ActiveFaults {
     stalls.add(fault);
   }
 
-  /** Removes and returns the stall that affects the current answer, if a stall is due. */
+  /**
+   * Removes and returns the next pending {@link FaultKind#STALLED_ANSWER} fault, if any. The caller
+   * applies it to the answer that is being sent.
+   */
   Optional<PlannedFault> takeStall() {
     return Optional.ofNullable(stalls.poll());
   }
@@ -101,8 +104,8 @@ final class ActiveFaults {
   }
 
   /**
-   * Returns how many clock readings happen until the pause. A step may read the clock several
-   * times.
+   * Returns at which reading of its clock, counted from now, the process is paused. The number
+   * varies, so that a pause can hit any of several readings within one piece of code.
    */
   private static int readings(PlannedFault fault) {
     return 1 + (int) (fault.amount() * MAX_READINGS);

@@ -51,8 +51,9 @@ final class ArrivalOrder {
     void granted(FencingToken token) {
       int place = line.waiting.indexOf(this);
       line.waiting.remove(place);
-      // Remember this token in the earlier calls that still seem to wait. Their grants may have
-      // happened first and only be reported later, so only the tokens show the true order.
+      // Store this token in each earlier call that has not reported a grant yet, to be compared
+      // when that call is granted. Such a call may have been granted first and only be reported
+      // later, so only the tokens show the true order.
       line.waiting.subList(0, place).forEach(earlier -> earlier.overtakers.add(token));
       if (place > 0 || !line.waiting.isEmpty()) {
         world.count("grants in a local queue");
@@ -73,9 +74,11 @@ final class ArrivalOrder {
     }
 
     /**
-     * Returns whether the caller may legitimately have a later queue entry. A process that was
-     * paused while it read the clock may have enqueued late, or found its lease expired. An entry
-     * may also be deleted externally between the grant and the return of the call.
+     * Returns whether this call has a valid reason to be served after later calls. One reason is
+     * that its process was paused since the call began, so it may have enqueued late, or found its
+     * lease expired and enqueued again. The other reason is that one of the process's entries in
+     * this queue was deleted or revoked externally, which can happen between the grant and the
+     * return of the call.
      */
     private boolean mayHaveEnteredAgain() {
       return owner.pausedUntilNanos() >= begunNanos || line.externalDeletionNanos >= begunNanos;
@@ -145,8 +148,9 @@ final class ArrivalOrder {
   }
 
   /**
-   * Checks that no process has removed more waiting entries from a queue than it had callers that
-   * gave up. This check runs after the faults have ended.
+   * Checks that waiters keep their place in the queue. A process may remove an entry that was never
+   * granted only if a caller gave up, so it must not have removed more such entries than it had
+   * callers that gave up. This check runs after the faults have ended.
    */
   void requirePlacesKept() {
     lines.forEach((place, line) -> requirePlacesKept(place.owner(), line));

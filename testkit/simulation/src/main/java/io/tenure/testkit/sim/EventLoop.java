@@ -7,8 +7,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The virtual clock and its event loop. One step runs at a time. Steps that are due at the same
- * time run in the order in which they were scheduled.
+ * The virtual clock and its event loop. A step is one scheduled piece of work, such as a timer or
+ * the arrival of a message. One step runs at a time. Steps that are due at the same time run in the
+ * order in which they were scheduled.
  */
 final class EventLoop {
   private final EventQueue due = new EventQueue();
@@ -42,7 +43,10 @@ final class EventLoop {
     return hash;
   }
 
-  /** Adds a value to the hash, which must be equal for two runs of one seed. */
+  /**
+   * Adds a value to the hash of this run. Two runs with the same seed must end with the same hash,
+   * which shows that the simulation is deterministic.
+   */
   void mix(long value) {
     hash = (hash ^ value) * 0x9E3779B97F4A7C15L;
     hash ^= hash >>> 32;
@@ -109,8 +113,9 @@ final class EventLoop {
       }
       if (owner.pausedUntilNanos() > nowNanos) {
         EventQueue.Task later = due.add(nowNanos, owner.pausedUntilNanos(), owner, () -> {});
-        // The postponed task takes the work from the original task only when it runs, because the
-        // caller may still cancel the original task until then.
+        // The process is paused, so a new task runs the work when the pause ends. The work stays in
+        // the original task until then, because cancelling the original task must still prevent it
+        // from running.
         later.work =
             () -> {
               Runnable still = task.work;

@@ -73,7 +73,8 @@ final class FaultAction {
   private void restart(SimulatedStore store) {
     if (store.isUp()) {
       store.stop();
-      // The outage is shortened, because little else would happen during an outage of minutes.
+      // The store is down for only an eighth of the fault's duration, because a long outage would
+      // fill much of the run with time in which little happens.
       long awayNanos = world.untilCalmNanos(fault.lasts().toNanos() / 8);
       world.eventLoop().after(awayNanos, store::restart);
     }

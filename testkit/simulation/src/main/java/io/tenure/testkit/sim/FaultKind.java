@@ -53,8 +53,8 @@ public enum FaultKind {
   /** A process is paused in the middle of its code: right before or after it has read the clock. */
   PAUSE_AT_THE_CLOCK,
   /**
-   * The user's executor blocks every thread that submits a task, except the client's thread for
-   * user code.
+   * The user's executor blocks every thread that submits a task to it. The exception is the thread
+   * that the client reserves for calls to user code, because that thread is allowed to block.
    */
   USER_CODE_BLOCKS,
   /** A process cannot start a thread. */

@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Chooses the faults of a schedule at random: first a subset of the fault kinds, and then faults of
- * those kinds.
+ * Chooses the faults of one simulation run at random: first a subset of the fault kinds, and then
+ * faults of those kinds.
  */
 final class FaultPlan {
   private static final int MAX_FAULTS = 14;
@@ -18,7 +18,8 @@ final class FaultPlan {
 
   static List<PlannedFault> draw(
       SplittableRandom random, Set<FaultKind> allowed, int slots, Duration until) {
-    // Each seed excludes about half of the kinds, so that the other kinds do not mask rare faults.
+    // Each seed excludes about half of the kinds of faults. If all kinds occurred in every run,
+    // some kinds would hide the effects that other kinds rarely have.
     List<FaultKind> mix =
         new ArrayList<>(allowed.stream().sorted().filter(kind -> random.nextBoolean()).toList());
     // Few guarantees hold with a wrong clock, so most seeds have no clock faults.

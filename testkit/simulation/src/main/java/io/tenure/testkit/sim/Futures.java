@@ -9,9 +9,9 @@ final class Futures {
   private Futures() {}
 
   /**
-   * Runs a callback when a future has completed, successfully or not. {@link
-   * CompletableFuture#whenComplete} creates another exception for each failure, whose stack traces
-   * took a tenth of the time of a schedule.
+   * Runs a callback when a future has completed, successfully or not. This method avoids {@link
+   * CompletableFuture#whenComplete}, which wraps each failure in a new exception. Creating the
+   * stack traces of those exceptions took a tenth of a simulation's running time.
    */
   static <T extends @Nullable Object> void whenOver(
       CompletableFuture<T> future, BiConsumer<? super T, ? super @Nullable Throwable> then) {

@@ -51,7 +51,10 @@ final class LeaseChecks implements SimulatedStore.Observer {
     return gaps;
   }
 
-  /** Returns true while a check queries a lease. Such a query must not trigger a fault. */
+  /**
+   * Returns true while one of the simulation's checks queries a lease. The query reads the
+   * process's clock, and that reading must not trigger a planned pause of the process.
+   */
   boolean isQuerying() {
     return querying;
   }
@@ -144,7 +147,10 @@ final class LeaseChecks implements SimulatedStore.Observer {
     return querying(tracked.lease::isHeld);
   }
 
-  /** Queries a client without triggering a clock pause in its process. */
+  /**
+   * Queries a client on behalf of a check. If the query reads the process's clock, the reading does
+   * not trigger a {@link FaultKind#PAUSE_AT_THE_CLOCK} fault.
+   */
   <T> T querying(Supplier<T> question) {
     boolean before = querying;
     querying = true;
@@ -260,8 +266,8 @@ final class LeaseChecks implements SimulatedStore.Observer {
         "entry " + entry.revision() + " of " + entry.queue() + " is deleted by another client");
     deletedExternally.put(
         new EntryKey(entry.queue(), entry.revision()), world.eventLoop().nowNanos());
-    // Treat all entries of the same request as externally deleted, because their client removes the
-    // other entries once it has lost this entry.
+    // A request for several locks creates one entry per lock. Treat all those entries as externally
+    // deleted, because their client removes the other entries once it has lost this entry.
     world.store().createdAt(entry.revision()).forEach(arrivalOrder::deletedExternally);
     world.count("external deletions");
   }

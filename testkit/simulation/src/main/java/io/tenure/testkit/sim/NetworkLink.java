@@ -71,7 +71,9 @@ final class NetworkLink {
   }
 
   /**
-   * Returns how long an abandoned entry may still exist, or may still be created by a late request.
+   * Returns how long an entry that the client has abandoned may still exist, or may still be
+   * created by a late request. The time equals the client's safety margin. A closed client is
+   * allowed to keep timers that are due within this time.
    */
   long settlingNanos() {
     return reserveNanos;
@@ -149,8 +151,9 @@ final class NetworkLink {
   }
 
   /**
-   * Returns a test of whether the store still applies a request that is sent now, or its duplicate,
-   * on arrival. The store drops the request if it has restarted in between.
+   * Returns a condition to evaluate when a request that is sent now, or its duplicate, arrives at
+   * the store. The condition is false if the store has stopped in between, in which case the
+   * request is dropped.
    */
   private BooleanSupplier applies() {
     long epoch = store.epoch();
@@ -178,7 +181,10 @@ final class NetworkLink {
     eventLoop.after(answerDelay(back + beginStallIfDue()), replica, reply);
   }
 
-  /** Begins a stall if a stall is due, and returns how long the current answer is delayed. */
+  /**
+   * Begins a pending {@link FaultKind#STALLED_ANSWER} fault, if any, and returns by how much it
+   * delays the answer that is being sent.
+   */
   private long beginStallIfDue() {
     return activeFaults
         .takeStall()

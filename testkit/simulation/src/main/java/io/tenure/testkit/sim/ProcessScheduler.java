@@ -15,7 +15,7 @@ import java.util.stream.LongStream;
  * clock, in simulated time.
  */
 final class ProcessScheduler implements Scheduler {
-  /** The greatest delay of a timer in a process that is not paused. */
+  /** The maximum time by which a timer fires late in a process that is not paused. */
   private static final int LATE_NANOS = 2_000_000;
 
   private final Replica replica;
@@ -58,7 +58,8 @@ final class ProcessScheduler implements Scheduler {
   }
 
   /**
-   * A timer that reads its process's clock again when it fires, because that clock may run slow.
+   * A timer that checks its process's clock when it fires. That clock may run slow, so the timer
+   * schedules itself again if the clock has not reached the due time yet.
    */
   private final class Timer implements Cancellable, Runnable {
     private final Runnable task;

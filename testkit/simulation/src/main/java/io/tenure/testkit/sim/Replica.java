@@ -235,7 +235,7 @@ public final class Replica {
     return ending;
   }
 
-  // ---- Used by the simulation
+  // ---- Package-private methods, which only the simulation itself calls
 
   int number() {
     return number;
@@ -316,10 +316,10 @@ public final class Replica {
   }
 
   /**
-   * Closes the client in a separate step.
+   * Schedules the closing of the client on the event loop.
    *
-   * @param thread true to close in a simulated thread, or false to close in the step itself, which
-   *     then runs other steps while it waits
+   * @param thread true to close in a simulated thread, or false to close directly on the event
+   *     loop, which then runs other scheduled work while the close waits
    */
   void close(boolean thread) {
     ending = true;

@@ -64,7 +64,10 @@ final class ReplicaClient {
     replica.later(replica.random().nextInt(USUAL_NANOS), task);
   }
 
-  /** Blocks the calling code and whatever waits for it, while the rest of the process continues. */
+  /**
+   * Simulates a user's executor that blocks, if that fault is active. The calling code does not
+   * return until the fault ends, while the other work of the process continues.
+   */
   private void blockInUserCode() {
     long untilNanos = activeFaults.userCodeBlockedUntilNanos();
     if (untilNanos > world.eventLoop().nowNanos() && !scheduler.isInUserCodeThread()) {
@@ -73,8 +76,9 @@ final class ReplicaClient {
   }
 
   private Thread thread(Runnable work) {
-    // Inject NO_THREADS only in the client's thread for calls to user code. In other threads, the
-    // failure would make the client start a real thread, which the simulation does not control.
+    // Fail to create a thread only if the caller is the thread that the client reserves for calls
+    // to user code. For other callers, the failure would make the client start a real thread, which
+    // the simulation does not control.
     if (activeFaults.is(FaultKind.NO_THREADS) && scheduler.isInUserCodeThread()) {
       throw new OutOfMemoryError("unable to create native thread, in this simulation");
     }
@@ -90,7 +94,10 @@ final class ReplicaClient {
     return closed || client == null;
   }
 
-  /** Closes the client in a separate step, optionally in a simulated thread. */
+  /**
+   * Schedules the closing of the client, either in a simulated thread or directly on the event
+   * loop.
+   */
   void close(boolean inThread) {
     CoordinationClient closing = client;
     if (closing == null) {

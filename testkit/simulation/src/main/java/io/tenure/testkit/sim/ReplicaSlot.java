@@ -7,7 +7,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The position of one replica. When its process crashes or stops, a new process takes the position.
+ * The place of one replica in the simulation. It holds one process at a time: when that process
+ * crashes or stops, a new process with the same program replaces it.
  */
 final class ReplicaSlot {
   private final World world;
@@ -72,7 +73,10 @@ final class ReplicaSlot {
     }
   }
 
-  /** Ends all faults permanently, and starts a process if none is running. */
+  /**
+   * Prepares the recovery phase: cancels the faults that have not happened yet, and either repairs
+   * the running process's clock or starts a process if none is running.
+   */
   void heal() {
     activeFaults.clear();
     if (present == null) {

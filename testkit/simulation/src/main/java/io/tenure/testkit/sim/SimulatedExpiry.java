@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 /**
  * Simulates the clients that end dead sessions on a store that does not expire sessions itself. The
  * clients run the real {@link ExpiryRule}, each with a drifting clock, delayed requests and pauses.
- * Most of them live for less than a TTL, and record for their successors how long each session has
- * been silent.
+ * Most of these clients live for less than a TTL. Before a client closes, it stores for how long it
+ * has seen no renewal of each session, so that the next client can continue counting from there.
  */
 final class SimulatedExpiry {
   private static final int OBSERVERS = 2;
@@ -29,7 +29,10 @@ final class SimulatedExpiry {
   private final BooleanSupplier isUp;
   private final Consumer<StoredSession> expire;
 
-  /** What the store keeps for each open session. */
+  /**
+   * The store's record of each open session: its latest renewal, its TTL, and for how long earlier
+   * clients have seen no renewal.
+   */
   private final Map<StoredSession, ExpiryRule.Sighting> rows = new LinkedHashMap<>();
 
   private long renewals;

@@ -136,8 +136,8 @@ final class SimulatedStore extends StoreModel {
   }
 
   /**
-   * Applies a heartbeat, and returns for how long it proves the session valid, as a correct backend
-   * for this store would compute it.
+   * Applies a heartbeat, and returns for how long the client may rely on the session afterwards, as
+   * a correct backend for this store would compute it.
    */
   Duration heartbeat(StoredSession session, boolean stale) {
     session.requireOpen();

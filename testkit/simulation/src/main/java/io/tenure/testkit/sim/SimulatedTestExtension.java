@@ -28,7 +28,8 @@ final class SimulatedTestExtension implements InvocationInterceptor, ParameterRe
   }
 
   /**
-   * Returns the current schedule, or null for JUnit's own invocation, which this extension skips.
+   * Returns the {@link Simulation} for the current seed. The result is null when JUnit resolves the
+   * argument for its own call of the test method, which this extension skips.
    */
   @Override
   public @Nullable Object resolveParameter(ParameterContext parameter, ExtensionContext context) {

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  * waits for it, so only one thread runs at any time.
  */
 class SimulatedThread extends Thread {
-  /** Ends a thread whose process has crashed, or whose simulation has ended. */
+  /**
+   * The error that is thrown in a simulated thread to end it, when its process has crashed or its
+   * simulation has ended.
+   */
   private static final class Ended extends Error {
     private static final long serialVersionUID = 1L;
 
@@ -85,7 +88,7 @@ class SimulatedThread extends Thread {
     }
   }
 
-  /** Called in the thread's last step, after its code has returned. */
+  /** A hook for subclasses, which is called when the thread's code has returned. */
   void returned() {}
 
   @Override

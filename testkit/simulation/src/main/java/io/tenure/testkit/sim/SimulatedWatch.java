@@ -44,7 +44,9 @@ final class SimulatedWatch implements Subscription {
     Futures.whenOver(
         link.request(
             () -> {
-              // If the process has crashed, the request arrived on a closed connection.
+              // Do not register the watch if it has ended or its process has crashed. The
+              // connection of a crashed process is closed, so a real store would keep no watch for
+              // it.
               if (!over && !link.replica().isDead()) {
                 link.store().watches().add(this);
               }

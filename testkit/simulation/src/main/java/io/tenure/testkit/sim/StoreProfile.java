@@ -8,8 +8,9 @@ import java.util.SplittableRandom;
 
 /**
  * Selects the real store whose behaviour the simulation models. A profile defines how the store
- * rounds a TTL, when a session expires, for how long a heartbeat keeps a session valid, how late a
- * request may be applied, how revisions grow, and how a new store leader affects the sessions.
+ * rounds a TTL, when a session expires, for how long a heartbeat keeps a session valid, whether
+ * requests are applied in order, how revisions grow, and how a new store leader affects the
+ * sessions.
  */
 public enum StoreProfile {
   /** The memory store has exact TTLs, applies requests in order, and has no leader. */
@@ -125,8 +126,9 @@ public enum StoreProfile {
   }
 
   /**
-   * Returns a random time by which the store's count of a session's TTL starts before the
-   * heartbeat's arrival. The time is zero for all stores except ZooKeeper.
+   * Returns how long before a heartbeat's arrival the store starts to count the session's TTL
+   * again. The result is a random time of up to half a tick for ZooKeeper, and zero for all other
+   * stores.
    */
   long lagNanos(SplittableRandom random) {
     return this == ZOOKEEPER ? random.nextLong(ZOOKEEPER_TICK.toNanos() / 2 + 1) : 0;

@@ -14,16 +14,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /*
- * A schedule has these phases:
+ * A schedule, which is the simulation run for one seed, has these phases:
  *   1. Faults begin and end.
  *   2. The clients recover, without further faults.
  *   3. The clients close.
  *   4. The simulation checks that nothing is left in the store.
- * Every random stream is split off the seed separately, so that removing a fault changes the rest as
- * little as possible.
+ * Each part of the simulation has its own random generator, derived from the seed, so that removing
+ * a fault changes the rest of the run as little as possible.
  */
 
-/** The state of one running schedule: its clock, store, replicas and checks. */
+/** The state of one running simulation: its clock, store, replicas and checks. */
 final class World {
   private static final long RECOVERY_NANOS = 20_000_000_000L;
 
@@ -81,7 +81,7 @@ final class World {
         kept.isEmpty() ? drawn : kept.stream().filter(i -> i >= 0).map(drawn::get).toList();
   }
 
-  // ---- Used by the parts
+  // ---- Accessors and helpers for the other classes of the simulation
 
   EventLoop eventLoop() {
     return eventLoop;
@@ -159,8 +159,9 @@ final class World {
   }
 
   /**
-   * Adds a trace line that is expensive to create. The given value, rather than the line, is added
-   * to the hash.
+   * Adds a trace line that is expensive to create, and so is created only if the trace is recorded.
+   * In place of the line, the value {@code mixed} goes into the hash that checks whether runs are
+   * deterministic.
    */
   void note(long mixed, Supplier<String> line) {
     eventLoop.mix(mixed);
@@ -200,7 +201,7 @@ final class World {
     }
   }
 
-  // ---- The phases
+  // ---- The phases of a simulation run
 
   void addReplicas(int count, Consumer<Replica> program) {
     for (int i = 0; i < count; i++) {
@@ -261,8 +262,9 @@ final class World {
   }
 
   /**
-   * Returns a host's wall clock time. The offset is not drawn from the schedule's random streams,
-   * so that existing seeds keep their schedules.
+   * Returns a host's wall clock time, which is off by a random amount. That amount comes from a
+   * separate generator. Drawing it from the simulation's shared generators would shift their later
+   * numbers, and so change the run that an existing seed produces.
    */
   Instant wallClock(int host) {
     long offNanos = new SplittableRandom(seed + host).nextLong(-WALL_CLOCK_NANOS, WALL_CLOCK_NANOS);
@@ -307,8 +309,9 @@ final class World {
           && eventLoop.nowNanos() > sinceNanos + CLOSING_FORMER_NANOS) {
         require(
             "a session that expired is closed",
-            // If the simulated store repeats the writes of a real backend, its session id is the
-            // backend's session id, followed by "#" and a number.
+            // Ignore a suffix that begins with "#". If a test copies a real backend's writes into
+            // the simulated store, the simulated session's id is the backend's session id, followed
+            // by "#" and a number.
             owner.session().filter(id -> (session.id() + "#").startsWith(id + "#")).isPresent(),
             () -> session.id() + " has entries, but its client relies on " + owner.session());
       }
