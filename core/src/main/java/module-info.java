@@ -2,7 +2,8 @@
  * Leader election and distributed locks with fencing tokens, independent of the store behind them.
  */
 @org.jspecify.annotations.NullMarked
-@SuppressWarnings("module") // The modules that use the support package are built later.
+// javac would warn that it cannot find the modules in "exports ... to", which are built later.
+@SuppressWarnings("module")
 module io.tenure.core {
   requires org.slf4j;
   requires static com.google.errorprone.annotations;

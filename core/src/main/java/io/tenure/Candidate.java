@@ -6,8 +6,8 @@ import java.util.Map;
  * A client that holds or waits for a lock or an election, as read from the store.
  *
  * <p>The first candidate in an election's queue is the leader. A waiting candidate already has the
- * token that its lease will carry. If an entry in the store has no valid description, its candidate
- * has the id "?" and no metadata.
+ * token that its lease will carry. If the id and metadata that are stored with a queue entry cannot
+ * be parsed, the candidate has the id "?" and no metadata.
  *
  * @param id the id that the client was built with
  * @param host the host's name, "?" if unknown

@@ -16,14 +16,14 @@ public sealed interface CasResult {
   }
 
   /**
-   * The cell was as expected and has been written.
+   * The cell had the expected content and has been written.
    *
    * @param version the new version; 0 if the cell was deleted
    */
   record Swapped(long version) implements CasResult {}
 
   /**
-   * The cell is not as expected and was not changed.
+   * The cell does not have the expected value or version, so it was not changed.
    *
    * @param current the cell's current value and version
    */

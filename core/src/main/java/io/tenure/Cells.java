@@ -56,7 +56,7 @@ public interface Cells {
   CompletableFuture<Optional<Versioned>> getAsync(String key);
 
   /**
-   * Writes a cell if it is as expected.
+   * Writes a cell if its current content matches {@code expected}.
    *
    * @param key the cell
    * @param expected what the cell must hold; use {@link Expected#absent()} to create the cell
@@ -74,7 +74,7 @@ public interface Cells {
   CasResult compareAndSwap(String key, Expected expected, byte[] next) throws InterruptedException;
 
   /**
-   * Writes a cell if it is as expected, without blocking.
+   * Writes a cell if its current content matches {@code expected}, without blocking.
    *
    * @param key the cell
    * @param expected what the cell must hold
@@ -86,7 +86,7 @@ public interface Cells {
   CompletableFuture<CasResult> compareAndSwapAsync(String key, Expected expected, byte[] next);
 
   /**
-   * Deletes a cell if it is as expected.
+   * Deletes a cell if its current content matches {@code expected}.
    *
    * @param key the cell
    * @param expected a value or a version
@@ -100,7 +100,7 @@ public interface Cells {
   CasResult delete(String key, Expected expected) throws InterruptedException;
 
   /**
-   * Deletes a cell if it is as expected, without blocking.
+   * Deletes a cell if its current content matches {@code expected}, without blocking.
    *
    * @param key the cell
    * @param expected a value or a version
@@ -110,9 +110,10 @@ public interface Cells {
   CompletableFuture<CasResult> deleteAsync(String key, Expected expected);
 
   /**
-   * Writes several cells in one atomic step if every cell is as expected. Either all cells are
-   * written or none is. The call costs one write to the store. On ZooKeeper, and on Consul if a
-   * value is expected, it reads the cells first.
+   * Writes several cells in one atomic step if every cell has its expected content. Either all
+   * cells are written or none is. The call costs one write to the store. On ZooKeeper, the call
+   * also reads the cells first. On Consul, it does so if a write expects a value rather than a
+   * version.
    *
    * <p>Each store limits the number of cells in one write. The new and expected values together may
    * have at most 262,144 bytes.
@@ -145,10 +146,10 @@ public interface Cells {
   CompletableFuture<WriteResult> writeAllAsync(List<CellWrite> writes);
 
   /**
-   * Returns a view whose writes are applied only while the lease's entry exists in the store. The
-   * store checks the entry in the same atomic step as the write, so it refuses a late request from
-   * a former holder. The view stays usable while the client is closing, until the lease is
-   * released, so that running work can save its state.
+   * Returns a view of the cells whose writes are applied only while the store still has the lease's
+   * entry in the queue of its lock or election. The store checks the entry in the same atomic step
+   * as the write, so it refuses a late request from a former holder. The view stays usable while
+   * the client is closing, until the lease is released, so that running work can save its state.
    *
    * @param lease a lease of this client
    * @return the view
@@ -157,14 +158,17 @@ public interface Cells {
   Cells guardedBy(Lease lease);
 
   /**
-   * Returns a view whose writes are guarded by the lease, and whose new cells are deleted when the
-   * lease ends. If this client dies, the cells are deleted when its session ends. Cells that
-   * already existed are not bound to the lease. If the creation of a cell ended with an {@link
-   * OutcomeUnknownException}, the cell may exist until the session ends.
+   * Returns a view of the cells that guards writes like {@link #guardedBy}, and that binds the
+   * cells it creates to the lease. A bound cell is deleted when the lease ends. If this client
+   * dies, the cells are deleted when its session ends. Cells that already existed are not bound to
+   * the lease. If the creation of a cell ended with an {@link OutcomeUnknownException}, the cell
+   * may exist until the session ends.
    *
    * <p>If the client has a {@linkplain ClientBuilder#crashDirectory crash directory}, the first
-   * call deletes the client's socket and logs a warning. From then on, failover after a crash of
-   * this process takes the TTL, because a bound cell must not outlive its lease.
+   * call turns off fast failover for this client: it deletes the client's socket from the directory
+   * and logs a warning. From then on, failover after a crash of this process takes the TTL. The
+   * reason is that fast failover would end the lease before the session, while only the end of the
+   * session deletes the bound cells of a dead client. A bound cell would then outlive its lease.
    *
    * @param lease a lease of this client
    * @return the view

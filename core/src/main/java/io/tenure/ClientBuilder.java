@@ -129,9 +129,10 @@ public final class ClientBuilder {
   }
 
   /**
-   * Sets how much earlier than the store the client gives up its leases when renewals fail. The
-   * margin is the time that your code has to stop before another client can take over. The client
-   * subtracts a further 0.5 % to allow for clock drift.
+   * Sets the safety margin. When renewals fail, the client treats its leases as lost this long
+   * before its session can expire in the store. The margin is the time that your code has to stop
+   * before another client can take over. The client subtracts a further 0.5 % to allow for clock
+   * drift.
    *
    * @param margin 1 ms or more; the default is a tenth of the TTL, but at least 100 ms
    * @return this builder
@@ -154,8 +155,9 @@ public final class ClientBuilder {
   }
 
   /**
-   * Sets how long the client waits for the store to answer a request. After this time the outcome
-   * counts as unknown, and the client retries the request or reports the failure.
+   * Sets how long the client waits for the store to answer a request. After this time the client
+   * assumes that the request may or may not have been applied, and retries the request or reports
+   * the failure.
    *
    * @param timeout 1 ms or more; the default is a third of the TTL, but at most 5 seconds
    * @return this builder
@@ -173,11 +175,12 @@ public final class ClientBuilder {
    * then drops it, that callback and all later callbacks of the same listener are lost.
    *
    * <p>A callback may block, but it must not wait for a future of the same client, nor for the end
-   * of a latch or a task, because the same threads complete those futures.
+   * of a latch or a task, because those are completed by the same threads that run callbacks, so
+   * the wait could deadlock.
    *
    * @param executor the executor, for example one that uses virtual threads. By default the client
-   *     uses up to four daemon threads for grants and results, and four more for losses, timeouts
-   *     and events.
+   *     uses up to four daemon threads to deliver acquired leases and other results, and up to four
+   *     more to report lost leases, timeouts and events.
    * @return this builder
    */
   public ClientBuilder executor(Executor executor) {
@@ -233,10 +236,11 @@ public final class ClientBuilder {
    *
    * <p>The client creates a Unix socket in the directory, and checks the sockets of the other
    * clients there ten times a second on its own thread. When the kernel confirms that the process
-   * behind a socket is gone, the client removes the entries of that process from the store. So the
-   * directory needs a second client with the same user id, store and namespace. That client can be
-   * another replica, {@code tenure sidecar}, or the restarted process. A frozen process is never
-   * taken for dead, and failover after the loss of a whole machine still takes the TTL.
+   * behind a socket is gone, the client removes the entries of that process from the store. Fast
+   * failover therefore needs a second client that uses the same directory, user id, store and
+   * namespace. That client can be another replica, {@code tenure sidecar}, or the restarted
+   * process. A frozen process is never mistaken for a crashed process, and failover after the loss
+   * of a whole machine still takes the TTL.
    *
    * <p><b>Use this setting only if the leader's writes are guarded by fencing tokens, or if a late
    * write does no harm.</b> The TTL gives the last requests of a dead leader time to finish. With
@@ -263,9 +267,9 @@ public final class ClientBuilder {
   }
 
   /**
-   * Adds a listener that is called after this client has removed the entries of a crashed process.
-   * That happens only with a {@linkplain #crashDirectory crash directory}. The listener is called
-   * on the executor with one event at a time.
+   * Adds a listener that is called after this client has removed a crashed process from the queues
+   * of its locks and elections. That happens only with a {@linkplain #crashDirectory crash
+   * directory}. The listener is called on the executor with one event at a time.
    *
    * @param listener called in addition to earlier listeners; an exception it throws is logged
    * @return this builder
@@ -355,7 +359,8 @@ public final class ClientBuilder {
   }
 
   /**
-   * Derives the settings that the store needs.
+   * Returns the TTL and the other timing settings for the connection to the store, with defaults
+   * for the settings that were not set.
    *
    * @throws IllegalArgumentException as {@link #build} does
    */

@@ -60,9 +60,10 @@ public interface CoordinationClient extends AutoCloseable {
   /**
    * Returns a lock that acquires several names together, either all of them or none.
    *
-   * <p><b>This does not prevent every deadlock.</b> Such locks never wait for each other in a
-   * cycle, whatever names they share and in whatever order. But a thread that holds a lease and
-   * waits for another lease can still deadlock, as with any lock, so acquire all names in one call.
+   * <p><b>This does not prevent every deadlock.</b> Acquisitions of locks from this method never
+   * wait for each other in a cycle, whatever names they share and in whatever order. But a thread
+   * that holds a lease and waits for another lease can still deadlock, as with any lock, so acquire
+   * all names in one call.
    *
    * <p>An acquisition is one atomic write in the store, and yields a single lease. The lease's
    * token is greater than all earlier tokens of each name, and the lease is lost if any of its
@@ -82,7 +83,8 @@ public interface CoordinationClient extends AutoCloseable {
   DistributedLock lockAll(Collection<String> names);
 
   /**
-   * Returns a new, unstarted latch for an election.
+   * Returns a new latch, with which this client can take part in an election. The latch enters the
+   * election when it is started.
    *
    * @param name as for {@link #lock}
    * @return the latch
@@ -92,7 +94,8 @@ public interface CoordinationClient extends AutoCloseable {
   LeaderLatch leaderLatch(String name);
 
   /**
-   * Returns an observer's view of an election.
+   * Returns a read-only view of an election, which shows the leader and the waiting candidates
+   * without taking part.
    *
    * @param name as for {@link #lock}
    * @return the election
@@ -102,7 +105,7 @@ public interface CoordinationClient extends AutoCloseable {
   LeaderElection election(String name);
 
   /**
-   * Returns the namespace's versioned cells.
+   * Returns access to the namespace's cells, which are small versioned values in the store.
    *
    * @return the cells
    * @throws ClientClosedException if the client is closed
@@ -145,8 +148,9 @@ public interface CoordinationClient extends AutoCloseable {
   Subscription onEvent(Consumer<CoordinationEvent> listener);
 
   /**
-   * Adds a listener for future runs and schedule updates of the jobs that this client leads. Up to
-   * 1,000 events are queued for the listener. Further events are dropped with a warning in the log.
+   * Adds a listener for the events of the scheduled jobs that this client leads, such as the end of
+   * a run or a new due time. Earlier events are not replayed. Up to 1,000 events are queued for the
+   * listener. Further events are dropped with a warning in the log.
    *
    * @param listener called on the client's executor with one event at a time, in order. There is no
    *     order between these calls and the calls of other listeners
@@ -158,9 +162,9 @@ public interface CoordinationClient extends AutoCloseable {
   }
 
   /**
-   * Adds a listener for the crashes that this client handles from now on. A restarted process may
-   * handle the crash of its predecessor before this method is called; use {@link
-   * ClientBuilder#onCrashEvent} to receive that event too.
+   * Adds a listener that is called whenever this client has removed a crashed process from the
+   * queues of its locks and elections. A restarted process may remove its crashed predecessor
+   * before this method is called; use {@link ClientBuilder#onCrashEvent} to receive that event too.
    *
    * @param listener called on the client's executor with one event at a time
    * @return a subscription that removes the listener when it is closed. Without a {@linkplain
@@ -178,18 +182,20 @@ public interface CoordinationClient extends AutoCloseable {
   String candidate();
 
   /**
-   * Returns the client's health, computed from the clock without I/O.
+   * Returns the client's health, computed from its local state and the current time. Does no I/O.
    *
    * @return the health at this moment
    */
   Health health();
 
   /**
-   * Closes this client. Its latches drain their work and release their leases. Any other lease that
-   * is still held is lost with {@link LossReason#CLIENT_CLOSED}, and waiting calls fail with {@link
-   * ClientClosedException}. The client then closes its session in the store, so that successors
-   * need not wait for the TTL, and closes the connection. If a session has just expired locally,
-   * this method also waits until the safety margin has passed and the session can be closed.
+   * Closes this client. Its latches give their listeners and tasks up to the {@linkplain
+   * LeaderLatch#drainWithin drain time} to stop, and then release their leases. Any other lease
+   * that is still held is lost with {@link LossReason#CLIENT_CLOSED}, and waiting calls fail with
+   * {@link ClientClosedException}. The client then closes its session in the store, so that
+   * successors need not wait for the TTL, and closes the connection. If the client has just given
+   * up a session because its renewals failed, this method also waits for the rest of the
+   * {@linkplain ClientBuilder#safetyMargin safety margin} before it closes that session.
    *
    * <p>This method never throws. It blocks for at most the latches' drain time, the safety margin
    * and a few request timeouts. A second call waits for the first call. An interrupt ends the wait

@@ -21,7 +21,10 @@ import java.util.Optional;
  * Minor versions may add new kinds of event, so give your listener a default branch.
  */
 public sealed interface CoordinationEvent {
-  /** What a lease is for. A lock and an election with the same name are unrelated. */
+  /**
+   * Whether a lease belongs to a lock or to an election. A lock and an election with the same name
+   * are unrelated.
+   */
   enum Kind {
     /** A {@link DistributedLock}. */
     LOCK,
@@ -85,8 +88,8 @@ public sealed interface CoordinationEvent {
       implements CoordinationEvent {}
 
   /**
-   * A leader has begun to resign. Its tasks and listeners get the drain time to stop, and then the
-   * lease is released.
+   * A leader has begun to resign. Its tasks and listeners have up to the {@linkplain
+   * LeaderLatch#drainWithin drain time} to stop, and then the lease is released.
    *
    * @param name the election
    * @param token the term's token
@@ -150,7 +153,8 @@ public sealed interface CoordinationEvent {
   record Retrying(String what, Duration pause, Throwable cause) implements CoordinationEvent {}
 
   /**
-   * A waiter's entry was deleted externally, so the waiter joins the end of the queue again.
+   * This client was waiting for a lock or an election, and its entry in the queue was deleted from
+   * outside, for example by an operator. The client joins the end of the queue again.
    *
    * @param kind what the waiter waits for
    * @param name the lock or election
@@ -180,8 +184,8 @@ public sealed interface CoordinationEvent {
 
   /**
    * A singleton task ignores its interrupt: the term has ended, and the task is still running after
-   * the drain time. Only the fencing token protects the data now. This process resigns from each
-   * further term until the work has returned.
+   * the drain time. Only the fencing token protects the data now. Until the task has returned, this
+   * process resigns whenever it is elected again.
    *
    * @param name the election
    * @param token the token of the term that has ended
@@ -199,7 +203,8 @@ public sealed interface CoordinationEvent {
 
   /**
    * Due times of a scheduled task passed without a run, because there was no leader or an earlier
-   * run took too long. Only the latest missed due time is caught up.
+   * run took too long. The task now runs once, for the latest missed due time, and the earlier due
+   * times are skipped.
    *
    * @param name the election
    * @param missed the due times that are skipped, oldest first; the list has at most 100 elements

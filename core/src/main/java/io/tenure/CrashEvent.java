@@ -3,13 +3,14 @@ package io.tenure;
 import java.util.List;
 
 /**
- * Reports that this client removed the entries of a crashed client from the store. The kernel had
- * confirmed through the {@linkplain ClientBuilder#crashDirectory crash directory} that the process
- * of the crashed client no longer exists. Listen with {@link ClientBuilder#onCrashEvent}.
+ * Reports that this client removed the entries of a crashed client from the queues of its locks and
+ * elections. The kernel had confirmed through the {@linkplain ClientBuilder#crashDirectory crash
+ * directory} that the process of the crashed client no longer exists. Listen with {@link
+ * ClientBuilder#onCrashEvent}.
  *
  * <p>If several clients share the directory, each client reports the entries that it removed. This
- * event is not a {@link CoordinationEvent}, so that a listener that handles every kind of {@code
- * CoordinationEvent} keeps working.
+ * event is not a {@link CoordinationEvent}, because a new kind in that sealed interface would break
+ * listeners that switch over all of its kinds.
  *
  * @param candidate the candidate id of the crashed client
  * @param pid the id of the crashed process, as that process saw it

@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  * acquiring the lock again.
  *
  * <p>The callers of one client are served in the order of their arrival. Different clients take
- * turns, so no caller starves. There is no global order: callers that wait behind their own client
- * are not in the store yet, so a later caller of another client can pass them.
+ * turns, so no caller starves. There is no global order. A caller that waits behind another caller
+ * of the same client is queued only locally, so a later caller of another client can get the lock
+ * first.
  *
  * <p>An uncontended acquire takes one round trip and one quorum write. Waiters use a watch and do
  * not poll. A waiter that gives up, for any reason, leaves the queue and is never granted the lock
@@ -75,8 +76,9 @@ public interface DistributedLock {
 
   /**
    * Tries to acquire the lock once, without waiting for other holders. Does I/O. On PostgreSQL and
-   * Kubernetes, sessions do not expire on their own, so this method waits for about one TTL if the
-   * holder seems to be dead.
+   * Kubernetes, the store does not expire sessions, and a waiting client has to end the session of
+   * a dead holder. If the holder seems to be dead, this method therefore waits for about one TTL to
+   * find out.
    *
    * @return the lease, or empty if another holder or waiter is ahead in the queue
    * @throws InterruptedException if the thread is interrupted; nothing is held and no entry is left
@@ -91,8 +93,8 @@ public interface DistributedLock {
    *
    * <p>The timeout may be shorter than one round trip to a healthy store, so a missing answer is
    * not always a failure. If the store has not answered when the timeout expires, this method
-   * throws if a request has failed, or if the timeout is at least as long as the request timeout.
-   * Otherwise it returns empty.
+   * throws in two cases: a request has failed, or {@code timeout} is at least as long as the
+   * client's request timeout. In all other cases it returns empty.
    *
    * @param timeout how long to wait; zero is the same as {@link #tryAcquire()}
    * @return the lease, or empty if it was not granted in that time
@@ -147,19 +149,21 @@ public interface DistributedLock {
   /**
    * Waits for the lock without blocking the caller. Cancelling the returned future withdraws the
    * request from the queue. If the lease was granted at that very moment, it is released. If the
-   * lease ends before the executor delivers it, the call waits for the lock again.
+   * lease is granted but lost again before the executor has completed the future, the call waits
+   * for the lock again.
    *
    * <p><b>Prefer {@link #withLeaseAsync}.</b> A timeout or a cancellation of a <em>derived</em>
    * stage, as in {@code acquireAsync().thenAccept(work).orTimeout(…)}, does not reach this future.
-   * The lock is then granted, nobody closes the lease, and it stays held until the client closes.
-   * Reactor's {@code usingWhen} and Kotlin's {@code await()} can drop a lease in the same way.
+   * The lock is then granted, no code closes the lease, and the lease stays held until the client
+   * closes. Reactor's {@code usingWhen} and Kotlin's {@code await()} can drop a lease in the same
+   * way.
    *
    * @return the lease, completed on the client's executor; fails like {@link #acquire()}
    */
   CompletableFuture<Lease> acquireAsync();
 
   /**
-   * Tries once without blocking the caller.
+   * Tries to acquire the lock once, like {@link #tryAcquire()}, without blocking the caller.
    *
    * @return the lease or empty, completed on the client's executor; fails like {@link
    *     #tryAcquire()}
@@ -167,8 +171,8 @@ public interface DistributedLock {
   CompletableFuture<Optional<Lease>> tryAcquireAsync();
 
   /**
-   * Waits for a limited time without blocking the caller. Cancelling the future withdraws the
-   * request from the queue.
+   * Waits for the lock for a limited time, without blocking the caller. Cancelling the future
+   * withdraws the request from the queue.
    *
    * @param timeout how long to wait
    * @return the lease or empty, completed on the client's executor; fails like {@link
@@ -196,27 +200,28 @@ public interface DistributedLock {
   DistributedLock sharedBy(int holders);
 
   /**
-   * Returns the read side of this lock: any number of its leases can be held at once, but not
-   * together with an exclusive one.
+   * Returns a view that acts as the read lock of a read-write lock. Any number of its leases can be
+   * held at once, but not together with an exclusive lease.
    *
    * <p><b>The holders do not fence each other</b>; their tokens are {@linkplain
    * FencingToken#isShared shared}. A waiting writer keeps later readers waiting, so that neither
    * side starves. A lease cannot be upgraded: release it, and acquire the lock itself.
    *
-   * @return the view; this lock is its write side
+   * @return the view; this lock is the corresponding write lock
    */
   DistributedLock shared();
 
   /**
    * Returns a view of this lock whose leases end after a time limit, for work that must finish
-   * within that limit. If a lease is still open at the limit, the lock stays blocked for another
-   * tenth of the limit, but at most for the safety margin. The holder must stop within that time.
+   * within that limit. If a lease is still open when the limit passes, other clients have to wait
+   * for a grace period, within which the holder must stop. The grace period is a tenth of the limit
+   * or the safety margin, whichever is shorter.
    *
    * <p>The limit counts from the grant. When the limit passes, the lease ends with {@link
    * LossReason#AT_MOST_ELAPSED}. The client first applies the loss policy and reports the loss, and
-   * only then removes the entry, so that the next grant comes after the report. If this process
-   * dies or is disconnected, the lease ends with the session's TTL, as usual. The limit may be
-   * shorter or longer than the TTL.
+   * only then frees the lock in the store, so that the next holder starts after the report. If this
+   * process dies or is disconnected, the lease ends with the session's TTL, as usual. The limit may
+   * be shorter or longer than the TTL.
    *
    * @param limit how long a lease may last, 1 ms or more
    * @return the view; other views of the same lock compete with it as usual

@@ -42,7 +42,7 @@ public sealed interface Expected {
   }
 
   /**
-   * Tells whether a cell is as expected.
+   * Tells whether a cell's content meets this expectation.
    *
    * @param cell the cell's content, or empty if the cell does not exist
    * @return true if a swap with this expectation would be applied

@@ -38,10 +38,13 @@ package io.tenure;
  * @param value the token, greater than zero
  */
 public record FencingToken(long value) implements Comparable<FencingToken> {
-  /** How many bits hold the store's revision. */
+  /** How many bits of a token hold the store's {@linkplain #revision() revision}. */
   public static final int REVISION_BITS = 54;
 
-  /** The greatest generation that an operator can set. */
+  /**
+   * The greatest value that an operator can set for the {@linkplain #generation() generation}, the
+   * number in a token's highest bits.
+   */
   public static final int MAX_GENERATION = 255;
 
   private static final int GENERATION_SHIFT = REVISION_BITS + 1;
@@ -113,7 +116,8 @@ public record FencingToken(long value) implements Comparable<FencingToken> {
   }
 
   /**
-   * Returns the operator's generation.
+   * Returns the generation, which is the number in the token's highest bits. An operator raises the
+   * generation after the store was restored or replaced, so that tokens keep growing.
    *
    * @return 0 unless an operator raised it
    */

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A client's health at one moment, computed from the clock without I/O.
+ * A client's health at one moment, computed from its local state and the current time, without I/O.
  *
  * @param status the summary
  * @param session the current session's id in the store, or empty without a session
@@ -36,7 +36,7 @@ public record Health(
 
   /** The summary of a client's health. */
   public enum Status {
-    /** Nothing needs a session at present. */
+    /** The client has no session, and currently needs none. */
     IDLE,
     /** The session is renewed as planned. */
     UP,

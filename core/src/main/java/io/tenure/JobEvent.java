@@ -7,9 +7,9 @@ import java.util.Optional;
  * An event of a scheduled job that this replica leads, for logs and metrics. Listen with {@link
  * CoordinationClient#onJobEvent}.
  *
- * <p>These events are not {@link CoordinationEvent}s, so that a listener that handles every kind of
- * {@code CoordinationEvent} keeps working. This interface is not sealed, because later versions may
- * add kinds.
+ * <p>These events are not {@link CoordinationEvent}s, because new kinds in that sealed interface
+ * would break listeners that switch over all of its kinds. This interface is not sealed, because
+ * later versions may add kinds.
  */
 public interface JobEvent {
   /**
@@ -20,7 +20,8 @@ public interface JobEvent {
   String name();
 
   /**
-   * An attempt has ended in this replica, or this replica has given up on a run.
+   * An attempt to run the job has ended in this replica, or this replica has given up on a run
+   * after three unfinished attempts.
    *
    * @param name the job's name
    * @param run the attempt and its outcome

@@ -34,9 +34,14 @@ public record JobRun(
     SUCCEEDED,
     /** The work threw an exception. The run starts again, unless this was its third attempt. */
     FAILED,
-    /** The term ended during the work. The next leader starts the run again. */
+    /**
+     * The replica's term of leadership ended while the work was running. The next leader starts the
+     * run again.
+     */
     INTERRUPTED,
-    /** Three attempts have not finished, so the run does not start again. */
+    /**
+     * The run was started three times and never completed successfully, so it is not started again.
+     */
     GIVEN_UP
   }
 }

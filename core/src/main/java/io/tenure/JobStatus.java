@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The status of a scheduled job as read from the store. The parts are read one after the other, so
- * they may be inconsistent while a run begins or ends.
+ * The status of a scheduled job as read from the store. The fields come from separate reads of the
+ * store, so they may be inconsistent while a run begins or ends.
  *
  * @param name the job's name, which is also the name of its election
  * @param leader the replica that runs the job; empty if no replica is a candidate

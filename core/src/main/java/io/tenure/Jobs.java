@@ -19,10 +19,11 @@ import java.util.Optional;
  * BackendUnavailableException} if nothing was changed, and an {@link OutcomeUnknownException} if
  * something may have been changed. Repeating a command is safe. Thread-safe.
  *
- * <p>A command takes effect within one renewal of the leader's session, or when a run in progress
- * has ended. If any candidate's version of Tenure is too old to obey commands, {@link #runNow} and
- * {@link #pause} throw an {@link IllegalStateException} that names those replicas. All commands
- * throw an {@link IllegalStateException} if there is no such job.
+ * <p>The job's leader acts on a command within one {@linkplain ClientBuilder#renewEvery renewal
+ * interval}. If a run is in progress, the leader acts on the command when that run has ended. If
+ * any candidate's version of Tenure is too old to obey commands, {@link #runNow} and {@link #pause}
+ * throw an {@link IllegalStateException} that names those replicas. All commands throw an {@link
+ * IllegalStateException} if there is no such job.
  */
 public interface Jobs {
   /**
@@ -44,8 +45,8 @@ public interface Jobs {
 
   /**
    * Asks the leader for an extra run, even if the job is paused. The run does not overlap another
-   * run, gets up to three attempts, and does not shift the schedule. While an earlier request has
-   * not finished, this method adds no second run.
+   * run, gets up to three attempts, and does not shift the schedule. If an extra run was already
+   * requested and has not finished, this method does not add another.
    *
    * @param name the job's name
    * @return the run's due time, which is the time of the request
@@ -59,7 +60,7 @@ public interface Jobs {
    *
    * @param name the job's name
    * @param due the result of {@link #runNow}
-   * @param timeout how long to wait. The run is not cancelled when this time is over
+   * @param timeout how long to wait. The run is not cancelled when the timeout expires
    * @return {@link JobRun.Outcome#SUCCEEDED} or {@link JobRun.Outcome#GIVEN_UP}; empty after the
    *     timeout
    * @throws IllegalStateException if the outcome is no longer known, because a later manual run has
@@ -79,7 +80,7 @@ public interface Jobs {
   void pause(String name) throws InterruptedException;
 
   /**
-   * Ends a pause. The due times that have passed during the pause are not caught up.
+   * Resumes a paused job. The runs that were due during the pause are skipped.
    *
    * @param name the job's name
    * @throws InterruptedException if the thread is interrupted
@@ -87,8 +88,9 @@ public interface Jobs {
   void resume(String name) throws InterruptedException;
 
   /**
-   * Forgets which due times are done, for example after a leader with a wrong clock has recorded a
-   * time in the future. <b>A due time that has already run may then run again.</b>
+   * Clears the stored record of which due times have already run. Use this method, for example,
+   * after a leader with a wrong clock has recorded a due time in the future as done. <b>A due time
+   * that has already run may then run again.</b>
    *
    * @param name the job's name
    * @throws IllegalStateException if a run is in progress

@@ -80,15 +80,17 @@ public interface LeaderLatch extends AutoCloseable {
   CompletableFuture<Lease> awaitAsync();
 
   /**
-   * Returns the present term's lease. Checks the clock; does no I/O.
+   * Returns the lease of the current term of leadership. This method compares the lease's deadline
+   * with the local clock, and does no I/O.
    *
    * @return the lease if this candidate leads now
    */
   Optional<Lease> lease();
 
   /**
-   * Tells whether this candidate leads now, computed from the clock. To act as the leader, prefer
-   * {@link #lease()}, which has the token for guarded writes.
+   * Tells whether this candidate leads now. This method compares the lease's deadline with the
+   * local clock, and does not ask the store. To act as the leader, prefer {@link #lease()}, which
+   * has the token for guarded writes.
    *
    * @return true if {@link #lease()} is present
    */
@@ -97,9 +99,10 @@ public interface LeaderLatch extends AutoCloseable {
   }
 
   /**
-   * Tells where this candidate stands in the election, and why it does not lead. This method does
-   * no blocking I/O. The first call starts watching the queue, so the leader's name and this
-   * candidate's position become known about one round trip later.
+   * Returns this candidate's status in the election: whether it leads, its position in the queue,
+   * and any problem that keeps it out of the queue. This method does no blocking I/O. The first
+   * call starts watching the queue, so the leader's name and this candidate's position become known
+   * about one round trip later.
    *
    * @return the current standing, for status pages and health checks
    */
@@ -129,9 +132,11 @@ public interface LeaderLatch extends AutoCloseable {
 
   /**
    * Ends the current term in an orderly way, and joins the end of the queue again. Listeners and
-   * tasks drain before the lease is released. Does nothing if this candidate does not lead.
+   * tasks have up to the {@linkplain #drainWithin drain time} to stop before the lease is released.
+   * Does nothing if this candidate does not lead.
    *
-   * @return completes on the client's executor when the entry is known to be gone
+   * @return completes on the client's executor when the former leader's entry is known to be gone
+   *     from the store
    */
   CompletableFuture<Void> resignAsync();
 
@@ -147,17 +152,19 @@ public interface LeaderLatch extends AutoCloseable {
   /**
    * Returns an unstarted latch for the same election that overrides the client's loss policy.
    *
-   * @param policy what happens when a term is lost. {@link LossPolicy#interruptScope()} would
-   *     affect only {@link SingletonTask}s, and those are interrupted under every policy.
+   * @param policy what happens when leadership is lost. {@link LossPolicy#interruptScope()} adds
+   *     nothing for a latch: it could interrupt only the thread of a {@link SingletonTask}, and
+   *     that thread is interrupted under every policy.
    * @return the latch
    */
   LeaderLatch onLoss(LossPolicy policy);
 
   /**
-   * Returns an unstarted latch for the same election with a different drain time. The default is 10
-   * seconds.
+   * Returns an unstarted latch for the same election with a different drain time. The drain time is
+   * how long a leader that resigns or closes waits for its listeners and tasks to stop before it
+   * releases the lease. The default is 10 seconds.
    *
-   * @param bound how long an orderly end waits for listeners and tasks to return
+   * @param bound the drain time
    * @return the latch
    * @throws IllegalArgumentException if {@code bound} is negative
    */
@@ -186,11 +193,11 @@ public interface LeaderLatch extends AutoCloseable {
   LeaderLatch fitness(IntSupplier function);
 
   /**
-   * Leaves the election in an orderly way. The latch drains as in {@link #resignAsync()}, releases
-   * its lease and leaves the queue. No listener is called after this method has returned, unless an
-   * interrupt ended the wait. This method is idempotent, never throws, and blocks for at most the
-   * drain time plus the request timeout. An interrupt ends the wait and leaves the thread's
-   * interrupt flag set, while closing continues.
+   * Leaves the election in an orderly way. The latch waits for its listeners and tasks to stop as
+   * in {@link #resignAsync()}, releases its lease and leaves the queue. No listener is called after
+   * this method has returned, unless an interrupt ended the wait. This method is idempotent, never
+   * throws, and blocks for at most the drain time plus the request timeout. An interrupt ends the
+   * wait and leaves the thread's interrupt flag set, while closing continues.
    *
    * <p>To avoid a deadlock, this method does not wait if it is called by a listener of this latch
    * or by the work of the latch's task. Closing then continues after the listener has returned, and

@@ -44,7 +44,7 @@ public interface Lease extends AutoCloseable {
   /**
    * Returns the fencing token of this acquisition, which never changes.
    *
-   * @return greater than the token of every earlier acquisition of this name
+   * @return a token that is greater than the token of every earlier acquisition of this name
    */
   FencingToken token();
 
@@ -85,9 +85,9 @@ public interface Lease extends AutoCloseable {
 
   /**
    * Releases the lease without blocking. {@link #isHeld()} returns false at once, and then the
-   * entry is removed from the store. If the removal fails, the client retries it in the background
-   * until the entry is known to be gone or the session has ended, so a successor waits for one TTL
-   * at most.
+   * lease's entry is removed from the queue in the store. If the removal fails, the client retries
+   * it in the background until the entry is known to be gone or the session has ended, so a
+   * successor waits for one TTL at most.
    *
    * @return completes on the client's executor when the entry or its session is gone, or if the
    *     lease had been lost before; never fails
@@ -96,9 +96,9 @@ public interface Lease extends AutoCloseable {
 
   /**
    * Releases the lease and waits for the store to confirm it, for at most the client's request
-   * timeout. Idempotent, never throws; after a loss it does nothing. A late call is harmless, since
-   * only this lease's own entry is removed. An interrupt ends the waiting, not the release, and the
-   * thread's interrupt flag stays set.
+   * timeout. Idempotent, never throws; after a loss it does nothing. A late call cannot release the
+   * lock of a later holder, because it removes only this lease's own entry from the store. An
+   * interrupt ends the waiting, not the release, and the thread's interrupt flag stays set.
    */
   @Override
   void close();

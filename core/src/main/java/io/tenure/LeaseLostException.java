@@ -42,7 +42,7 @@ public class LeaseLostException extends CoordinationException {
   /**
    * Returns the lease's token.
    *
-   * @return the token that resources may still see in late requests
+   * @return the token, which may still reach resources in delayed requests of the former holder
    */
   public FencingToken token() {
     return token;

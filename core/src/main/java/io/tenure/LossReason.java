@@ -3,11 +3,14 @@ package io.tenure;
 /** Why a lease was lost. */
 public enum LossReason {
   /**
-   * No renewal succeeded before the client's own deadline, which is earlier than the store's
-   * deadline.
+   * The client could not renew its session in time. The client gives up its leases at a local
+   * deadline, which comes before the session can expire in the store.
    */
   EXPIRED,
-  /** The store reports that the session has ended early. */
+  /**
+   * The store reports that the client's session has ended, although the client's local deadline had
+   * not passed.
+   */
   SESSION_LOST,
   /**
    * The store lost part of its history or was replaced, so new tokens may be smaller than earlier
@@ -16,8 +19,8 @@ public enum LossReason {
    */
   STORE_REGRESSED,
   /**
-   * An operator has revoked the lease, or its entry was deleted externally, directly or with its
-   * session.
+   * An operator has revoked the lease, or the lease's entry in the store was deleted from outside
+   * the client. The entry may have been deleted directly, or by deleting its session.
    */
   REVOKED,
   /** The time limit set by {@link DistributedLock#atMostFor} has passed. */

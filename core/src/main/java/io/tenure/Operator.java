@@ -35,8 +35,9 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Administrative access to a namespace. An operator shows who holds and who waits, revokes leases,
- * controls jobs, and raises the generation. The {@code tenure} CLI offers the same operations.
+ * Administrative access to a namespace. An operator lists the holders and waiters of locks and
+ * elections, revokes leases, controls jobs, and raises the generation. The {@code tenure} CLI
+ * offers the same operations.
  *
  * <pre>{@code
  * try (Operator operator = Operator.create(backend, "prod/billing")) {
@@ -52,17 +53,18 @@ import java.util.function.UnaryOperator;
  * lock/accounts} and {@code election/reports}.
  *
  * <p>An operator is thread-safe, and has one connection to the store and no session. Each method
- * blocks until its requests are answered, for 20 seconds at most. A method throws {@link
- * BackendRefusedException} if the store refused a request or the stored generation is invalid.
- * After any other failure it throws {@link BackendUnavailableException} if nothing was written, and
- * {@link OutcomeUnknownException} if something may have been written.
+ * blocks until its requests are answered, and waits at most 20 seconds for each answer. A method
+ * throws {@link BackendRefusedException} if the store refused a request or the stored generation is
+ * invalid. After any other failure it throws {@link BackendUnavailableException} if nothing was
+ * written, and {@link OutcomeUnknownException} if something may have been written.
  */
 public final class Operator implements AutoCloseable {
   private static final int MAX_ATTEMPTS = 10;
 
   /**
-   * This is longer than a client's request timeout, because after a timeout a person would just run
-   * the command again.
+   * How long to wait for each answer of the store. This is longer than a client's default request
+   * timeout, because giving up early gains nothing: the person who ran the command would only have
+   * to run it again.
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -153,7 +155,7 @@ public final class Operator implements AutoCloseable {
    * Reads who holds a lock or leads an election, and who waits.
    *
    * @param name the name with the prefix {@code lock/} or {@code election/}
-   * @return everybody in the queue, in order
+   * @return all clients in the queue, in order
    * @throws IllegalArgumentException if the name is not allowed
    * @throws InterruptedException if the thread is interrupted
    */
@@ -222,13 +224,13 @@ public final class Operator implements AutoCloseable {
 
   /**
    * Asks a client to give up its place in a queue. A holder's lease ends with {@link
-   * LossReason#REVOKED} within one renewal. The holder removes its entry when the lease is closed,
-   * or after the safety margin, and only then can another client hold the name. A waiting client
-   * moves to the end of the queue. In both cases the client may contend again, so stop the client
-   * first if it should not.
+   * LossReason#REVOKED} within one renewal interval. The holder removes its entry when the lease is
+   * closed, or after the safety margin, and only then can another client hold the name. A waiting
+   * client moves to the end of the queue. In both cases the client may acquire the name again
+   * later. To prevent that, stop the client first.
    *
    * <p>Revoking requires the client's cooperation. If the client's process hangs or is cut off from
-   * the store, nothing happens until its session has ended.
+   * the store, the client keeps its place until its session has ended.
    *
    * @param name the name with the prefix {@code lock/} or {@code election/}
    * @param token the token of the client's entry, so that a successor is not revoked by mistake
@@ -333,9 +335,10 @@ public final class Operator implements AutoCloseable {
   }
 
   /**
-   * Raises the generation with a compare-and-swap loop. Each write is conditional on a cell whose
-   * generation is below {@code least}. A late write therefore cannot lower the generation, and a
-   * write whose answer was lost can be retried.
+   * Raises the generation to at least {@code least} with a compare-and-swap loop. A write is
+   * applied only if the stored generation is unchanged since it was read and found to be below
+   * {@code least}. A delayed write therefore cannot lower the generation, and a write whose answer
+   * was lost can safely be retried.
    */
   private Raised raiseTo(int least) throws InterruptedException {
     int before = -1;
@@ -350,7 +353,8 @@ public final class Operator implements AutoCloseable {
         }
       } catch (StoreException e) {
         if (e.outcome() != Outcome.UNKNOWN) {
-          // If an earlier write may have been applied, report that rather than this failure.
+          // If a write of an earlier attempt got no answer, it may have been applied. Throw that
+          // earlier exception, because this one would tell the caller that nothing was written.
           throw unknown.isPresent() ? unknown.get() : e;
         }
         unknown = Optional.of(e);

@@ -2,7 +2,8 @@ package io.tenure;
 
 /**
  * Thrown when a write was sent and its answer was lost. The write may have been applied, or may
- * still be applied later. Read the cell before deciding what to do.
+ * still be applied later. Read the current value from the store before you decide whether to repeat
+ * the write.
  */
 public class OutcomeUnknownException extends CoordinationException {
   private static final long serialVersionUID = 1L;

@@ -21,8 +21,8 @@ import java.util.function.UnaryOperator;
  *
  * <p>A schedule must be thread-safe, deterministic and the same in all replicas, because replicas
  * do not exchange due times. A changed schedule takes effect when the first replica with the new
- * schedule becomes the leader, and its earlier due times are not caught up. {@link #inZone} turns
- * any cron library into a schedule.
+ * schedule becomes the leader, and the task does not run for due times of the new schedule that lie
+ * before that moment. {@link #inZone} turns any cron library into a schedule.
  */
 @FunctionalInterface
 public interface Schedule {

@@ -20,8 +20,8 @@ final class ScopedWork<T extends @Nullable Object> {
       CompletableFuture<Lease> request,
       Function<? super Lease, ? extends CompletionStage<T>> work) {
     ScopedWork<T> scoped = new ScopedWork<>(work);
-    // If the caller gives up, withdraw the request. After the grant, cancelling the request has no
-    // effect.
+    // If the caller cancels the result or lets it time out, stop waiting for the lock. If the lock
+    // was already granted, cancel() has no effect.
     scoped.result.whenComplete((value, error) -> request.cancel(false));
     request.whenComplete(
         (lease, error) -> {
@@ -44,7 +44,8 @@ final class ScopedWork<T extends @Nullable Object> {
           .whenComplete(
               (value, error) -> lease.releaseAsync().thenRun(() -> complete(value, error)));
     } catch (Throwable e) {
-      // Catch everything, because Kotlin code can throw checked exceptions without declaring them.
+      // Catch Throwable so that the lease is always released. RuntimeException would not be enough,
+      // because Kotlin code can throw checked exceptions without declaring them.
       lease.releaseAsync().thenRun(() -> result.completeExceptionally(e));
     }
   }

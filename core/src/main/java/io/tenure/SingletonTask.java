@@ -33,7 +33,7 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>Work that ignores its interrupt continues while another process leads, and then only the
  * fencing token protects its data. Two runs of one task never overlap within a process. Until the
- * stuck work has returned, this process resigns from each further term, reports {@link
+ * stuck work has returned, this process resigns whenever it is elected again, reports {@link
  * CoordinationEvent.TaskStuck}, and lists the problem in {@link Health#problems()}. That list also
  * includes work that has failed three times in a row.
  */
@@ -192,12 +192,13 @@ public interface SingletonTask extends AutoCloseable {
    * for the shard's work to stop. A shard never has two owners, within the limits described in
    * {@link Lease}.
    *
-   * <p>The replicas' shard counts differ by at most one, and the leftover shards of several tasks
-   * are spread over the replicas. When a replica joins or leaves, Tenure moves as few shards as
-   * possible, and releases each shard after its work has returned. If a shard's work ignores its
-   * interrupt, the shard does not run in the same process again until that work has returned. Each
-   * shard has its own thread and its own entry in the store, but all shards share the client's
-   * session. The owner of shard 3 of 16 is the leader of the election {@code <name>/16/3}.
+   * <p>The numbers of shards that the replicas own differ by at most one. If the shards of several
+   * tasks do not divide evenly, the extra shards are spread over the replicas instead of all going
+   * to the same replica. When a replica joins or leaves, Tenure moves as few shards as possible,
+   * and releases each shard after its work has returned. If a shard's work ignores its interrupt,
+   * the shard does not run in the same process again until that work has returned. Each shard has
+   * its own thread and its own entry in the store, but all shards share the client's session. The
+   * owner of shard 3 of 16 is the leader of the election {@code <name>/16/3}.
    *
    * @param latch an unstarted latch that serves only as a template and is never started. It
    *     provides the task's name, and the drain time and loss policy of each shard. While its

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Where a candidate stands in its election, and why it does not lead. {@link #toString()} returns a
- * human-readable summary.
+ * A candidate's status in its election: whether it leads, its position in the queue, and any
+ * problem that keeps it out of the queue. {@link #toString()} returns a human-readable summary.
  *
  * @param election the election's name
  * @param leading whether the candidate leads

@@ -5,10 +5,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The result of an atomic write of several cells that the store answered. The write throws in all
- * other cases: {@link EmptyCellException} if a cell is empty but a value or version was expected,
- * {@link LeaseLostException} if the guarding lease has ended, and {@link OutcomeUnknownException}
- * if the answer was lost.
+ * The result of an atomic write of several cells: either the write was applied, or a cell had
+ * unexpected content. Every other outcome is an exception: {@link EmptyCellException} if a cell is
+ * empty but a value or version was expected, {@link LeaseLostException} if the guarding lease has
+ * ended, and {@link OutcomeUnknownException} if the answer was lost.
  */
 public sealed interface WriteResult {
   /**
@@ -21,7 +21,7 @@ public sealed interface WriteResult {
   }
 
   /**
-   * Every cell was as expected, and all have been written.
+   * Every cell had its expected content, and all have been written.
    *
    * @param versions the new version of each cell by its key, in the order of the writes; 0 for a
    *     deleted cell
@@ -50,7 +50,8 @@ public sealed interface WriteResult {
   }
 
   /**
-   * A cell is not as expected, so no cell was written. Other cells may differ as well.
+   * A cell does not have the expected value or version, so no cell was written. Other cells may
+   * differ as well.
    *
    * @param key the cell
    * @param current the cell's current value and version

@@ -15,13 +15,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * A schedule in the local time of a time zone that handles daylight saving changes.
  *
- * <p>As in Debian's cron, a job that is due in every hour of the day follows the clock, so that its
- * interval stays the same. Any other job is due once for each local due time. If that time occurs
- * twice, the job is due at the first occurrence. If the clock skips that time, the job is due after
- * the change.
+ * <p>As in Debian's cron, a job that is due in every hour of the day is due whenever the local
+ * clock shows a due time, even in a repeated hour, so that its interval stays the same. Any other
+ * job is due once for each local due time. If that time occurs twice, the job is due at the first
+ * occurrence. If the clock skips that time, the job is delayed by the length of the gap.
  */
 record ZonedSchedule(ZoneId zone, UnaryOperator<LocalDateTime> times) implements Schedule {
-  /** The schedule that disables a task. It has no time zone, and is recognized by identity. */
+  /**
+   * The schedule that {@link Schedule#never()} returns to disable a task. It has no time zone.
+   * There is only one instance, so that Tenure can recognize a disabled task by comparing
+   * references.
+   */
   static final Schedule NEVER = after -> Instant.MAX;
 
   static final LocalDateTime FIRST = LocalDateTime.of(1970, 1, 1, 0, 0);
@@ -58,7 +62,11 @@ record ZonedSchedule(ZoneId zone, UnaryOperator<LocalDateTime> times) implements
     return change.getInstant().plus(change.getDuration().abs());
   }
 
-  /** Returns the next instant at which the local clock actually shows a due time. */
+  /**
+   * Returns the next instant at which the local clock shows a due time. This ignores due times that
+   * are skipped when the clocks go forward, and finds both occurrences of a due time that is
+   * repeated when they go back.
+   */
   private Instant nextOnLocalClock(Instant after) {
     LocalDateTime due = times.apply(local(after));
     ZoneOffset offset = zone.getRules().getOffset(after);
@@ -74,8 +82,8 @@ record ZonedSchedule(ZoneId zone, UnaryOperator<LocalDateTime> times) implements
   }
 
   /**
-   * Returns the transition that makes this instant the second occurrence of its local time, if
-   * there is one.
+   * If the instant's local time occurs for the second time because the clocks went back, returns
+   * that clock change. Otherwise returns empty.
    */
   private Optional<ZoneOffsetTransition> overlapAt(Instant shown) {
     return shown.equals(Instant.MAX)
@@ -85,8 +93,9 @@ record ZonedSchedule(ZoneId zone, UnaryOperator<LocalDateTime> times) implements
   }
 
   /**
-   * Returns the next due time that falls into the gap, as the instant at which it would have
-   * occurred without the clock change.
+   * Returns the next due time among the local times that are skipped when the clocks go forward
+   * (the gap). The result is the instant at which that time would have occurred without the clock
+   * change. It is empty if there is no such due time, or if the job is due in every hour.
    */
   private Optional<Instant> dueInGap(ZoneOffsetTransition gap, Instant after) {
     Instant from = after.isBefore(gap.getInstant()) ? gap.getInstant().minusNanos(1) : after;

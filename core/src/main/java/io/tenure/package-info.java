@@ -16,6 +16,7 @@
  *   <li>An <em>entry</em> is a client's place in the queue of a lock or an election. The entry is
  *       deleted when its session ends.
  *   <li>A <em>term</em> is one period of leadership, with its own lease and token.
+ *   <li>A <em>cell</em> is a small versioned value in the store; see {@link io.tenure.Cells}.
  * </ul>
  */
 @NullMarked

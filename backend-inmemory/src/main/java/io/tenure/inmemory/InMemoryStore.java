@@ -55,11 +55,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class InMemoryStore {
   /*
-   * `lock` guards the model and the outbox, and no code of a caller runs under it. Completing
-   * a stage, calling a watcher and setting a timer are put into the outbox under the lock, in the
-   * order of the changes. The thread that releases the lock then empties the outbox, unless another
-   * thread is already doing that and also takes the new effects. So deliveries are serial, and a
-   * delivery that calls the store again does not nest.
+   * `lock` guards the model and the outbox, and no code of a caller runs under the lock. The outbox
+   * is a queue of side effects: completing a stage, calling a watcher, or setting a timer. A thread
+   * that changes the model adds the effects to the outbox while it holds the lock, so they are in
+   * the order of the changes. After releasing the lock, the thread runs the queued effects, which
+   * is called delivering. If another thread is already delivering, that thread runs the new effects
+   * too. Effects therefore run one at a time, and an effect that calls the store again does not
+   * cause a nested delivery.
    */
   private static final ClientLog log = ClientLog.of(InMemoryStore.class);
 
@@ -76,10 +78,16 @@ public final class InMemoryStore {
   @GuardedBy("lock")
   private boolean delivering;
 
-  /** Only deliveries use this map. It needs no lock, because they run one at a time. */
+  /**
+   * The expiry timer of each open session. The map needs no lock, because only the tasks in {@link
+   * #outbox} use it, and those tasks run one at a time.
+   */
   private final Map<StoredSession, Cancellable> timers = new HashMap<>();
 
-  /** A model that puts the events that its changes cause into the outbox. */
+  /**
+   * Extends the model so that a changed queue notifies its watches, and an ended session has its
+   * timer cancelled. Both actions are queued in the outbox, and run after the lock is released.
+   */
   private final class Model extends StoreModel {
     @Override
     protected void changed(QueueName queue, Detail detail) {
@@ -143,7 +151,7 @@ public final class InMemoryStore {
   }
 
   /**
-   * Expires a session immediately, with everything bound to it.
+   * Expires a session immediately, and deletes its entries and ephemeral cells.
    *
    * @param id the session
    * @return false if there was no such session
@@ -178,7 +186,7 @@ public final class InMemoryStore {
   }
 
   /**
-   * Returns the cells.
+   * Returns all {@linkplain io.tenure.Cells cells}, which are the versioned values in the store.
    *
    * @return their content, by key
    */
@@ -217,13 +225,19 @@ public final class InMemoryStore {
     return watches;
   }
 
-  /** Queues an effect to run after the lock is released. The caller must hold the lock. */
+  /**
+   * Queues a side effect, such as a callback, to run after the lock is released. The caller must
+   * hold the lock.
+   */
   void emit(Runnable effect) {
     assert lock.isHeldByCurrentThread();
     outbox.add(effect);
   }
 
-  /** Executes a request, and delivers its answer in order. */
+  /**
+   * Applies a request to the model under the lock. The returned stage is completed outside the
+   * lock, in the order in which the requests were applied.
+   */
   <T extends @Nullable Object> CompletionStage<T> request(Function<StoreModel, T> work) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     run(model -> emit(reply(work, answer)));
@@ -241,8 +255,9 @@ public final class InMemoryStore {
   }
 
   /**
-   * Changes the model under the lock, after expired sessions have been removed, and then delivers
-   * the effects.
+   * Takes the lock, removes expired sessions, and runs {@code work} on the model. After releasing
+   * the lock, this method runs the callbacks that were queued, unless another thread is already
+   * running them.
    */
   <T> T apply(Function<StoreModel, T> work) {
     lock.lock();
@@ -292,8 +307,9 @@ public final class InMemoryStore {
   }
 
   /**
-   * Sets the session's expiry timer. A heartbeat does not move the timer. Instead, a timer that
-   * fires while the session is still open is set again.
+   * Sets the session's expiry timer. A heartbeat postpones the expiry but does not reschedule the
+   * timer. The timer may therefore fire while the session is still open, and is then set again for
+   * the new expiry time.
    */
   private void scheduleExpiry(StoredSession session) {
     long remainingNanos = session.expiresAtNanos() - ticker.read();
@@ -316,10 +332,11 @@ public final class InMemoryStore {
   }
 
   /**
-   * Takes the next effect out of the outbox.
+   * Takes the next queued side effect, such as a callback, out of the outbox. Only one thread at a
+   * time may run these effects.
    *
-   * @param isDeliverer true if the calling thread is already delivering effects
-   * @return empty if the outbox is empty, or if another thread is delivering
+   * @param isDeliverer true if the calling thread is the thread that is already running them
+   * @return empty if the outbox is empty, or if another thread is running the effects
    */
   private Optional<Runnable> nextDelivery(boolean isDeliverer) {
     lock.lock();

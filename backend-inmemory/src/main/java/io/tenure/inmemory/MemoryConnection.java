@@ -27,7 +27,7 @@ final class MemoryConnection implements StoreConnection {
   private final InMemoryStore store;
   private final ClientSpec client;
 
-  /** Guarded by the store's lock. */
+  /** Whether this connection was closed. The store's lock guards this field. */
   private boolean closed;
 
   MemoryConnection(InMemoryStore store, ClientSpec client) {

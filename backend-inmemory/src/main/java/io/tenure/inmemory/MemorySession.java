@@ -32,8 +32,8 @@ record MemorySession(MemoryConnection connection, StoredSession stored) implemen
 
   @Override
   public Duration validityFromOpen() {
-    // The session is guaranteed for the whole TTL from the call that opened it, because the store
-    // starts counting only after that call began.
+    // The caller counts the session's lifetime from its call of openSession(). The store starts
+    // counting the TTL later, during that call, so the session lives for at least the whole TTL.
     return ttl();
   }
 
@@ -80,7 +80,8 @@ record MemorySession(MemoryConnection connection, StoredSession stored) implemen
 
   @Override
   public Subscription watch(Entry entry, long fromVersion, EntryListener listener) {
-    // The version is not needed: this store knows immediately whether the entry still exists.
+    // Other stores need fromVersion to detect a deletion that happened before the watch began. This
+    // store ignores it, because it checks directly whether the entry still exists.
     return MemoryWait.begin(connection, stored, entry, listener);
   }
 
@@ -91,7 +92,8 @@ record MemorySession(MemoryConnection connection, StoredSession stored) implemen
   }
 
   /**
-   * Succeeds even if the connection is closed, because closing it has already ended the session.
+   * Ends the session. Unlike other requests, this request succeeds even if the connection is
+   * closed, because closing the connection has already ended the session.
    */
   @Override
   public CompletionStage<@Nullable Void> close() {

@@ -8,7 +8,11 @@ import io.tenure.spi.EntryListener;
 import io.tenure.spi.StoreException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A watch on an entry. The first event that ends it determines the result. */
+/**
+ * A watch that waits for one entry to leave its queue. The watch ends once: when the entry is
+ * deleted, the watch fails, or the watch is closed. The listener is notified only of the first of
+ * these events, and only if it is a deletion or a failure.
+ */
 final class MemoryWait implements StoredWait, Subscription {
   private final InMemoryStore store;
   private final StoredSession session;
@@ -72,8 +76,9 @@ final class MemoryWait implements StoredWait, Subscription {
 
   @Override
   public void entryDeparted() {
-    // If the entry disappeared because the waiting session itself ended, the listener is told about
-    // the end of the session instead, in a later call.
+    // If the watching session has ended, the entry was deleted as part of that session. Do not
+    // report the deletion in that case, because the model calls ended() next, which reports the end
+    // of the session to the listener.
     if (session.isOpen()) {
       store.emit(this::complete);
     }

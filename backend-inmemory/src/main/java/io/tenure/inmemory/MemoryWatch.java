@@ -8,8 +8,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A watch on a queue. An event only says that something changed. The view is taken at the time of
- * delivery, so several quick changes result in a single view.
+ * A watch on a queue, which passes a snapshot of the queue (a {@link QueueView}) to a callback
+ * after each change. The snapshot is taken when the callback is about to run, not when the change
+ * happens, so several quick changes result in a single call.
  */
 final class MemoryWatch implements Subscription {
   private final MemoryConnection owner;
@@ -17,7 +18,10 @@ final class MemoryWatch implements Subscription {
   private final Detail detail;
   private final Consumer<QueueView> onView;
 
-  /** Guarded by the store's lock. */
+  /**
+   * Whether a call of {@link #onView} is queued and has not yet read the queue. The store's lock
+   * guards this field.
+   */
   private boolean deliveryPending;
 
   MemoryWatch(MemoryConnection owner, QueueName queue, Detail detail, Consumer<QueueView> onView) {
@@ -32,16 +36,17 @@ final class MemoryWatch implements Subscription {
   }
 
   /**
-   * Returns whether a change of a queue concerns this watch. That is the case if this watch is on
-   * that queue, and its views have at least the {@link Detail} in which the change is visible.
+   * Returns whether this watch has to report a change of the queue {@code changed}. The watch must
+   * be on that queue, and must have asked for at least the level of detail {@code least}. For
+   * example, a watch that asked only for names does not report a changed payload.
    */
   boolean shows(QueueName changed, Detail least) {
     return queue.equals(changed) && detail.compareTo(least) >= 0;
   }
 
   /**
-   * Delivers a new view, unless a delivery is already pending. The caller must hold the store's
-   * lock.
+   * Queues a call that passes the queue's current content to the callback, unless such a call is
+   * already queued. The caller must hold the store's lock.
    */
   void changed() {
     if (!deliveryPending) {

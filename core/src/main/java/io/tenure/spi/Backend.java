@@ -8,7 +8,7 @@ package io.tenure.spi;
  */
 public interface Backend {
   /**
-   * Returns the store's traits.
+   * Returns the store's properties and limits, such as the range of TTLs that it accepts.
    *
    * @return the traits
    */

@@ -23,9 +23,9 @@ public final class ClientLog {
   private static final long IDLE_MILLIS = 100;
 
   /**
-   * The resource that names the SLF4J provider. It exists even if the application deliberately
-   * chose a provider that logs nothing, so the warning about a missing provider is printed only if
-   * this resource is missing.
+   * The service file that every SLF4J provider contains. Tenure warns if SLF4J logs nothing, but
+   * only if this file is missing too. If the file exists, the application has deliberately chosen a
+   * provider that logs nothing.
    */
   private static final String PROVIDER = "META-INF/services/org.slf4j.spi.SLF4JServiceProvider";
 
@@ -137,7 +137,8 @@ public final class ClientLog {
   }
 
   /**
-   * Runs code that writes output on the log thread, after all earlier lines. The code may block.
+   * Queues a task that writes output. The task runs on the log thread after all earlier lines were
+   * written, and may block. It is dropped if the queue is full.
    *
    * @param line the code that writes the line
    */
@@ -154,8 +155,8 @@ public final class ClientLog {
     try {
       writer.execute(() -> writeNow(line));
     } catch (OutOfMemoryError e) {
-      // The JVM cannot start a thread. Logging this failure would need a thread too, so only count
-      // the line as dropped.
+      // The JVM cannot start the log thread. Logging this failure would need that thread too, so
+      // only count the line as dropped.
       waiting.decrementAndGet();
       dropped.incrementAndGet();
     }
@@ -186,8 +187,9 @@ public final class ClientLog {
       return true;
     }
     CountDownLatch written = new CountDownLatch(1);
-    // Queue a task behind all earlier lines that signals when they are written. Unlike a line, this
-    // task is queued even if the queue is full, because this thread waits for it.
+    // Queue a task behind all earlier lines, so that it counts down the latch when they have been
+    // written. The task bypasses the limit on queued lines, because this thread would wait until
+    // its timeout if the task were dropped.
     waiting.incrementAndGet();
     enqueue(written::countDown);
     try {

@@ -8,9 +8,10 @@ import java.time.Duration;
  * @param candidate the client's identity, for the store's own logs and session names
  * @param ttl the time to live that the client asks for; the store may round or negotiate it
  * @param renewEvery the longest pause between two heartbeats
- * @param safetyMargin the time that the client subtracts from the validity of each heartbeat, in
- *     addition to 0.5 % for clock drift
- * @param requestTimeout the time after which an unanswered request counts as unknown
+ * @param safetyMargin how long before the session can expire in the store the client gives up its
+ *     leases. The client subtracts a further 0.5 % for clock drift
+ * @param requestTimeout how long to wait for an answer before treating the request's outcome as
+ *     unknown
  */
 public record ClientSpec(
     String candidate,
@@ -19,8 +20,8 @@ public record ClientSpec(
     Duration safetyMargin,
     Duration requestTimeout) {
   /**
-   * With six renewals per TTL, a session survives two lost heartbeats within the first half of its
-   * TTL.
+   * With six heartbeats per TTL, even if two in a row are lost, the third is sent when only half of
+   * the TTL has passed.
    */
   private static final int RENEWALS_PER_TTL = 6;
 

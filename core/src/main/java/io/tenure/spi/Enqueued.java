@@ -3,7 +3,8 @@ package io.tenure.spi;
 import java.util.List;
 
 /**
- * The answer to an enqueue: the new entry, as read from the store, and the entries ahead of it.
+ * The result of adding an entry to a queue: the new entry, as read from the store, and the entries
+ * ahead of it.
  *
  * @param self the new entry, with its revision and without its payload; the backend has checked
  *     that the entry belongs to this session

@@ -25,10 +25,10 @@ public interface EntryListener {
   default void revoked() {}
 
   /**
-   * Reports that an operator has a command for the entry's client, which the operator signals with
-   * a {@linkplain EntrySpec#wake wake mark} in the payload. A backend may report the same mark
-   * repeatedly. If a backend never calls this method, a job sees the command only before its next
-   * run.
+   * Reports that an operator has a command for the entry's client, which the operator signals by
+   * writing a new number (the {@linkplain EntrySpec#wake wake mark}) into the entry's payload. A
+   * backend may report the same mark repeatedly. If a backend never calls this method, a scheduled
+   * job does not notice a command, such as a request to run now, until its next run is due.
    *
    * @param mark the result of {@link EntrySpec#wakeMark}, which is not 0
    */

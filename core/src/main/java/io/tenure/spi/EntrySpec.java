@@ -14,16 +14,20 @@ import java.util.regex.Pattern;
  *     same id in other queues. It may also reuse the id in this queue, once this entry is gone and
  *     every request for it was answered. An entry is therefore identified by its queue, id and
  *     revision together
- * @param kind a code for which other holders the entry can share the lock with, such as "w" for
- *     exclusive. The kind is part of the entry's name in the store. It consists of a lower-case
- *     letter followed by lower-case letters or digits, and has at most 8 characters
+ * @param kind a code that determines whether the entry can hold the lock together with other
+ *     entries, such as "w" for exclusive. The kind is part of the entry's name in the store. It
+ *     consists of a lower-case letter followed by lower-case letters or digits, and has at most 8
+ *     characters
  * @param payload the owner's identity, readable by anyone
  */
 public record EntrySpec(String id, String kind, byte[] payload) {
   private static final int ID_LENGTH = 32;
   private static final int MAX_KIND_LENGTH = 8;
 
-  /** The last line of a payload whose entry an operator has revoked. */
+  /**
+   * The line that is appended to an entry's payload to signal that an operator has revoked the
+   * entry.
+   */
   private static final byte[] REVOKED = "revoked\n".getBytes(StandardCharsets.US_ASCII);
 
   private static final Pattern WAKE = Pattern.compile("(?<=\\n)wake=([0-9]{1,18})\\n\\z");
@@ -90,11 +94,12 @@ public record EntrySpec(String id, String kind, byte[] payload) {
   }
 
   /**
-   * Marks a payload as revoked. A client that sees the marker on its own entry gives up the entry;
-   * see {@link EntryListener#revoked()}.
+   * Appends a marker to an entry's payload to signal that an operator has revoked the entry. A
+   * client that sees the marker on its own entry gives up its lease or its place in the queue; see
+   * {@link EntryListener#revoked()}.
    *
    * @param payload an entry's payload
-   * @return the payload with the mark
+   * @return the payload with the marker
    */
   public static byte[] revoke(byte[] payload) {
     if (isRevoked(payload)) {
@@ -117,7 +122,8 @@ public record EntrySpec(String id, String kind, byte[] payload) {
   }
 
   /**
-   * Marks a payload so that its client wakes up; see {@link EntryListener#woken}.
+   * Appends a number, the wake mark, to an entry's payload. A new number tells the entry's client
+   * that an operator has a command for it; see {@link EntryListener#woken}.
    *
    * @param payload an entry's payload
    * @param mark a positive number that differs from all earlier marks
@@ -133,10 +139,10 @@ public record EntrySpec(String id, String kind, byte[] payload) {
   }
 
   /**
-   * Reads the mark of {@link #wake}.
+   * Reads the number that {@link #wake} has appended to a payload to signal an operator's command.
    *
    * @param payload an entry's payload
-   * @return the mark, or 0 if there is none
+   * @return the number, or 0 if there is none
    */
   public static long wakeMark(byte[] payload) {
     int length = Math.min(payload.length, MAX_WAKE_BYTES);

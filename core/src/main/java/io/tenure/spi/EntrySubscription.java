@@ -5,9 +5,9 @@ import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
 /**
  * One listener's watch on an entry, for a backend to return from its watch methods. The backend may
- * report whatever it sees any number of times. This class passes the revocation and the end of the
- * watch to the listener at most once each, and passes on nothing after the end or after {@link
- * #close}.
+ * call the {@link EntryListener} methods of this object repeatedly for the same event. This class
+ * passes the revocation and the end of the watch to the listener at most once each, and passes on
+ * nothing after the end or after {@link #close}.
  *
  * <p>This class is thread-safe. The listener is called on the reporting thread, which must not hold
  * a lock. A call to the listener that has already begun may overlap with the end of the watch.
@@ -31,7 +31,7 @@ public abstract class EntrySubscription implements EntryListener, Subscription {
   /**
    * Creates an open subscription.
    *
-   * @param listener gets the reports
+   * @param listener receives the notifications about the entry
    */
   protected EntrySubscription(EntryListener listener) {
     this.listener = listener;
@@ -73,9 +73,11 @@ public abstract class EntrySubscription implements EntryListener, Subscription {
   }
 
   /**
-   * Tells whether {@link #woken} would report a mark.
+   * Tells whether a wake mark is new, in which case {@link #woken} passes it on to the listener of
+   * an open watch. A wake mark is the number that an operator writes into an entry's payload to
+   * signal a command.
    *
-   * @param mark the mark of the entry's payload, or 0
+   * @param mark the number in the entry's payload, or 0 if there is none
    * @return false for 0, and for the mark that was reported last
    */
   public final boolean isNewMark(long mark) {
@@ -96,9 +98,9 @@ public abstract class EntrySubscription implements EntryListener, Subscription {
   }
 
   /**
-   * Returns whether a revocation was reported and the watch is still open.
+   * Returns whether the entry was reported as revoked by an operator and the watch is still open.
    *
-   * @return false after the end
+   * @return false once the watch has ended
    */
   public final boolean isRevoked() {
     return state == REVOKED;

@@ -34,7 +34,10 @@ public final class PemFiles {
   private static final String CERTIFICATE = "(X509 |TRUSTED )?CERTIFICATE";
   private static final String ENCRYPTED = "ENCRYPTED";
 
-  /** The password of a key store that exists only in memory. */
+  /**
+   * A placeholder password for the key in a temporary key store. It need not be secret, because the
+   * key store exists only in memory.
+   */
   private static final char[] NO_SECRET = {'-'};
 
   private PemFiles() {}

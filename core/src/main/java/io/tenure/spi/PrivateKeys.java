@@ -65,8 +65,8 @@ final class PrivateKeys {
   }
 
   /**
-   * Extracts the curve from an elliptic curve key, because PKCS #8 stores the curve outside the
-   * key.
+   * Extracts the curve's identifier from an elliptic curve key in SEC 1 format. PKCS #8 needs that
+   * identifier in its header, outside the key that it wraps.
    */
   private static byte[] curve(byte[] key) throws GeneralSecurityException {
     try {
@@ -89,8 +89,8 @@ final class PrivateKeys {
   }
 
   /**
-   * Reads a DER length. A length of 128 or more begins with a byte that holds 128 plus the number
-   * of length bytes.
+   * Reads a length in DER encoding. A length below 128 is a single byte. For a greater length, the
+   * first byte is 128 + n, and the following n bytes hold the length.
    */
   private static int readLength(ByteBuffer left) {
     long length = left.get() & 0xff;
@@ -107,7 +107,10 @@ final class PrivateKeys {
     return (int) length;
   }
 
-  /** Encodes a DER element. Two length bytes are enough, because keys are shorter than 64 KiB. */
+  /**
+   * Encodes a DER element: its tag, its length and its content. The length is encoded in at most
+   * two bytes, which is enough because keys are shorter than 64 KiB.
+   */
   private static byte[] element(String tag, byte[] content) {
     int length = content.length;
     String form = length <= MAX_SHORT ? "%02x" : length <= MAX_BYTE ? "81%02x" : "82%04x";

@@ -36,7 +36,10 @@ public record QueueName(String directory, String name) {
     this(directoryOf(path), path.substring(path.lastIndexOf('/') + 1));
   }
 
-  /** Keeps a leading slash in the directory, so that the constructor rejects the path. */
+  /**
+   * Returns the part of the path before its last slash. For an invalid path such as "/a", it
+   * returns "/" rather than an empty string, so that the constructor rejects the path.
+   */
   private static String directoryOf(String path) {
     int slash = path.lastIndexOf('/');
     return path.substring(0, slash == 0 ? 1 : Math.max(0, slash));
@@ -52,8 +55,9 @@ public record QueueName(String directory, String name) {
   }
 
   /**
-   * Checks the path with a loop, because every use of a lock checks its name and a regular
-   * expression takes ten times as long.
+   * Returns whether the text consists of non-empty, escaped segments joined by slashes. This check
+   * runs on every use of a lock, so it uses a loop, which is ten times as fast as a regular
+   * expression.
    */
   private static boolean isPath(String text) {
     boolean inSegment = false;

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
  */
 public final class RemovedHeads {
   /**
-   * Only this many removals are remembered. A waiter whose predecessor has dropped out of the list
-   * reads the whole queue.
+   * The maximum number of removed entries that the string lists. If the entry that was directly
+   * ahead of a waiter is no longer listed, the waiter falls back to reading the whole queue.
    */
   private static final int MAX_HEADS = 4;
 
@@ -32,11 +32,12 @@ public final class RemovedHeads {
   public RemovedHeads() {}
 
   /**
-   * Returns the string to store with a transaction.
+   * Returns the string that the backend should store in a transaction that removes entries from the
+   * front of their queues.
    *
-   * @param removed the heads that the transaction removes
-   * @return an ASCII string that lists these heads and the most recently removed earlier heads; may
-   *     be empty
+   * @param removed the entries that the transaction removes, each of which is first in its queue
+   * @return an ASCII string that lists these entries and the most recent earlier removals; may be
+   *     empty
    */
   public String with(Collection<Entry> removed) {
     return Stream.concat(
@@ -50,9 +51,10 @@ public final class RemovedHeads {
   }
 
   /**
-   * Records that a transaction was applied.
+   * Records that a transaction was applied, so that later calls of {@link #with} also list the
+   * entries that it removed.
    *
-   * @param text the text that was stored with it
+   * @param text the result of {@link #with} that the transaction stored
    */
   public void applied(String text) {
     newest = text;
@@ -71,8 +73,8 @@ public final class RemovedHeads {
   }
 
   /**
-   * The string includes the queue's name, because entries in different queues may have the same
-   * order.
+   * Identifies an entry by its order number and its queue's name. The name is needed because
+   * entries in different queues may have the same order number.
    */
   private static String text(Entry entry) {
     return entry.order() + "@" + entry.queue();

@@ -27,12 +27,13 @@ import org.jspecify.annotations.Nullable;
  * flight are answered or have timed out. If groups may overlap, the waiting requests are also sent
  * as soon as there are as many of them as there are requests in flight.
  *
- * <p>A group has at most one request per queue, because a store may give all entries of a group the
- * same revision. Requests that do not fit into one group are sent in several, all at the same time.
+ * <p>A group has at most one request for each lock's or election's queue. A store may give all
+ * entries of a group the same revision, and two entries in one queue would then have the same
+ * fencing token. Requests that do not fit into one group are sent in several, all at the same time.
  *
- * <p>If a group was refused or not done, each of its requests is sent again alone, so that an error
- * fails only the request that caused it. If the outcome of a group is unknown, it is unknown for
- * each request.
+ * <p>If a group fails and was certainly not applied, each of its requests is sent again alone, so
+ * that an error fails only the request that caused it. If the outcome of a group is unknown, it is
+ * unknown for each request.
  *
  * <p>Heartbeats and requests that open or close sessions must not wait, so do not send them through
  * this class. The class is thread-safe and never blocks.
@@ -63,19 +64,23 @@ public final class RequestGroups<Q, A> {
   private int inFlightCount;
 
   /**
-   * The most recently answered group, which holds back the next group until enough requests are
-   * waiting. Only an instance from {@link #inLockstep} uses this field.
+   * The group that was just answered and is briefly delaying the next group, so that more requests
+   * can join the next group. Only an instance from {@link #inLockstep} uses this field.
    */
   @GuardedBy("lock")
   private @Nullable Lingering lingering;
 
-  /** At most one timer runs at a time, because each timer wakes a thread. */
+  /**
+   * Whether the timer that limits the wait for batches in flight is running. Waiting requests share
+   * one timer, because each additional timer would wake a thread.
+   */
   @GuardedBy("lock")
   private boolean timerRunning;
 
   /**
-   * The current limit on the size of a group. It shrinks after a failure, because a store may allow
-   * fewer requests than {@link #maxSize}, or its answer may be too long.
+   * The current limit on the number of requests in a group. The limit shrinks when a group fails,
+   * because the group may have been too large for the store, or its answer too long. It grows back
+   * toward {@link #maxSize} as full groups succeed.
    */
   @GuardedBy("lock")
   private int size;
@@ -89,14 +94,18 @@ public final class RequestGroups<Q, A> {
   private record InFlight(int count, CompletableFuture<@Nullable Void> over) {}
 
   /**
-   * The settings of {@link #inLockstep}. The executor {@code linger} runs a short task after a
-   * delay, which is the longest time that the next group waits for new requests.
+   * The settings of {@link #inLockstep}.
+   *
+   * @param kind returns equal values for requests that may be sent in the same group
+   * @param linger runs a task after a delay. After a group was answered, the next group waits at
+   *     most this delay for more requests to arrive
    */
   record Lockstep<Q>(Function<Q, ?> kind, Executor linger) {}
 
   /**
-   * An answered group that holds back the next group so that more requests can join it. It stops
-   * doing so as soon as {@code awaited} requests are waiting.
+   * A short pause after a group was answered, during which more requests can join the next group.
+   * The pause ends when {@code over} is completed, which happens early if the number of waiting
+   * requests reaches {@code awaited}.
    */
   private record Lingering(int awaited, CompletableFuture<@Nullable Void> over) {}
 
@@ -150,12 +159,13 @@ public final class RequestGroups<Q, A> {
   /**
    * Creates an instance for a store in which a transaction costs much more than an additional
    * request inside a transaction. A group contains only requests of the same kind as the oldest
-   * waiting request. After a group is answered, the next group lingers until as many new requests
-   * have arrived as were just answered. Busy callers thus fall into step and share each
-   * transaction. Without lingering, they would split into two halves that take turns.
+   * waiting request. After a group is answered, the next group waits briefly (it lingers) until as
+   * many new requests have arrived as were just answered. Callers that send one request after
+   * another thus all share each transaction. Without lingering, the callers that were just answered
+   * would miss the next group, and each transaction would carry only about half of the callers.
    *
    * <p>The answer to a single request causes no lingering, unless other requests are already
-   * waiting. A request waits for earlier requests at most 200 ms per kind.
+   * waiting. A request waits at most 200 ms for each kind of request that is ahead of it.
    *
    * @param maxSize the maximum number of requests in a group
    * @param kind returns equal values for requests that may be sent together; must not block
@@ -176,8 +186,8 @@ public final class RequestGroups<Q, A> {
   }
 
   /**
-   * Returns an executor that runs delayed tasks on the timer's own thread, which is safe because
-   * sending does not block.
+   * Returns an executor that runs each task after the delay, directly on the JDK's shared timer
+   * thread. That is safe because the tasks only send requests, which does not block.
    */
   private static Executor after(Duration delay) {
     return CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run);
@@ -263,8 +273,8 @@ public final class RequestGroups<Q, A> {
   }
 
   /**
-   * Starts the timer after which waiting requests stop waiting for the batches that are in flight
-   * now.
+   * Starts a timer, unless one is already running. When the timer fires, the batches that are in
+   * flight now no longer delay the waiting requests, even if those batches are still unanswered.
    */
   @GuardedBy("lock")
   private void startTimer() {
@@ -297,7 +307,10 @@ public final class RequestGroups<Q, A> {
     sendWaiting();
   }
 
-  /** Puts each request into the first group that has room and no request for the same queue. */
+  /**
+   * Splits the requests into groups. Each request goes into the first group that is not full and
+   * has no other request for the same lock's or election's queue.
+   */
   @GuardedBy("lock")
   private List<List<Request<Q, A>>> groups(List<Request<Q, A>> requests) {
     List<List<Request<Q, A>>> groups = new ArrayList<>();
@@ -317,8 +330,8 @@ public final class RequestGroups<Q, A> {
   }
 
   private void send(List<Request<Q, A>> group, CompletableFuture<@Nullable Void> over) {
-    // The store is called inside a stage, so that an exception it throws fails the group in the
-    // same way as a failed future.
+    // Call the store inside thenCompose, so that an exception it throws is handled in the same way
+    // as a failed future that it returns.
     CompletableFuture.completedFuture(group.stream().map(Request::content).toList())
         .thenCompose(store)
         .thenApply(answers -> answers.subList(0, group.size()))
@@ -336,9 +349,9 @@ public final class RequestGroups<Q, A> {
                   request.answer().completeExceptionally(error);
                 }
               }
-              // Completing an answer may make its caller send another request. Let the next group
-              // start only after all answers are completed, so that these new requests are sent
-              // together.
+              // A caller that receives its answer may send another request at once. Completing
+              // `over` lets the next group start, so do that only now, after all callers have their
+              // answers. Their new requests then share one group.
               if (lingers && !over.isDone()) {
                 lockstep.orElseThrow().linger().execute(() -> over.complete(null));
               } else {
@@ -348,9 +361,9 @@ public final class RequestGroups<Q, A> {
   }
 
   /**
-   * Holds back the next group for the new requests that callers are expected to send once they have
-   * these answers. Returns false, and holds nothing back, if the next group is expected to have
-   * only one request, because waiting would then gain nothing.
+   * Delays the next group, because each caller that receives one of these answers is expected to
+   * send a new request soon. Returns false and delays nothing if the waiting and the expected
+   * requests together number only one, because there is then nothing to batch.
    */
   private boolean linger(int answers, CompletableFuture<@Nullable Void> over) {
     lock.lock();

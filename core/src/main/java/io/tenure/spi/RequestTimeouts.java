@@ -24,8 +24,8 @@ public final class RequestTimeouts {
   private final ReentrantLock lock = new ReentrantLock();
 
   /**
-   * The requests in the order of their deadlines. An answered request is removed only when it
-   * reaches the front.
+   * The requests in the order of their deadlines. A request is not removed when its answer arrives,
+   * but later, when all older requests have been removed.
    */
   @GuardedBy("lock")
   private final Queue<Sent> sent = new ArrayDeque<>();

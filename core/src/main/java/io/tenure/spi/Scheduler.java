@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Provides delays, blocking waits and random numbers. A test replaces the scheduler and the {@link
- * Ticker} to run the real code with a virtual clock.
+ * Provides the client with timers, blocking waits and random numbers. A test replaces the scheduler
+ * and the {@link Ticker} to run the real code with a virtual clock.
  */
 public interface Scheduler extends AutoCloseable {
   /**
@@ -61,7 +61,8 @@ public interface Scheduler extends AutoCloseable {
    */
   default boolean await(CompletableFuture<?> future, long boundNanos) throws InterruptedException {
     try {
-      // Do not attach stages to the future, since they would accumulate over many waits.
+      // Wait with get() instead of attaching a callback to the future. A callback cannot be removed
+      // after a timeout, so repeated waits for the same future would leak memory.
       future.get(boundNanos, TimeUnit.NANOSECONDS);
       return true;
     } catch (TimeoutException e) {
@@ -72,8 +73,8 @@ public interface Scheduler extends AutoCloseable {
   }
 
   /**
-   * Chooses where the client calls the application's executor and thread factory. Those calls may
-   * block, so by default they run on a separate thread.
+   * Returns the executor on which the client calls the application's executor and thread factory.
+   * Those calls may block, so by default they run on a separate thread.
    *
    * @param thread an executor that runs tasks on the separate thread, in order
    * @return {@code thread} by default; a test in which nothing blocks may return a direct executor

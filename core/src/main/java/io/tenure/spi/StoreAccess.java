@@ -26,15 +26,16 @@ public interface StoreAccess {
   /**
    * Returns the user's name.
    *
-   * @return the name, which comes with a password unless {@link StoreProvider#hasLoginInAddress} is
-   *     true
+   * @return the name. If it is present, {@link #password} is present too, except for a store whose
+   *     {@link StoreProvider#hasLoginInAddress} is true
    */
   default Optional<String> user() {
     return Optional.empty();
   }
 
   /**
-   * Returns the user's password, or the token of a store without users.
+   * Returns the user's password, or the access token for a store that authenticates by token
+   * instead of by user name.
    *
    * @return the secret
    */

@@ -33,11 +33,12 @@ public final class StoreAddress {
   private StoreAddress(String setting, String text) {
     this.setting = setting;
     this.text = text.strip();
-    // A database's address may be written as for JDBC.
+    // Ignore a leading "jdbc:", so that users can give a database's JDBC URL as the address.
     Matcher parts = URI.matcher(this.text.replaceFirst("(?i)^jdbc:", ""));
     boolean complete = parts.matches();
     this.scheme = complete ? parts.group("scheme").toLowerCase(Locale.ROOT) : "";
-    // Some users repeat the scheme for each server, so strip the repetitions.
+    // Some users repeat the scheme for each server, as in "etcd://a,etcd://b". Strip the
+    // repetitions, which leaves "a,b".
     this.address =
         complete ? parts.group("address").replaceAll("(?i),\\s*" + scheme + "://", ",") : "";
   }
@@ -147,9 +148,9 @@ public final class StoreAddress {
   /** Returns the setting's name and its value, with anything that may be a secret hidden. */
   @Override
   public String toString() {
-    // An "@" after a "?" is ambiguous: either the "?" is part of a password before the "@", or the
-    // "@" is part of a parameter. A secret could be on either side, so everything after the scheme
-    // is hidden.
+    // Hide the credentials before an "@" and the parameters after a "?". If an "@" follows a "?",
+    // the "?" may be part of a password, or the "@" may be part of a parameter. A secret could then
+    // be on either side, so hide everything after the scheme.
     String shown =
         text.replaceFirst("(?s)^([^:/]*://)?.*\\?.*@.*", "$1…")
             .replaceFirst("(?s)^([^:/]*://)?.*@", "$1…@")

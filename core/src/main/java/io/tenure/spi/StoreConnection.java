@@ -80,10 +80,11 @@ public interface StoreConnection extends AutoCloseable {
   }
 
   /**
-   * Tells whether the last enqueue into a queue found a session that seems to be dead. This matters
-   * on stores where sessions do not expire on their own, and only waiting clients end them. On such
-   * a store, a single {@code tryAcquire} waits to find out whether the session is dead, because
-   * there may be no other client that would end it. This method does no I/O.
+   * Returns how long to wait for the expiry of a session that blocks a queue and seemed to be dead
+   * at this connection's last enqueue. This matters on stores where sessions do not expire on their
+   * own, and only waiting clients end them. On such a store, even a {@code tryAcquire} without a
+   * timeout waits for this long. If it gave up at once and no other client were waiting, the dead
+   * session would never be ended. This method does no I/O.
    *
    * @param queue the queue
    * @return how long it may take until that session is ended, or zero (the default) if there is no
@@ -94,9 +95,9 @@ public interface StoreConnection extends AutoCloseable {
   }
 
   /**
-   * Returns the problems that the backend has noticed and that no request reports, such as a risky
-   * setting. The client lists them in its {@link io.tenure.Health}. Does no I/O, and is called on
-   * any thread.
+   * Returns the problems that the backend has noticed and that do not show up as failed requests,
+   * such as a risky setting. The client lists them in its {@link io.tenure.Health}. Does no I/O,
+   * and is called on any thread.
    *
    * @return one sentence for each problem; none by default
    */

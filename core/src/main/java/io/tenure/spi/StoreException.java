@@ -66,10 +66,11 @@ public class StoreException extends RuntimeException {
   }
 
   /**
-   * Reports that the store answered, but other work in the store has locked the data that the
-   * request would change. The outcome is {@link Outcome#NOT_DONE}. This is not an outage, so the
-   * core retries the request at once and does not delay other requests. A backend reports this
-   * exception only after it has waited for part of the request timeout.
+   * Reports that the store answered, but another operation in the store, such as an open
+   * transaction, has locked the data that the request would change. The outcome is {@link
+   * Outcome#NOT_DONE}. This is not an outage, so the core retries the request at once and does not
+   * delay other requests. A backend reports this exception only after it has waited for part of the
+   * request timeout.
    */
   public static final class InUse extends StoreException {
     private static final long serialVersionUID = 1L;

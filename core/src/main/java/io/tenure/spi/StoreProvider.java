@@ -37,8 +37,9 @@ public interface StoreProvider {
   Login login();
 
   /**
-   * Tells whether the store's addresses usually contain the login, as a database's do. The user and
-   * the password are then optional, and each may come from the address or from the settings.
+   * Tells whether the store's addresses usually contain the user name and password, as database
+   * URLs do. The user and the password are then optional, and each may come from the address or
+   * from the settings.
    *
    * @return false by default
    */

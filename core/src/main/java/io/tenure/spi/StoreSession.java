@@ -47,14 +47,15 @@ public interface StoreSession {
    *
    * @return how long the store is guaranteed to keep the session's entries, counted from the call
    *     of {@code heartbeat()}. The duration may differ from call to call, and may be zero if this
-   *     heartbeat guarantees nothing new
+   *     heartbeat does not extend the time that earlier heartbeats guaranteed
    */
   CompletionStage<Duration> heartbeat();
 
   /**
-   * Reports the end of the session without a request, for example because the store's client was
-   * closed or notified of the expiry. The core then ends every lease of the session at once,
-   * instead of at the next heartbeat.
+   * Returns a stage that completes when the backend learns, without sending a request, that the
+   * session has ended. For example, the store's client library may have been closed, or may have
+   * received a notification that the session expired. The core then ends every lease of the session
+   * at once, instead of at the next heartbeat.
    *
    * @return completes with the reason, whose outcome is {@link StoreException.Outcome#SESSION_GONE}
    *     or {@link StoreException.Outcome#STORE_REGRESSED}; never fails. By default it never
@@ -102,9 +103,10 @@ public interface StoreSession {
   CompletionStage<Boolean> remove(Entry own);
 
   /**
-   * Removes an entry of this session, like {@link #remove}, in the case where the entry had to wait
-   * and is now first in its queue. A backend may record this fact for the next waiter; see {@link
-   * RemovedHeads}.
+   * Removes an entry of this session, like {@link #remove}. The core calls this method instead if
+   * the entry had to wait and is now first in its queue. A backend may record that the removed
+   * entry was first, so that the next waiter knows that nothing is ahead of it without reading the
+   * whole queue; see {@link RemovedHeads}.
    *
    * @param own the entry
    * @return as for {@link #remove}
@@ -114,10 +116,11 @@ public interface StoreSession {
   }
 
   /**
-   * Finds and removes an entry of this session for which an enqueue request was never answered,
-   * even if a retry of that request was answered. Once this method has completed, the store must
-   * not apply earlier requests for the entry, even if they arrive late. The core tracks which
-   * entries need this treatment, so {@link #remove} does not have to guard against late requests.
+   * Removes an entry of this session by its id, and prevents a delayed enqueue request from
+   * creating the entry again. Once this method has completed, the store must not apply earlier
+   * requests for the entry, even if they arrive late. The core calls this method instead of {@link
+   * #remove} if any enqueue request for the entry went unanswered, even if a retry was answered.
+   * {@link #remove} therefore does not have to guard against late requests.
    *
    * @param queue the queue
    * @param entryId the entry's id
@@ -149,8 +152,8 @@ public interface StoreSession {
   Subscription watch(Entry entry, long fromVersion, EntryListener listener);
 
   /**
-   * Watches an entry of this session like {@link #watch}, and also reports the entry's revocation
-   * and its {@linkplain EntryListener#woken wake-ups}.
+   * Watches an entry of this session like {@link #watch}, and also reports when an operator revokes
+   * the entry or {@linkplain EntryListener#woken signals a command} to its client.
    *
    * @param own the entry
    * @param fromVersion as for {@link #watch}
@@ -166,9 +169,10 @@ public interface StoreSession {
    * Reads a queue in which an entry of this session is waiting, after an entry ahead of it has left
    * the queue.
    *
-   * <p>The view may show the queue at any moment since {@code own} was enqueued, so it includes
-   * every entry that is still ahead. It may omit entries that arrived later, and it may include
-   * entries that have since left.
+   * <p>The view need not be current: it may show the queue at any moment since {@code own} was
+   * enqueued. Such a view still includes every entry that is ahead now, because new entries join
+   * only at the end. The view may omit entries that arrived later, and it may include entries that
+   * have since left.
    *
    * @param own the entry
    * @param predecessor the entry that was directly ahead of {@code own} in an earlier view, and may

@@ -17,8 +17,9 @@ final class TimerScheduler implements Scheduler {
 
   TimerScheduler(ThreadFactory threads) {
     timer = new ScheduledThreadPoolExecutor(1, threads);
-    // The timeouts of answered requests are cancelled. Remove them from the queue at once, or they
-    // would accumulate.
+    // Many tasks are request timeouts, which are cancelled when the answer arrives. Remove
+    // cancelled tasks from the executor's queue at once, or they would pile up until their delays
+    // expire.
     timer.setRemoveOnCancelPolicy(true);
     timer.setKeepAliveTime(IDLE_MILLIS, TimeUnit.MILLISECONDS);
     timer.allowCoreThreadTimeOut(true);

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The result of an atomic write of cells that the store answered. A write whose answer was lost
- * fails its stage with a {@link StoreException} of outcome {@code UNKNOWN} instead.
+ * The store's answer to an atomic write of cells. A write whose answer was lost fails its stage
+ * with a {@link StoreException} of outcome {@code UNKNOWN} instead.
  */
 public sealed interface WriteOutcome {
   /**
@@ -24,13 +24,17 @@ public sealed interface WriteOutcome {
   }
 
   /**
-   * Nothing was applied, because the cell of one mutation is not as expected.
+   * Nothing was applied, because the cell of one mutation does not have the content that the
+   * mutation expects.
    *
    * @param index the position of that mutation in the list
    * @param current the cell's current content, or empty if the cell does not exist
    */
   record Mismatch(int index, Optional<Versioned> current) implements WriteOutcome {}
 
-  /** Nothing was applied, because the guarding entry no longer exists. */
+  /**
+   * Nothing was applied, because the write was conditional on a lease whose queue entry no longer
+   * exists in the store.
+   */
   record HolderGone() implements WriteOutcome {}
 }

@@ -10,12 +10,15 @@ package io.tenure.fencing;
  * {@link #OVERTAKEN}.
  */
 public enum Admission {
-  /** This token and sequence were not admitted before: apply the write now. */
+  /**
+   * No write with this token and this or a greater sequence number was admitted before, so apply
+   * the write now.
+   */
   APPLY,
 
   /**
-   * This is the last sequence that was admitted under this token, so the write was already applied:
-   * do not apply it again, and report success to the sender.
+   * The write has the same sequence number as the last write that was admitted under this token, so
+   * it is a duplicate. Do not apply it again, and report success to the sender.
    */
   APPLIED_BEFORE,
 

@@ -12,7 +12,8 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * A request that a {@link FencingVerifier} has admitted. Requests with newer tokens wait until this
- * request has ended. If they wait too long, this request is aborted by interrupting its threads.
+ * request has ended. If they have to wait too long, the verifier aborts this request by
+ * interrupting its threads.
  *
  * <p>If one thread handles the whole request, that thread simply closes it. A receiver whose
  * handlers use callbacks or other threads sets {@link #onOvertaken}, wraps each callback in {@link
@@ -26,7 +27,10 @@ public final class AdmittedRequest implements AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
   private final Thread admittedOn = Thread.currentThread();
 
-  /* The threads that work for this request. A thread appears once for each nested callback. */
+  /*
+   * The threads that are currently executing code of this request, and that an abort interrupts. A
+   * thread is listed several times if it has made nested calls of {@link #enter}.
+   */
   @GuardedBy("lock")
   private final List<Thread> threads = new ArrayList<>(List.of(admittedOn));
 
@@ -132,9 +136,10 @@ public final class AdmittedRequest implements AutoCloseable {
   }
 
   /**
-   * Ends a cancelled request whose handler may still be working on other threads. This method calls
-   * {@link #closeWhenIdle} after half of the {@linkplain
-   * FencingVerifier.Builder#waitForOlderRequests time that newer requests wait}.
+   * Ends the request after a delay. Use this method for a cancelled request whose handler may still
+   * be working on other threads, to give that work time to stop. This method returns at once, and
+   * {@link #closeWhenIdle} is called after half of the timeout set with {@link
+   * FencingVerifier.Builder#waitForOlderRequests}.
    */
   public void closeLater() {
     CompletableFuture.delayedExecutor(closeLaterNanos, TimeUnit.NANOSECONDS, Runnable::run)
@@ -169,8 +174,9 @@ public final class AdmittedRequest implements AutoCloseable {
   }
 
   /**
-   * Aborts the request, at most once. The caller must not hold the gate's lock, because the abort
-   * action is user code.
+   * Aborts this request because a request with a newer token is waiting: interrupts its threads and
+   * runs its abort action, at most once. The caller must not hold the lock of the {@link
+   * ClaimGate}, because the abort action is user code.
    */
   void overtake() {
     Runnable action;
@@ -193,8 +199,9 @@ public final class AdmittedRequest implements AutoCloseable {
   }
 
   /*
-   * Unregisters a thread and clears any interrupt that this request caused. The thread returns to
-   * its pool, where the interrupt would otherwise hit another request.
+   * Unregisters a thread. If the calling thread has thereby finished its work for this request,
+   * this method also clears an interrupt that aborting the request caused. Otherwise the thread
+   * would return to its pool with the interrupt flag set, which would disturb an unrelated request.
    */
   @GuardedBy("lock")
   private void remove(Thread thread) {

@@ -11,16 +11,19 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Tracks the running requests for one name. The gate refuses a request with an older token, and
- * makes a request with a newer token wait until the running requests have ended. Requests with
- * different tokens run concurrently only if both belong to shared leases.
+ * Tracks the running requests for one lock or election. The gate refuses a request with an older
+ * token, and makes a request with a newer token wait until the running requests have ended.
+ * Requests with different tokens run concurrently only if both belong to shared leases.
  *
- * <p>The gate raises the mark as soon as a newer token arrives, so that no older request can begin
- * while the newer request waits. Older requests get a short time to end. After that they are
- * aborted, because a stuck request would block the new holder.
+ * <p>The gate records a newer token as the greatest token seen as soon as that token arrives, so
+ * that no older request can begin while the newer request waits. Older requests get a short time to
+ * end. After that they are aborted, because a stuck request would block the new holder.
  */
 final class ClaimGate {
-  /** Older requests get 1/20 of the waiting time to end before they are aborted. */
+  /**
+   * A request with a newer token lets older requests run for 1/20 of its timeout before it aborts
+   * them.
+   */
   private static final int GRACE_DIVISOR = 20;
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -82,7 +85,10 @@ final class ClaimGate {
     return new ClaimRefusedException(ClaimRefusedException.Reason.UNCHECKED, message);
   }
 
-  /** Returns empty if older requests have not ended in time. */
+  /**
+   * Waits up to {@code waitNanos} for the running requests with older tokens to end, and then
+   * decides whether to admit the request. Returns empty if they have not ended in time.
+   */
   private Optional<Admission> tryEnter(AdmittedRequest request, long sequence, long waitNanos)
       throws InterruptedException {
     FencingToken token = request.claim().token();

@@ -4,14 +4,16 @@ import java.util.Objects;
 import javax.sql.DataSource;
 
 /**
- * Stores the high-water marks of a {@link FencingVerifier}, so that the marks outlive the process
- * or are shared by several receivers. Implementations must be thread-safe.
+ * Stores the high-water marks of a {@link FencingVerifier}, which are the greatest tokens seen for
+ * each name, so that the marks outlive the process or are shared by several receivers.
+ * Implementations must be thread-safe.
  */
 @FunctionalInterface
 public interface ClaimMarks {
   /**
-   * Raises the mark for the claim's name, or refuses the claim. An implementation may block and do
-   * I/O, and must apply its own timeout.
+   * Records the claim's token as the greatest token seen for the claim's name, or refuses the claim
+   * if a newer token was recorded. An implementation may block and do I/O, and must apply its own
+   * timeout.
    *
    * @param claim a valid claim for the expected name
    * @return {@link Admission#APPLY} if the request may be executed
@@ -22,9 +24,10 @@ public interface ClaimMarks {
   Admission admit(FencingClaim claim) throws Exception;
 
   /**
-   * Returns marks that are stored in a database. Each mark is raised in a separate transaction
-   * before the request is executed, and stays raised if the request fails. Serialization failures
-   * (SQLState class 40) are retried a few times.
+   * Returns an implementation that stores the greatest token of each name in a database. A
+   * request's token is recorded in a separate transaction before the request is executed, and stays
+   * recorded if the request fails. Serialization failures (SQLState class 40) are retried a few
+   * times.
    *
    * @param guard the guard, whose table must already exist
    * @param dataSource provides a connection for each claim

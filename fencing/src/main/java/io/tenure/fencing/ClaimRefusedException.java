@@ -16,7 +16,7 @@ public final class ClaimRefusedException extends CoordinationException {
 
   /** Why a request was refused. */
   public enum Reason {
-    /** The request has no claim. */
+    /** The request does not carry a {@link FencingClaim}. */
     MISSING(428, "The request carries no claim"),
     /** The claim cannot be parsed, or the request has several claims. */
     MALFORMED(400, "The claim cannot be read"),
@@ -34,9 +34,12 @@ public final class ClaimRefusedException extends CoordinationException {
      * used for a token whose generation is above the receiver's limit.
      */
     NOT_CURRENT(409, "The claim is not current"),
-    /** A request with this token and this sequence was already admitted. */
+    /**
+     * The request is a duplicate: a request with the same token and sequence number was already
+     * admitted.
+     */
     REPEATED(409, "The request was already admitted"),
-    /** A request with this token and a greater sequence was already admitted. */
+    /** A request with the same token and a greater sequence number was already admitted. */
     OVERTAKEN(409, "A later request was already admitted"),
     /** The claim could not be checked in time; the request may be retried. */
     UNCHECKED(503, "The claim could not be checked");

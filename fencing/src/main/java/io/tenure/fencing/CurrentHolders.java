@@ -13,8 +13,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the current holder of each name. The age of a cached answer counts from the moment when
- * the request was sent to the store.
+ * Caches the store's answer to who holds each lock or leads each election. The age of a cached
+ * answer counts from the moment when the read was sent to the store, not from the arrival of the
+ * answer.
  */
 final class CurrentHolders {
   private static final long RECENT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -57,9 +58,9 @@ final class CurrentHolders {
       return;
     }
     /*
-     * A cached answer can be older than the sender's lease, so a claim that does not match the
-     * cache causes another read. Invalid claims would cause such reads too, so the reads are
-     * rate-limited.
+     * The claim does not match the cached holder, but the sender may have acquired its lease after
+     * that answer was cached, so read the store again. These extra reads are rate-limited, because
+     * a flood of invalid claims would otherwise cause a read for each claim.
      */
     boolean readsAgain = tryAcquireRead(claim.name(), arrivedNanos);
     Reading next = readingSince(readsAgain ? arrivedNanos : recentNanos, claim.name());
@@ -71,10 +72,12 @@ final class CurrentHolders {
   }
 
   /**
-   * Returns true if the store confirms the claim, and false if the cached answer does not match but
-   * is too old to justify a refusal.
+   * Returns true if the store's answer names the claim's sender as the holder. Returns false if the
+   * answer does not, but was requested before the claim arrived, so that the sender may have become
+   * the holder since.
    *
-   * @throws ClaimRefusedException if another client holds the name, or nobody holds it
+   * @throws ClaimRefusedException if the answer shows that the sender is not the holder, because it
+   *     was requested after the claim arrived or names a holder with a newer token
    */
   private boolean isConfirmed(FencingClaim claim, Reading reading, long arrivedNanos)
       throws InterruptedException {

@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
  * // UPDATE account SET balance = ?, fence = ? WHERE (id = ?) AND fence <= ?
  * }</pre>
  *
- * <p>After a row was written or sealed with a token, this class refuses to update the row with a
- * smaller token. The guard needs one statement and no other table, so it also works in autocommit
- * mode. Each existing row is guarded separately: seal a row before reading it, and set the column
- * to the current token when you insert a row. Writes that omit the token condition are not guarded.
- * The guard does not distinguish a retry from a second write. If you need that distinction, see
- * {@link JdbcFencingGuard#admitOnce}.
+ * <p>After a row was written or {@linkplain #seal sealed} with a token, this class refuses to
+ * update the row with a smaller token. The guard needs one statement and no other table, so it also
+ * works in autocommit mode. Each existing row is guarded separately: seal a row before reading it,
+ * and set the column to the current token when you insert a row. Writes that omit the token
+ * condition are not guarded. The guard does not distinguish a retry from a second write. If you
+ * need that distinction, see {@link JdbcFencingGuard#admitOnce}.
  *
  * <p>The column stores only one token per row. If a {@linkplain FencingToken#isShared shared} lease
  * has several holders, a row therefore refuses every holder whose token is smaller than the last
@@ -90,7 +90,7 @@ public final class FenceColumn {
    * @return the piece
    */
   public static Part part(String sql, @Nullable Object @Nullable ... values) {
-    // A single null argument is passed as a null array.
+    // Java passes the call part(sql, null) as a null array. Treat that as a single SQL NULL.
     return new Part(sql, values == null ? Collections.singletonList(null) : Arrays.asList(values));
   }
 

@@ -21,14 +21,15 @@ final class FenceTable {
   private static final String PORTABLE_NAME = "VARCHAR(" + ResourceNames.MAX_BYTES + ")";
 
   /*
-   * MySQL and MariaDB compare text without regard to case, accents and trailing spaces, so two
-   * names could share one mark and one sequence number. A binary column is compared exactly.
+   * The type of the resource name column on MySQL and MariaDB. These databases compare text without
+   * regard to case, accents and trailing spaces, so with VARCHAR two different names could share
+   * one row, and thus one token and sequence number. A binary column is compared exactly.
    */
   private static final String EXACT_NAME = "VARBINARY(" + ResourceNames.MAX_BYTES + ")";
 
   /**
-   * Falls back to {@code token}, because {@code exclusive_token} is NULL in rows that predate the
-   * column.
+   * The SQL expression for a row's greatest exclusive token. It falls back to {@code token},
+   * because {@code exclusive_token} is NULL in rows that were written before that column was added.
    */
   private static final String EXCLUSIVE_TOKEN = "COALESCE(exclusive_token, token)";
 
@@ -48,14 +49,19 @@ final class FenceTable {
 
   record Row(long token, long exclusiveToken, long sequence) {
     /**
-     * Returns the mark that the presented token must reach. A shared token is compared only with
-     * the greatest exclusive token, so that shared holders do not refuse each other.
+     * Returns the smallest token value that this row admits for a token like {@code presented}. An
+     * exclusive token is compared with the greatest token of any kind. A shared token is compared
+     * only with the greatest exclusive token, so that concurrent holders of a shared lock do not
+     * lock each other out.
      */
     long markFor(FencingToken presented) {
       return presented.isShared() ? exclusiveToken : token;
     }
 
-    /** Returns whether the row would admit the token without any change. */
+    /**
+     * Returns whether the token is not stale, and admitting it would leave the row's stored tokens
+     * unchanged.
+     */
     boolean alreadyRecords(FencingToken presented) {
       return markFor(presented) <= presented.value() && token >= presented.value();
     }
@@ -105,7 +111,10 @@ final class FenceTable {
     }
   }
 
-  /** Upgrades a table that predates shared leases. The table stays usable during the upgrade. */
+  /**
+   * Adds the column {@code exclusive_token} to a table that was created before Tenure supported
+   * shared leases, and fills it from {@code token}. The table stays usable during the upgrade.
+   */
   private void addExclusiveToken(Connection connection) throws SQLException {
     String add = "ALTER TABLE " + name + " ADD exclusive_token BIGINT";
     String fill = "UPDATE " + name + " SET exclusive_token = token WHERE exclusive_token IS NULL";
@@ -114,9 +123,9 @@ final class FenceTable {
   }
 
   /**
-   * Runs a DDL statement, and ignores a failure if the given columns exist afterwards. When several
-   * replicas start at once, the statement succeeds for only one replica, even with IF NOT EXISTS on
-   * PostgreSQL.
+   * Runs a DDL statement, and ignores a failure if the given columns exist afterwards. Such a
+   * failure is expected when several replicas run the statement at once, because it may succeed for
+   * only one of them. On PostgreSQL that happens even with IF NOT EXISTS.
    */
   private void changeSchema(Connection connection, String sql, String columns, String advice)
       throws SQLException {
@@ -136,9 +145,10 @@ final class FenceTable {
   }
 
   /**
-   * Locks and changes the row if the token and the sequence number allow it. The UPDATE runs even
-   * if the token equals the mark, to take the row lock and to make snapshot isolation detect a
-   * conflict.
+   * Stores the token in the resource's row and locks the row, unless the token or the sequence
+   * number is outdated. Returns whether a row was updated. The UPDATE runs even if the row already
+   * has this token, because it takes the row lock, and because it makes a database with snapshot
+   * isolation detect a concurrent change.
    */
   boolean raise(Connection tx, String resource, FencingToken token, long sequence)
       throws SQLException {
@@ -151,8 +161,9 @@ final class FenceTable {
   }
 
   /*
-   * The statement assigns last_sequence before token, because in MySQL an assignment sees the
-   * results of the assignments before it.
+   * Stores an exclusive token, and resets last_sequence if the token is new. The CASE expression
+   * needs the old token, so last_sequence is assigned before token: in MySQL, an assignment sees
+   * the results of the assignments before it.
    */
   private boolean raise(Connection tx, String resource, long token) throws SQLException {
     String sql =
@@ -164,9 +175,10 @@ final class FenceTable {
   }
 
   /*
-   * A shared token leaves last_sequence unchanged, because only exclusive tokens use sequence
-   * numbers, and the next exclusive token resets the column. The statement assigns exclusive_token
-   * before token, because in MySQL an assignment sees the results of the assignments before it.
+   * Stores a shared token. The statement leaves last_sequence unchanged, because only exclusive
+   * tokens use sequence numbers, and the next exclusive token resets the column. A NULL in
+   * exclusive_token must be filled from the old token, so exclusive_token is assigned before token:
+   * in MySQL, an assignment sees the results of the assignments before it.
    */
   private boolean raiseShared(Connection tx, String resource, long token) throws SQLException {
     String sql =
@@ -192,11 +204,14 @@ final class FenceTable {
   }
 
   /*
-   * Returns empty if the row was inserted, or the constraint violation if another transaction
-   * inserted the row first. The insert needs a savepoint because, after an error, PostgreSQL
-   * accepts no further statements until a rollback. The savepoint is never released, because Oracle
-   * and SQL Server cannot release savepoints. It ends with the transaction. JTA transaction
-   * managers forbid savepoints, so under JTA the caller has to retry the transaction.
+   * Inserts the first row for a resource. Returns empty if the row was inserted, or the constraint
+   * violation if another transaction inserted the row first.
+   *
+   * <p>After a violation, this method rolls back to a savepoint, because PostgreSQL accepts no
+   * further statements in a transaction after an error. The savepoint is never released, because
+   * Oracle and SQL Server cannot release savepoints; it ends with the transaction. JTA transaction
+   * managers forbid savepoints, so under JTA a violation is thrown as a serialization failure, and
+   * the caller has to retry the whole transaction.
    */
   Optional<SQLException> insert(Connection tx, String resource, FencingToken token, long sequence)
       throws SQLException {
@@ -231,8 +246,9 @@ final class FenceTable {
       return Optional.of(tx.setSavepoint());
     } catch (SQLException e) {
       /*
-       * JTA forbids savepoints. If the cause is anything else, the next statement fails too and
-       * reports it.
+       * Continue without a savepoint, because JTA transaction managers forbid savepoints. If the
+       * failure has another cause, such as a broken connection, the next statement fails too and
+       * reports that cause.
        */
       return Optional.empty();
     }
@@ -242,7 +258,10 @@ final class FenceTable {
     return read(connection, resource, "");
   }
 
-  /** Reads the committed row, whatever the transaction's snapshot shows, and locks it. */
+  /**
+   * Locks the resource's row and reads its latest committed values, even if the transaction's
+   * snapshot shows older values.
+   */
   Optional<Row> lock(Connection tx, String resource) throws SQLException {
     return read(tx, resource, " FOR UPDATE");
   }

@@ -44,15 +44,15 @@ import java.util.regex.Pattern;
  *     than once
  */
 public record FencingClaim(String name, String owner, FencingToken token, OptionalLong sequence) {
-  /** The HTTP header of a claim. */
+  /** The name of the HTTP header that carries a claim. */
   public static final String HEADER = "Tenure-Claim";
 
-  /** The gRPC metadata key of a claim. */
+  /** The gRPC metadata key that carries a claim. */
   public static final String METADATA_KEY = "tenure-claim";
 
   /*
-   * Leaves room for two names of 255 bytes, with each byte escaped as %XX, plus the field names and
-   * numbers.
+   * The maximum length of a claim's text. It allows for a name and an owner of 255 bytes each, with
+   * every byte escaped as %XX, plus 80 characters for the field names and numbers.
    */
   private static final int MAX_LENGTH = 2 * 3 * ResourceNames.MAX_BYTES + 80;
 
@@ -76,7 +76,7 @@ public record FencingClaim(String name, String owner, FencingToken token, Option
   }
 
   /**
-   * Returns the claim of a lease, without a sequence.
+   * Returns the claim of a lease, without a sequence number.
    *
    * @param lease the lease that the sender holds
    * @param owner the id that the client was built with

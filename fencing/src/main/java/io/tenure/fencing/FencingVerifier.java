@@ -37,11 +37,12 @@ import java.util.function.Function;
  * <p><b>Not guaranteed.</b>
  *
  * <ul>
- *   <li>The marks are lost when the process ends, unless {@link ClaimMarks} store them.
+ *   <li>The greatest token seen for each name (its <em>mark</em>) is lost when the process ends,
+ *       unless {@link ClaimMarks} store it.
  *   <li>The verifier does not wait for requests in other processes, nor for work that continues
  *       after a request {@linkplain AdmittedRequest#closeLater has ended}. If either can happen,
  *       admit the claim's token again in the transaction that writes.
- *   <li>A request that was admitted with a sequence and then failed is not admitted again.
+ *   <li>A request that was admitted with a sequence number and then failed is not admitted again.
  *   <li>A claim is not a credential: a forged large token locks out the real holder, unless the
  *       store {@linkplain Builder#confirmedBy confirms} claims first.
  * </ul>
@@ -51,8 +52,9 @@ import java.util.function.Function;
  */
 public final class FencingVerifier {
   /*
-   * A Tenure client times out sooner. This timeout covers a user-supplied lookup function that
-   * never answers.
+   * The longest wait for the lookup of a name's current holder. A lookup through a Tenure client
+   * normally has a shorter timeout of its own. This timeout is for a user-supplied lookup function
+   * that never answers.
    */
   private static final long READ_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -74,7 +76,8 @@ public final class FencingVerifier {
   }
 
   /**
-   * Returns a verifier that keeps its marks in memory and does not ask the store.
+   * Returns a verifier that remembers the greatest token of each name in memory only, and does not
+   * ask the store to confirm claims.
    *
    * @return the verifier
    */
@@ -107,7 +110,8 @@ public final class FencingVerifier {
 
   /**
    * Admits or refuses a request. This method may block three times: it waits for the store to
-   * confirm the claim, then for older requests to end, and then for the mark to be stored.
+   * confirm the claim, then for older requests to end, and then for {@link ClaimMarks} to store the
+   * claim's token.
    *
    * <p>An interrupt ends the waiting with a refusal, and the thread's interrupt flag stays set.
    *
@@ -212,8 +216,8 @@ public final class FencingVerifier {
     private Builder() {}
 
     /**
-     * Stores the marks outside of memory, for example {@linkplain ClaimMarks#inDatabase in a
-     * database}.
+     * Makes the verifier store the greatest token of each name (its high-water mark) outside the
+     * process, for example {@linkplain ClaimMarks#inDatabase in a database}.
      *
      * @param keeper the storage for the marks
      * @return this builder
@@ -225,10 +229,10 @@ public final class FencingVerifier {
 
     /**
      * Makes the verifier ask the store whether the claim's owner and token are current, before it
-     * raises the mark. The check costs one read of the store per name in each {@code maxAge}
-     * period. Claims that do not match the cached answer cause extra reads, at most about ten per
-     * second for each name. Beyond that rate, such claims are refused as {@link
-     * ClaimRefusedException.Reason#UNCHECKED}. A refusal does not reveal the holder.
+     * records the token as the greatest token seen. The check costs one read of the store per name
+     * in each {@code maxAge} period. Claims that do not match the cached answer cause extra reads,
+     * at most about ten per second for each name. Beyond that rate, such claims are refused as
+     * {@link ClaimRefusedException.Reason#UNCHECKED}. A refusal does not reveal the holder.
      *
      * <p>Locks and elections have separate namespaces, and a claim does not say which of the two it
      * refers to. The receiver therefore chooses the lookup:
@@ -253,9 +257,12 @@ public final class FencingVerifier {
     }
 
     /**
-     * Sets the highest token generation that the verifier accepts. The default is 15, which is more
-     * than a few restores of a store need. If a forged claim with a large token locks out the real
-     * holder, this limit leaves an operator room to raise the generation above the forged token.
+     * Sets the highest {@linkplain FencingToken#generation() generation} of a token that the
+     * verifier accepts. An operator raises the generation after each restore of the store, so the
+     * default of 15 allows for many restores. The limit keeps the higher generations free for
+     * recovery from a forged claim. If a forged large token locks out the real holder, an operator
+     * can still raise the generation, and this limit if necessary, so that new tokens exceed the
+     * forged token.
      *
      * @param greatest 0 to {@link FencingToken#MAX_GENERATION}
      * @return this builder

@@ -5,16 +5,22 @@ import java.util.Optional;
 
 /**
  * The state of one resource in an in-memory guard: the greatest token, the greatest exclusive
- * token, and the greatest sequence number under that exclusive token. The owner of this object must
- * hold its lock to raise the mark. The token may be read without the lock.
+ * token, and the greatest sequence number under that exclusive token. This class does no locking,
+ * so the caller must hold a lock of its own while it calls {@link #raise}. {@link #highest} may be
+ * called without that lock.
  */
 final class HighWaterMark {
-  /** Stands for a write that has no sequence number and may therefore be repeated. */
+  /**
+   * The value that stands for "no sequence number". A write without a sequence number is not
+   * checked for duplicates.
+   */
   static final long NO_SEQUENCE = 0;
 
   private final String resource;
 
-  /* The value is 0 until the first token arrives. */
+  /*
+   * The greatest token seen, or 0 until the first token arrives.
+   */
   private volatile long token;
   private long exclusiveToken;
   private long sequence;
@@ -42,7 +48,8 @@ final class HighWaterMark {
   }
 
   /**
-   * Raises the mark if the token and the sequence allow it.
+   * Checks a write's token and sequence number against the greatest values seen so far, records
+   * them if they are greater, and returns whether to apply the write.
    *
    * @throws StaleTokenException if the resource has seen a newer token
    */
@@ -66,7 +73,10 @@ final class HighWaterMark {
     return Admission.APPLY;
   }
 
-  /** Returns the result for a sequence number that is not greater than the last admitted number. */
+  /**
+   * Tells why a write is rejected whose sequence number is not greater than the last admitted
+   * number: the write is either a duplicate of the last write, or was overtaken by a later write.
+   */
   static Admission rejectSequence(long presented, long last) {
     return presented == last ? Admission.APPLIED_BEFORE : Admission.OVERTAKEN;
   }

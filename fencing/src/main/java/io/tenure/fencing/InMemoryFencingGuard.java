@@ -37,8 +37,9 @@ public final class InMemoryFencingGuard {
   public InMemoryFencingGuard() {}
 
   /**
-   * Raises the mark of a resource, so that all older tokens are refused from now on. A new holder
-   * calls it before it reads the data that it will change.
+   * Records the token as the greatest token that a resource has seen (its mark), so that all older
+   * tokens are refused from now on. A new holder calls it before it reads the data that it will
+   * change.
    *
    * <p>This method waits until a running write to this resource has ended, so later reads see every
    * write that was admitted earlier.
@@ -54,10 +55,11 @@ public final class InMemoryFencingGuard {
   }
 
   /**
-   * Raises the mark or refuses the token, but <em>does not</em> protect the write that follows.
+   * Refuses a stale token, and otherwise records it as the greatest token that the resource has
+   * seen. This method <em>does not</em> protect the write that follows.
    *
    * <p>Use this method only if your code holds its own lock across both this call and the write.
-   * Otherwise a newer token may be admitted between the two steps, and you should use {@link
+   * Without such a lock, a newer token may be admitted between the two steps, so use {@link
    * #admit(String, FencingToken, Supplier)}.
    *
    * @param resource the resource's name, 1 to 255 bytes in UTF-8, no control characters
@@ -71,7 +73,8 @@ public final class InMemoryFencingGuard {
   }
 
   /**
-   * Raises the mark and runs the write, or refuses the token, in one step.
+   * Refuses a stale token, and otherwise records it as the greatest token that the resource has
+   * seen and runs the write, all in one atomic step.
    *
    * <p>The write is the caller's code and runs on the calling thread <em>under this guard's lock
    * for that resource</em>, so that no newer token is admitted between the check and the write.
@@ -79,7 +82,7 @@ public final class InMemoryFencingGuard {
    * could deadlock. Use one name for resources that change together. Other resources are not
    * blocked.
    *
-   * <p>If the write throws, the exception is passed to the caller and the mark stays raised.
+   * <p>If the write throws, the exception is passed to the caller and the token stays recorded.
    *
    * @param <T> what the write returns
    * @param resource the resource's name, 1 to 255 bytes in UTF-8, no control characters
@@ -103,8 +106,8 @@ public final class InMemoryFencingGuard {
   }
 
   /**
-   * Raises the mark and runs the write in one step, unless the write was already admitted or the
-   * token is stale. A retried or duplicated request is applied at most once.
+   * Records the token and runs the write in one atomic step, unless the write was already admitted
+   * or the token is stale. A retried or duplicated request is applied at most once.
    *
    * <p>The sender numbers its writes to each resource, starting at 1 for each new token. If the
    * write throws, its number is still used up, because the write may have been applied in part. A
@@ -157,8 +160,9 @@ public final class InMemoryFencingGuard {
   }
 
   /*
-   * Each mark has its own lock, because ConcurrentHashMap.compute would run the write under a lock
-   * that other names share.
+   * The greatest token of one resource, with a lock of its own. ConcurrentHashMap.compute is not
+   * used for locking, because it would run the caller's write under a lock that other resources
+   * share.
    */
   private static final class Mark {
     private final String resource;
@@ -172,8 +176,8 @@ public final class InMemoryFencingGuard {
 
     <T> T locked(Function<HighWaterMark, T> step) {
       /*
-       * A nested call could admit a newer token, and the rest of the outer write would then run
-       * with a stale token.
+       * Reject a call from inside a write to the same resource. Such a nested call could admit a
+       * newer token, and the rest of the outer write would then run with a stale token.
        */
       if (lock.isHeldByCurrentThread()) {
         throw new IllegalStateException(

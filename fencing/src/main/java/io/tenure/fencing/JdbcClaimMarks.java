@@ -52,7 +52,8 @@ final class JdbcClaimMarks implements ClaimMarks {
           throw e;
         }
         /*
-         * The pause is random, because transactions that deadlocked would otherwise conflict again.
+         * Pause for a random time before the retry, so that the transactions that conflicted do not
+         * retry at the same moment and conflict again.
          */
         LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(FIRST_PAUSE_NANOS << attempt));
       }

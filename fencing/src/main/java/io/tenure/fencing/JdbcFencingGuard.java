@@ -61,9 +61,10 @@ import java.util.Optional;
  */
 public final class JdbcFencingGuard {
   /*
-   * Two attempts are enough if another transaction inserts the row first. More attempts are needed
-   * only if rows are deleted concurrently. Retrying never helps if this transaction's snapshot
-   * hides the row.
+   * How often the guard tries to update or insert a resource's row. Two attempts are enough if
+   * another transaction inserts the row first, and more are needed only if rows are deleted
+   * concurrently. The limit ends the loop if this transaction's snapshot hides the row, in which
+   * case no attempt can succeed.
    */
   private static final int MAX_ATTEMPTS = 4;
 
@@ -74,8 +75,8 @@ public final class JdbcFencingGuard {
   }
 
   /**
-   * Returns a guard that keeps its marks in the given table. Does no I/O; the table may be created
-   * later.
+   * Returns a guard that keeps the greatest token of each resource in the given table. Does no I/O;
+   * the table may be created later.
    *
    * @param table the table's name, optionally qualified as {@code schema.table}. Because the name
    *     becomes part of the SQL text, each part must consist of ASCII letters, digits and
@@ -98,9 +99,9 @@ public final class JdbcFencingGuard {
   }
 
   /**
-   * Creates the table unless it exists. If an existing table predates shared leases, this method
-   * adds the column {@code exclusive_token}. Replicas may call it concurrently. If the table
-   * already exists, the caller needs no permission to create tables.
+   * Creates the table unless it exists. If an existing table was created before Tenure supported
+   * shared leases, this method adds the column {@code exclusive_token}. Replicas may call it
+   * concurrently. If the table already exists, the caller needs no permission to create tables.
    *
    * <p>H2 may lose a table that two processes alter at once. If several processes share an H2
    * server and the column is missing, start one process before the others.
@@ -122,8 +123,9 @@ public final class JdbcFencingGuard {
   }
 
   /**
-   * Raises the mark of a resource, so that all older tokens are refused from now on. A new holder
-   * calls it before it reads the data that it will change.
+   * Records the token as the greatest token that a resource has seen (its mark), so that all older
+   * tokens are refused from now on. A new holder calls it before it reads the data that it will
+   * change.
    *
    * <p>This method waits until all earlier transactions that admitted a token for this resource
    * have ended, so that later reads see their writes. At READ COMMITTED, reads in the same
@@ -144,8 +146,9 @@ public final class JdbcFencingGuard {
   }
 
   /**
-   * Raises the mark of a resource and locks it until the caller's transaction ends, or refuses the
-   * token. The check protects all writes that follow in the same transaction.
+   * Refuses a stale token, and otherwise records it as the greatest token that the resource has
+   * seen (its mark). The resource's row then stays locked until the caller's transaction ends. The
+   * check protects all writes that follow in the same transaction.
    *
    * <p>A token equal to the mark is admitted. If the transaction that admitted a newer token is
    * rolled back, the mark is rolled back too. The older token is then admitted again, because no
@@ -165,9 +168,9 @@ public final class JdbcFencingGuard {
   }
 
   /**
-   * Raises the mark and returns whether to apply a numbered write, or refuses the token. A retried
-   * or duplicated request is applied at most once, and exactly once if its sender retries until it
-   * gets an answer.
+   * Checks and records the token like {@link #admit}, and returns whether to apply the write with
+   * this sequence number. A retried or duplicated request is applied at most once, and exactly once
+   * if its sender retries until it gets an answer.
    *
    * <pre>{@code
    * if (guard.admitOnce(tx, "accounts/42", token, sequence) == Admission.APPLY) {
@@ -249,14 +252,18 @@ public final class JdbcFencingGuard {
         }
         continue;
       }
-      /* Even an old snapshot is enough to refuse the token, because marks are never lowered. */
+      /*
+       * The row may come from an old snapshot, but stored tokens only grow. A token that is stale
+       * in the snapshot is therefore also stale in the current row, and can be refused.
+       */
       long mark = row.get().markFor(token);
       if (mark > token.value()) {
         throw new StaleTokenException(resource, token, FencingToken.of(mark));
       }
       /*
-       * With MySQL's useAffectedRows, the driver counts only rows that changed, so an UPDATE that
-       * writes the same values reports 0. Lock the row and check it again.
+       * The UPDATE may have matched the row although it reported 0 rows: with MySQL's
+       * useAffectedRows, the driver does not count a row whose values stay the same. If the row
+       * already has this token, lock the row, confirm that it still does, and admit the token.
        */
       if (sequence == HighWaterMark.NO_SEQUENCE
           && row.get().alreadyRecords(token)

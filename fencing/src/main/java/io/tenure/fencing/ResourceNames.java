@@ -54,7 +54,10 @@ final class ResourceNames {
     return -1;
   }
 
-  /* An encoder reports a lone surrogate, while getBytes would replace it by '?'. */
+  /*
+   * Returns the string's length in UTF-8. It uses an encoder because an encoder rejects an unpaired
+   * surrogate, which getBytes would silently replace with '?'.
+   */
   private static int utf8Length(String what, String resource) {
     try {
       return StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(resource)).remaining();

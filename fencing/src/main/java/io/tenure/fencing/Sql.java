@@ -18,7 +18,10 @@ final class Sql {
   /** MariaDB's error codes for "record has changed since last read" and "lock wait timeout". */
   private static final Set<Integer> RETRYABLE_ERROR_CODES = Set.of(1020, 1205);
 
-  /** SQLite: another connection has the write lock, or has written since the snapshot was taken. */
+  /**
+   * SQLite's error code for a write that conflicts with another connection. That connection either
+   * holds the write lock, or has written since this transaction took its snapshot.
+   */
   private static final int SQLITE_BUSY = 5;
 
   private static final String NAME = "[A-Za-z_][A-Za-z0-9_]*";
@@ -54,8 +57,10 @@ final class Sql {
   }
 
   /**
-   * Tells whether statements of this connection are part of a transaction. A JTA pool enlists a
-   * connection when its first statement is created, and reports autocommit mode until then.
+   * Tells whether statements of this connection are part of a transaction. A JTA pool adds a
+   * connection to the transaction only when its first statement is created, and reports autocommit
+   * mode until then. This method therefore creates a statement before it trusts a report of
+   * autocommit mode.
    */
   static boolean isInTransaction(Connection connection) throws SQLException {
     if (!connection.getAutoCommit()) {
@@ -101,7 +106,8 @@ final class Sql {
   /**
    * Converts a retryable error of MariaDB or SQLite to a serialization failure. MariaDB reports
    * snapshot conflicts and lock timeouts with the generic SQLState HY000, and SQLite reports a busy
-   * database without any SQLState. A caller that decides by the SQLState would retry neither error.
+   * database without any SQLState. Without the conversion, a caller that checks the SQLState would
+   * not know that it can retry these errors.
    */
   private static SQLException withRetryableState(SQLException e) {
     boolean isBusy = e.getErrorCode() == SQLITE_BUSY && e.getSQLState() == null;

@@ -39,8 +39,9 @@
  * stop writes that bypass it.
  *
  * <p>All tokens for one resource must come from one lock or election in one store. After that store
- * was restored from a backup or replaced, raise the {@linkplain io.tenure.Generation generation} of
- * its tokens. Otherwise the existing marks refuse the new holders.
+ * was restored from a backup or replaced, raise the {@linkplain
+ * io.tenure.Operator#raiseGeneration() generation} of its tokens. Otherwise the existing marks
+ * refuse the new holders.
  */
 @NullMarked
 package io.tenure.fencing;

@@ -23,11 +23,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The content of a store and the effect of each request. Every other backend is compared with this
- * sequential model.
+ * The content of a store and the effect of each request. This single-threaded model defines the
+ * behavior that the other backends are compared with.
  *
- * <p>Each method applies one request at the moment of its arrival, and only changes maps. The
- * subclass owns the clock, serializes the calls, and delivers the events.
+ * <p>Each method applies one request at the moment of its arrival, and does nothing but update
+ * in-memory data. A subclass provides the clock, makes sure that only one call runs at a time, and
+ * notifies clients of changes.
  */
 public abstract class StoreModel {
   /** The maximum number of cells in one atomic write. */
@@ -43,7 +44,10 @@ public abstract class StoreModel {
 
   // ---- For subclasses
 
-  /** Returns the revision of a new write. An override must obtain it from {@link #raise}. */
+  /**
+   * Advances the store's revision counter for a new write, and returns the write's revision. A
+   * subclass that overrides this method must advance the counter with {@link #raise}.
+   */
   protected long nextRevision() {
     return raise(1);
   }
@@ -53,18 +57,22 @@ public abstract class StoreModel {
     return revision;
   }
 
-  /** Called when an entry has been added to its queue, before any wait is completed. */
+  /** Called when an entry has been added to its queue, before any client is notified. */
   protected void created(StoredEntry entry) {}
 
-  /** Called when an entry has been removed from its queue, before any wait is completed. */
+  /**
+   * Called when an entry has been removed from its queue, before the sessions that wait for the
+   * removal are notified.
+   */
   protected void departed(StoredEntry entry) {}
 
-  /** Called when a session has ended, with everything that was bound to it. */
+  /** Called when a session has ended, and its entries and ephemeral cells have been deleted. */
   protected void ended(StoredSession session) {}
 
   /**
-   * Called when a queue has changed. The change is visible only in views that have at least the
-   * given {@link Detail}.
+   * Called when a queue has changed, so that the subclass can notify the queue's watches. {@code
+   * detail} is the lowest level of detail at which a watch sees the change: {@code NAMES} for an
+   * added or removed entry, and {@code PAYLOADS} for a changed payload.
    */
   protected abstract void changed(QueueName queue, Detail detail);
 
@@ -152,8 +160,8 @@ public abstract class StoreModel {
     sessions.remove(session.id());
     cells.dropEphemeral(session);
     List.copyOf(session.entries()).forEach(this::drop);
-    // The waits end after the entries are dropped, so that a wait for an entry of the same session
-    // sees that entry depart.
+    // End this session's waits only after its entries are dropped. If the session was waiting for
+    // one of its own entries to be removed, that wait then gets entryDeparted() before ended().
     List.copyOf(session.waits()).forEach(wait -> wait.ended(session.gone()));
     session.waits().clear();
     ended(session);
@@ -167,7 +175,8 @@ public abstract class StoreModel {
 
   /**
    * Creates one entry in each queue, all with the same revision. If all of the entries already
-   * exist, it returns them unchanged.
+   * exist because the request is a retry, this method returns them unchanged. If only some exist,
+   * it removes those entries and creates all entries anew.
    */
   public final List<Enqueued> enqueueAll(StoredSession session, Map<QueueName, EntrySpec> specs) {
     session.requireOpen();
@@ -217,13 +226,16 @@ public abstract class StoreModel {
     return delete(own(session, entry));
   }
 
-  /** Removes an entry, and refuses every later enqueue with the same id. */
+  /**
+   * Removes the session's entry with this id, if it exists. The session's later enqueue requests
+   * with this queue and id are refused, so that a delayed request cannot create the entry again.
+   */
   public final boolean withdraw(StoredSession session, QueueName queue, String id) {
     session.withdraw(queue, id);
     return delete(find(queue, id).filter(entry -> entry.session() == session));
   }
 
-  /** Removes an entry of any session. */
+  /** Removes an entry, whichever session owns it. Returns false if {@code entry} is empty. */
   public final boolean delete(Optional<StoredEntry> entry) {
     entry.ifPresent(
         found -> {
@@ -241,7 +253,10 @@ public abstract class StoreModel {
         payload);
   }
 
-  /** Changes an entry of any session, or deletes it; returns false if it is gone. */
+  /**
+   * Replaces the payload of an entry, whichever session owns it, or deletes the entry if {@code
+   * payload} is empty. Returns false if the entry no longer exists.
+   */
   public final boolean change(Entry entry, Optional<byte[]> payload) {
     Optional<StoredEntry> found = find(entry);
     if (payload.isEmpty()) {
@@ -263,8 +278,9 @@ public abstract class StoreModel {
   }
 
   /**
-   * Removes an entry. The waits for the entry stay registered with their sessions until they are
-   * notified, so that a wait whose event is lost still ends with its session.
+   * Removes an entry, and notifies each {@link StoredWait} that waits for the removal. A wait stays
+   * registered with its session until {@link #forget} is called. If a simulated network loses the
+   * notification, the wait therefore still ends when its session ends.
    */
   private void drop(StoredEntry entry) {
     NavigableMap<Long, StoredEntry> entries = inOrder(entry.queue());
@@ -287,7 +303,9 @@ public abstract class StoreModel {
     return Optional.empty();
   }
 
-  /** Finds exactly this entry, and never a later entry with the same id. */
+  /**
+   * Finds the entry by its order number instead of its id, because a later entry may reuse the id.
+   */
   private Optional<StoredEntry> find(Entry entry) {
     return Optional.ofNullable(inOrder(entry.queue()).get(entry.order()));
   }
@@ -296,9 +314,12 @@ public abstract class StoreModel {
     return find(entry).filter(found -> found.session() == session);
   }
 
-  // ---- Waits
+  // ---- Waiting for the removal of an entry
 
-  /** Registers a wait and returns false, or returns true if the entry has already departed. */
+  /**
+   * Registers a wait for an entry to leave its queue, and returns false. If the entry has already
+   * left, this method registers nothing and returns true.
+   */
   public final boolean await(StoredWait wait) {
     Optional<StoredEntry> entry = find(wait.entry());
     if (entry.isEmpty()) {
@@ -320,11 +341,11 @@ public abstract class StoreModel {
     wait.session().waits().remove(wait);
   }
 
-  // ---- Cells
+  // ---- Cells (versioned key-value pairs)
 
   /**
-   * Writes cells, with or without a session. If there is a guard, the write is applied only if the
-   * guard is an existing entry of the session.
+   * Writes several cells atomically, with or without a session. If {@code guard} is present, the
+   * write is applied only if that queue entry still exists and belongs to the session.
    */
   public final WriteOutcome write(
       Optional<StoredSession> session, Optional<Entry> guard, List<Mutation> writes) {

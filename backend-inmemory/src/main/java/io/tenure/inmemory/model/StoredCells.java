@@ -10,11 +10,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/** The cells of a store. */
+/** The cells of a store, which are versioned values that are looked up by key. */
 public final class StoredCells {
   private final Map<String, Cell> cells = new TreeMap<>();
 
-  /** A cell's content and, if the cell is ephemeral, the session with which it ends. */
+  /**
+   * A cell's value and version. If the cell is ephemeral, {@code lifetime} is the session whose end
+   * deletes the cell.
+   */
   private record Cell(Versioned content, Optional<StoredSession> lifetime) {}
 
   StoredCells() {}
@@ -30,12 +33,15 @@ public final class StoredCells {
     return copy;
   }
 
-  /** The number of cells that end with a session. */
+  /** Returns the number of ephemeral cells, which are deleted when their session ends. */
   public long ephemeral() {
     return cells.values().stream().filter(cell -> cell.lifetime().isPresent()).count();
   }
 
-  /** Finds the first mutation whose cell is not as expected. */
+  /**
+   * Finds the first write whose condition fails, because its cell does not have the content that
+   * the write expects.
+   */
   Optional<Mismatch> firstMismatch(List<Mutation> writes) {
     for (int i = 0; i < writes.size(); i++) {
       Optional<Versioned> current = get(writes.get(i).key());
@@ -47,8 +53,9 @@ public final class StoredCells {
   }
 
   /**
-   * Applies the mutations, and returns each cell's new version. The write that creates a cell
-   * decides whether it is ephemeral.
+   * Applies the writes, and returns each cell's new version. A cell is ephemeral (deleted when its
+   * session ends) if the write that created it asked for that. Later writes do not change whether a
+   * cell is ephemeral.
    */
   List<OptionalLong> apply(List<Mutation> writes, long revision, Optional<StoredSession> session) {
     List<OptionalLong> versions = new ArrayList<>();

@@ -8,7 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** An entry as the store keeps it. */
+/** An entry in the queue of a lock or an election, as the in-memory store keeps it. */
 public final class StoredEntry {
   private final QueueName queue;
   private final EntrySpec spec;
@@ -40,14 +40,17 @@ public final class StoredEntry {
   }
 
   /**
-   * Returns the entry's position in the queue. It is kept apart from the revision, because the two
-   * differ in some stores.
+   * Returns the number by which the entries of a queue are sorted. This number is separate from
+   * {@link #revision()}, because some real stores also use different numbers for the two purposes.
    */
   public long order() {
     return order;
   }
 
-  /** Returns the revision at which the entry was created, which is part of its owner's token. */
+  /**
+   * Returns the store's revision at which the entry was created. The fencing token of the entry's
+   * owner is built from this revision.
+   */
   public long revision() {
     return revision;
   }
@@ -73,8 +76,8 @@ public final class StoredEntry {
   }
 
   /**
-   * Returns the entry as it appears in a view with this detail. Fields that some real stores omit
-   * are left out.
+   * Returns the entry as a read of its queue reports it. Unless the read asks for payloads, the
+   * revision and the payload are left out, as some real stores do.
    */
   Entry show(Detail detail) {
     return detail == Detail.PAYLOADS
@@ -82,13 +85,17 @@ public final class StoredEntry {
         : entry(0, Optional.empty());
   }
 
-  /** Returns the entry as its owner sees it, which includes the revision. */
+  /**
+   * Returns the entry as it is reported to the session that created it: with its revision, but
+   * without its payload.
+   */
   Entry asOwn() {
     return entry(revision, Optional.empty());
   }
 
   /**
-   * Hashes the order, which is cheaper than the identity hash that the JVM would have to generate.
+   * Uses the entry's unique order number as the hash code, which is cheaper than having the JVM
+   * generate an identity hash code.
    */
   @Override
   public int hashCode() {

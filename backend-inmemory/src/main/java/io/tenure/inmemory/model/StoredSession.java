@@ -16,7 +16,10 @@ public final class StoredSession {
   private final Set<StoredEntry> entries = new LinkedHashSet<>();
   private final Set<StoredWait> waits = new LinkedHashSet<>();
 
-  /** The entries that were withdrawn after an unanswered enqueue, which may still arrive late. */
+  /**
+   * The entries that the client has withdrawn because its enqueue request got no answer. That
+   * request may still arrive late, and must then be refused.
+   */
   private final Set<EntryId> withdrawn = new HashSet<>();
 
   private long expiresAtNanos;
@@ -52,7 +55,10 @@ public final class StoredSession {
     return waits;
   }
 
-  /** Returns whether an entry was withdrawn after its enqueue went unanswered. */
+  /**
+   * Returns whether the client has withdrawn this entry because its enqueue request got no answer.
+   * A late enqueue request for the entry must be refused.
+   */
   public boolean hasWithdrawn(QueueName queue, String entryId) {
     return withdrawn.contains(new EntryId(queue, entryId));
   }

@@ -11,13 +11,16 @@ public interface StoredWait {
   /** Returns the entry that the session waits for. */
   Entry entry();
 
-  /** Called when the entry is revoked, or at the start of the wait if it was already revoked. */
+  /**
+   * Called when an operator revokes the entry, or at the start of the wait if the entry was already
+   * revoked.
+   */
   void entryRevoked();
 
   /**
-   * Called when an operator asks the entry's client to wake up by writing a mark (a positive
-   * number) into the entry's payload, or at the start of the wait if the payload already has a
-   * mark.
+   * Called when an operator signals that a command is waiting for the entry's client. The operator
+   * does so by writing a positive number, {@code mark}, into the entry's payload. This method is
+   * also called at the start of the wait if the payload already contains such a number.
    */
   void entryWoken(long mark);
 
@@ -25,8 +28,8 @@ public interface StoredWait {
   void entryDeparted();
 
   /**
-   * Called when the wait ends for a reason other than the entry's departure. The entry may
-   * nevertheless have left earlier.
+   * Called when the wait fails, for example because the waiting session has ended. The call does
+   * not imply that the entry is still in its queue.
    */
   void ended(StoreException why);
 }
