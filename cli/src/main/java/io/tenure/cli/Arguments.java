@@ -147,8 +147,9 @@ record Arguments(
             "give the application's crash directory: tenure sidecar DIR");
       }
       if (action == Action.GENERATION_RAISE && !store.hasNamespace()) {
-        // Require an explicit namespace. In the wrong namespace the command would succeed without
-        // raising the clients' generation, so their tokens would still repeat.
+        // Require an explicit namespace. If the command fell back to the default namespace and the
+        // clients use a different namespace, it would report success without raising the clients'
+        // generation (the high bits of each fencing token), so their tokens could still repeat.
         throw new IllegalArgumentException(
             "give --namespace, with the clients' namespace: \"default\" if they set none");
       }

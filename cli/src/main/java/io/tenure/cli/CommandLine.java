@@ -16,8 +16,8 @@ public final class CommandLine {
   private final Deque<String> left;
 
   /**
-   * The most recently read argument. If it had a value after an equals sign, {@link #attached}
-   * holds that value.
+   * The most recently read argument. For {@code --option=value}, this field holds {@code --option},
+   * and {@link #attached} holds the value until it is read.
    */
   private String last = "";
 

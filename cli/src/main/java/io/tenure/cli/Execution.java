@@ -86,10 +86,10 @@ final class Execution {
     if (kept && isStopping()) {
       kept = awaitEnd(group, lease, reserve);
     }
-    // Stop the group even if the program ended by itself, because it may have left background
-    // processes. The grace period is a sixth of the lease, or a twelfth if the lease is already
-    // lost. The entry of a revoked lease blocks the next holder only for the safety margin, and a
-    // twelfth of the lease is shorter than that margin.
+    // Stop the process group even if the program ended by itself, because the program may have left
+    // background processes. They get a sixth of the lease's duration between SIGTERM and SIGKILL.
+    // If the lease is already lost, they get only a twelfth: after a revocation, the next holder
+    // waits only for the safety margin, and a twelfth is shorter than that margin.
     group.stop(lease.isHeld() ? part : part.dividedBy(2));
     int code = group.leader().waitFor();
     if (!kept) {
@@ -140,8 +140,9 @@ final class Execution {
   }
 
   /**
-   * Waits for the program to exit. Returns false if the lease ends first, or has no more than the
-   * reserve left.
+   * Waits for the program to exit, and returns true if it has exited. Returns false if the program
+   * is still running when the lease ends, or when the lease's remaining time drops to {@code
+   * reserve}.
    */
   private static boolean awaitEnd(Process program, Lease lease, Duration reserve)
       throws InterruptedException {
@@ -164,8 +165,8 @@ final class Execution {
   }
 
   /**
-   * Waits for the program's child processes, which may still be saving their work. Returns false if
-   * the lease has no more than the reserve left.
+   * Waits for the program's child processes to exit, because they may still be saving their work.
+   * Returns false if the lease's remaining time drops to {@code reserve} first.
    */
   private static boolean awaitEnd(ProcessGroup group, Lease lease, Duration reserve)
       throws InterruptedException {

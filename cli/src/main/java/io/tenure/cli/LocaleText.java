@@ -40,8 +40,10 @@ record LocaleText(Charset charset) {
    */
   String read(byte[] bytes, String what) {
     String text = decode(bytes, charset).orElseThrow(() -> refusal(what + " is not in " + charset));
-    // A script written in UTF-8 may run in a locale with a legacy charset. Non-ASCII text in a
-    // legacy charset is hardly ever valid UTF-8, so refuse bytes that decode both ways.
+    // A script that is encoded in UTF-8 may run in a locale with a legacy charset, such as Latin-1.
+    // Non-ASCII text in a legacy charset is hardly ever valid UTF-8. So if the bytes are also valid
+    // UTF-8 and give a different text that way, the locale's decoding is probably wrong. Reject the
+    // bytes instead of guessing.
     if (!decode(bytes, UTF_8).orElse(text).equals(text)) {
       throw refusal(what + " may be in " + charset + ", like this locale, or in UTF-8");
     }

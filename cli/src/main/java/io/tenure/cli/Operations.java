@@ -113,8 +113,8 @@ final class Operations {
 
   private static String line(Contender contender) {
     Candidate who = contender.candidate();
-    // An entry is not rewritten when it gets the lock, so only the time at which it joined the
-    // queue is known.
+    // The store knows only when a client joined the queue, not when it got the lock, because its
+    // queue entry is not rewritten at that moment. So a holder's time is labelled differently.
     String since = contender.isHolder() ? "(in the queue since %s)  " : "since %s  ";
     return (contender.isHolder() ? "  holds " : "  waits ")
         + contender.since().map(since::formatted).orElse("")

@@ -110,7 +110,7 @@ final class ProcessGroup {
     return Stream.concat(one.stream(), other.stream()).toList();
   }
 
-  /** Tells whether this process's group is the one that may read from its terminal. */
+  /** Tells whether this process is in the foreground process group of a terminal. */
   private static boolean hasTerminal() {
     List<String> own = status(Path.of("/proc/self/stat"));
     return !own.isEmpty() && own.get(GROUP).equals(own.get(FOREGROUND_GROUP));

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * Passes arguments to a program as exactly the bytes that the user typed. Java can pass only text
- * that its locale can encode, so for any other argument a shell starts the program.
+ * that the locale's charset can encode. If an argument contains other bytes, this class escapes the
+ * arguments, and a shell script unescapes them and starts the program.
  */
 final class ProgramWords {
   /**

@@ -13,7 +13,7 @@ import java.util.concurrent.CountDownLatch;
 final class Sidecar {
   private Sidecar() {}
 
-  /** Returns when the JVM shuts down. */
+  /** Watches the crash directory, and blocks until the JVM shuts down. */
   static void run(Arguments arguments) throws InterruptedException {
     try (CoordinationClient client =
         CoordinationClient.builder(arguments.backend())

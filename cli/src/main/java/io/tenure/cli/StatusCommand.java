@@ -36,7 +36,8 @@ final class StatusCommand {
     try (Operator operator = Operator.create(arguments.backend(), arguments.namespace())) {
       Overview shown = Overview.read(operator);
       print(shown);
-      // checkError() returns true once the reader of a pipe has exited.
+      // Stop watching when the output can no longer be written: checkError() returns true once the
+      // program that reads the pipe has exited.
       while (arguments.watch() && !out.checkError()) {
         TimeUnit.MILLISECONDS.sleep(REFRESH_MILLIS);
         try {
@@ -61,8 +62,9 @@ final class StatusCommand {
   }
 
   /**
-   * Shows a new overview. A terminal is redrawn, while a pipe gets only the changes, or one JSON
-   * document for each new state.
+   * Shows a new overview. A terminal is redrawn completely. If the output is not a terminal, only
+   * the changes of leaders are printed. With {@code --json}, the whole overview is printed whenever
+   * it has changed.
    */
   private void update(Overview shown, Overview next) {
     List<String> changes = next.changesSince(shown).stream().map(StatusCommand::stamped).toList();

@@ -97,7 +97,8 @@ final class StoreOptions {
     String text =
         store.orElseThrow(() -> new IllegalArgumentException("give --store, with the store's URI"));
     String remedy = "see --user and --token-file";
-    // Other users of the machine can read the arguments of a process, but not its environment.
+    // The URI may contain a password only if it comes from the environment variable, because other
+    // users of the machine can read a process's arguments but not its environment.
     StoreAddress uri =
         storeSetting.equals("--store")
             ? StoreAddress.parse(storeSetting, text, remedy)

@@ -79,7 +79,10 @@ final class Table {
     return line.toString().stripTrailing();
   }
 
-  /** Escapes a text and cuts out its middle, because names often differ only at their ends. */
+  /**
+   * Escapes a text and, if it is wider than {@code width}, replaces its middle with two dots. The
+   * beginning and the end are kept, because names often differ only there.
+   */
   static String fit(String untrusted, int width) {
     String text = Printable.escape(untrusted);
     if (width(text) <= width) {

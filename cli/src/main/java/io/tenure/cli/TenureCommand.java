@@ -31,7 +31,8 @@ public final class TenureCommand {
   public static void main(String... args) {
     LocaleText locale = LocaleText.ofThisProcess();
     PrintStream err = locale.stream(FileDescriptor.err);
-    // Log lines also contain names, so they need the same encoding.
+    // Log lines go to System.err and also contain users' names for locks and jobs, so they must be
+    // encoded in the same way as the command's own output.
     System.setErr(err);
     System.exit(run(locale.stream(FileDescriptor.out), err, () -> Invocation.ofThisProcess(args)));
   }
@@ -90,8 +91,8 @@ public final class TenureCommand {
       Sidecar.run(arguments);
       return DONE;
     }
-    // Warn about a suspicious namespace. The commands exec and sidecar do not need this warning
-    // here, because they create a client, which logs it.
+    // Warn if the namespace looks mistyped. The commands exec and sidecar were handled above and do
+    // not need this check, because they create a client, which logs the same warning.
     SettingText.suspiciousName("the namespace", arguments.namespace())
         .ifPresent(warning -> err.println(NAME + ": " + warning));
     if (arguments.action() == Action.STATUS) {

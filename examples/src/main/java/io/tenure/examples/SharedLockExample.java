@@ -31,7 +31,7 @@ public final class SharedLockExample {
     DistributedLock catalogue = client.lock("catalogue");
     try (Lease reading = catalogue.shared().acquire()) {
       print(reading);
-      // A writer needs the lock exclusively, so no writer can acquire it now.
+      // This attempt fails, because a writer needs the lock exclusively and a reader holds it.
       Optional<Lease> writing = catalogue.tryAcquire();
       System.out.println("a writer beside a reader: " + writing.isPresent());
     }

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  * libraries have different class loaders.
  */
 public record ApplicationThreads(String candidate, @Nullable ClassLoader loader) {
-  /** Uses the calling thread's context class loader, if that loader can see this library. */
+  /**
+   * Creates an instance whose threads get the calling thread's context class loader. If that loader
+   * cannot load Tenure's classes, they get Tenure's own class loader instead.
+   */
   public static ApplicationThreads ofCaller(String candidate) {
     ClassLoader callers = Thread.currentThread().getContextClassLoader();
     return new ApplicationThreads(
@@ -19,8 +22,9 @@ public record ApplicationThreads(String candidate, @Nullable ClassLoader loader)
   }
 
   /**
-   * Returns whether a loader can see Tenure. The loader of the common pool's threads, for example,
-   * sees only the system class path.
+   * Returns whether a class loader can load this copy of Tenure's classes. The context class loader
+   * of the threads in {@code ForkJoinPool.commonPool()}, for example, may fail this check, because
+   * it sees only the system class path.
    */
   private static boolean seesThisLibrary(@Nullable ClassLoader loader) {
     try {

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ClientResource {
   /**
-   * Begins a graceful shutdown, if the resource has any. The future completes in the lane and never
-   * fails.
+   * Begins a graceful shutdown, in which running work gets time to stop. By default there is
+   * nothing to wait for. The future completes on the client's serial executor ({@link Lane}) when
+   * the shutdown has finished, and never fails.
    */
   default CompletableFuture<Void> drain() {
     return CompletableFuture.completedFuture(null);
@@ -31,15 +32,18 @@ public interface ClientResource {
   /** A graceful shutdown in progress, and its time limit. */
   record Draining(CompletableFuture<Void> done, long boundNanos) {}
 
-  /** The open resources of one client. This class is confined to the client's {@code Lane}. */
+  /**
+   * The open resources of one client. Only the client's serial executor ({@link Lane}) may use this
+   * class.
+   */
   final class Registry {
     private final Set<ClientResource> parts = new LinkedHashSet<>();
     private volatile boolean closed;
     private volatile @Nullable Thread closer;
 
     /**
-     * Records the thread that closes the client, so that the closing does not interrupt that
-     * thread.
+     * Records which thread is closing the client. Closing ends all leases, which can interrupt the
+     * threads that hold them, and the closing thread is exempt from that interrupt.
      */
     public void closedBy(Thread user) {
       closer = user;

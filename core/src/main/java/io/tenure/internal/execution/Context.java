@@ -11,14 +11,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 
 /**
- * The runtime of one client: its settings, {@link Lane}, timers, events and callbacks. The subclass
- * {@code SessionContext} adds the access to the store, and its subclass {@code QueueContext} adds
- * the contenders for locks and elections.
+ * The runtime of one client: its settings, serial executor ({@link Lane}), timers, events and
+ * callbacks. The subclass {@code SessionContext} adds the access to the store, and its subclass
+ * {@code QueueContext} adds the contenders for locks and elections.
  */
 public class Context {
   /**
-   * Limits how late the timer of {@link #atDeadline} may be. If more than the safety margin divided
-   * by this number passes between reading the clock and setting the timer, the timer is set again.
+   * Limits how late the timer of {@link #atDeadline} may fire. The tolerance is the safety margin
+   * divided by this number. If more time passes between reading the clock and setting the timer,
+   * the timer is set again.
    */
   private static final int TIMER_DELAY_DIVISOR = 10;
 
@@ -59,15 +60,15 @@ public class Context {
     return after(pauseNanos, attempt);
   }
 
-  /** Runs a task in the lane after a delay. */
+  /** Runs a task on the client's serial executor ({@link Lane}) after a delay. */
   public Scheduler.Cancellable after(long delayNanos, Runnable task) {
     return scheduler.schedule(() -> lane.execute(task), delayNanos);
   }
 
   /**
-   * Runs a task in the lane when a deadline has passed. If the process pauses between reading the
-   * clock and setting the timer, the timer would be late by that pause. This method therefore reads
-   * the clock again, and sets a new timer if necessary.
+   * Runs a task on the client's serial executor ({@link Lane}) when a deadline has passed. If the
+   * process pauses between reading the clock and setting the timer, the timer would be late by that
+   * pause. This method therefore reads the clock again, and sets a new timer if necessary.
    *
    * @param remainingNanos returns the remaining time for a given reading of the ticker
    */
@@ -84,7 +85,10 @@ public class Context {
     }
   }
 
-  /** Completes a user's future with the result of an internal future. */
+  /**
+   * Completes a user's future with the result of an internal future. The user's future is completed
+   * on a callback thread, because completing it runs user code.
+   */
   public <T> void deliver(String where, CompletableFuture<T> internal, CompletableFuture<T> users) {
     Stages.whenDone(
         internal,
@@ -92,7 +96,8 @@ public class Context {
           if (error == null) {
             dispatcher.execute(where, () -> users.complete(value));
           } else {
-            // An intermediate stage may have wrapped the failure.
+            // Unwrap the CompletionException that an intermediate stage may have put around the
+            // failure.
             Throwable cause =
                 error instanceof CompletionException && error.getCause() != null
                     ? error.getCause()
@@ -103,7 +108,8 @@ public class Context {
   }
 
   /**
-   * Blocks a user's thread until the lane has completed a future.
+   * Blocks a user's thread until the client's serial executor ({@link Lane}) has completed a
+   * future.
    *
    * @throws CoordinationException if the future failed
    */
@@ -121,9 +127,11 @@ public class Context {
   /**
    * Waits for a graceful shutdown. Returns false if the timeout passed first.
    *
-   * <p>A shutdown hook may wait here while the JVM waits for the hook. A callback that has called
-   * {@link System#exit} waits for the JVM in turn, so waiting for that callback would deadlock. No
-   * event announces such a call, so this method checks the threads of callbacks periodically.
+   * <p>The caller may be a shutdown hook. A callback that has called {@link System#exit} is blocked
+   * until all hooks have finished, so a hook that waits for that callback would deadlock. No event
+   * announces a call of {@code exit}. While the JVM shuts down, this method therefore inspects the
+   * callback threads periodically, and stops waiting for the threads that are blocked in {@code
+   * exit}.
    */
   public boolean awaitEnd(CompletableFuture<?> end, long boundNanos) throws InterruptedException {
     long begunAtNanos = ticker.read();
@@ -138,7 +146,10 @@ public class Context {
     return scheduler.await(end, Math.max(0, leftNanos));
   }
 
-  /** Like {@link #awaitEnd(CompletableFuture, long)}, for a shutdown that has its own timeout. */
+  /**
+   * Like {@link #awaitEnd(CompletableFuture, long)}, but waits without a timeout. Use it when the
+   * code that completes {@code end} already limits how long the shutdown takes.
+   */
   public void awaitEnd(CompletableFuture<Void> end) throws InterruptedException {
     boolean ended = false;
     while (!ended && isShuttingDown()) {

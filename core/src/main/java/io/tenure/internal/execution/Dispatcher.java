@@ -19,14 +19,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs user code on the user's executor, never in the lane or on a store's thread.
+ * Runs user code on the user's executor. User code never runs on the client's serial executor
+ * ({@link Lane}) or on a thread of the store's client library.
  *
  * <p>The executor and the thread factory are user code as well and may block, so a separate thread
  * calls them. If the executor rejects a callback or runs it in the calling thread, the callback
  * runs on a fallback thread.
  *
- * <p>If the user has set no executor, the dispatcher has two pools. Users do their work in the
- * callbacks of grants, so {@linkplain #report reports} of losses and timeouts get separate threads.
+ * <p>If the user has set no executor, the dispatcher has two thread pools. The first pool runs the
+ * callbacks for acquired locks, in which users may work for a long time. The second pool runs the
+ * {@linkplain #report reports} of lost leases and timeouts, so that such work cannot delay them.
  */
 public final class Dispatcher implements AutoCloseable {
   private static final ClientLog log = ClientLog.of("io.tenure.Dispatcher");
@@ -54,7 +56,10 @@ public final class Dispatcher implements AutoCloseable {
 
   private volatile BiConsumer<String, Throwable> onFailure = (where, cause) -> {};
 
-  /** Uses the user's executor, which it never closes, or else creates two small pools. */
+  /**
+   * Creates a dispatcher that uses the user's executor, and never shuts that executor down. If the
+   * user has set no executor, the dispatcher creates two small thread pools.
+   */
   Dispatcher(String candidate, Optional<Executor> users, Scheduler scheduler) {
     threads = ApplicationThreads.ofCaller(candidate);
     ThreadFactory callbacks = threads.named("callback");
@@ -66,7 +71,10 @@ public final class Dispatcher implements AutoCloseable {
     userCode = scheduler.userCode(submitter);
   }
 
-  /** Uses an executor, and the fallback thread for the calls that the executor rejects. */
+  /**
+   * Creates a dispatcher that runs calls on the given executor. Calls that the executor rejects run
+   * on the given fallback thread.
+   */
   Dispatcher(Executor users, FallbackThread fallback) {
     this.threads = ApplicationThreads.ofCaller("");
     this.own = List.of();
@@ -105,7 +113,10 @@ public final class Dispatcher implements AutoCloseable {
     dispatch(results, where, call);
   }
 
-  /** Runs a call that reports a loss or a timeout, which must not wait for the user's work. */
+  /**
+   * Runs a callback that reports a lost lease or a timeout. Unless the user has set an executor,
+   * such callbacks have their own thread pool, so that long-running callbacks cannot delay them.
+   */
   public void report(String where, Runnable call) {
     dispatch(reports, where, call);
   }
@@ -118,7 +129,10 @@ public final class Dispatcher implements AutoCloseable {
     }
   }
 
-  /** Runs user code that is neither a callback nor a task's work, such as a thread factory. */
+  /**
+   * Runs user code that is neither a callback nor a task's work, such as a thread factory. The code
+   * may block, so it runs on a separate thread.
+   */
   public void callUserCode(Runnable call) {
     userCode.execute(call);
   }
@@ -191,8 +205,9 @@ public final class Dispatcher implements AutoCloseable {
   }
 
   /**
-   * Runs user code in the calling thread, which must be a thread for user code. Exceptions are not
-   * caught.
+   * Runs user code in the calling thread, and makes {@link #isCalling} return true meanwhile. The
+   * calling thread must be allowed to block, like a callback thread or a task's thread. Exceptions
+   * are not caught.
    */
   void callHere(Runnable call) {
     Dispatcher outer = CALLING.get();
@@ -253,7 +268,10 @@ public final class Dispatcher implements AutoCloseable {
     return serial(owner, where, () -> {});
   }
 
-  /** Creates a serial queue for an owner that waits for its calls, as in {@link #callFor}. */
+  /**
+   * Creates a queue whose calls run one at a time, in order, on behalf of an owner that waits for
+   * them. As in {@link #callFor}, {@code exits} runs if a call is blocked in {@link System#exit}.
+   */
   public Serial serial(Object owner, String where, Runnable exits) {
     return new Serial(owner, where, exits);
   }
@@ -297,15 +315,15 @@ public final class Dispatcher implements AutoCloseable {
       this.exits = exits;
     }
 
-    /** Adds a call in which the user may work for a long time. */
+    /** Queues a callback whose user code may run for a long time. */
     public void execute(Runnable call) {
       add(new Call(results, call));
     }
 
     /**
-     * Adds a call that reports news such as a loss, as in {@link Dispatcher#report}. The call waits
-     * only for the earlier calls of this queue and for other reports, not for the user's work
-     * elsewhere.
+     * Queues a short notification, such as the loss of a lease, as in {@link Dispatcher#report}.
+     * The notification waits only for the earlier calls in this queue and for other notifications,
+     * not for long-running callbacks outside this queue.
      */
     public void report(Runnable call) {
       add(new Call(reports, call));
@@ -340,8 +358,9 @@ public final class Dispatcher implements AutoCloseable {
     }
 
     /**
-     * Returns the next call, or null if there is none. A call that must run on another executor
-     * than the given executor stays in the queue, so that the other executor can take it.
+     * Returns the next call, or null if there is none. The call is removed from the queue only if
+     * it belongs to the given executor. A call that belongs to a different executor is returned but
+     * stays queued, so that a thread of its own executor can take it.
      */
     private @Nullable Call next(Executor executor) {
       synchronized (calls) {

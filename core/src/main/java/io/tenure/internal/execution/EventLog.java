@@ -21,7 +21,11 @@ public final class EventLog {
   /** The number of requests that have failed since the store last answered. */
   private final AtomicInteger failures = new AtomicInteger();
 
-  /** The messages of the refusals that have been logged since the latest session was opened. */
+  /**
+   * The error messages with which the store has refused requests, for example for a missing
+   * permission. Each message is logged as a warning only once. The set is cleared when a new
+   * session is opened.
+   */
   private final Set<String> refusals = ConcurrentHashMap.newKeySet();
 
   private final BooleanSupplier isAnyMissing;
@@ -38,7 +42,8 @@ public final class EventLog {
    */
   void log(CoordinationEvent event, Consumer<Throwable> failed) {
     boolean warns = isTrouble(event) && !isRepeated(event);
-    // DEBUG is usually disabled, and a disabled line should not wake the log's thread.
+    // Hand the event to the logging thread only if its level is enabled. Most events are logged at
+    // DEBUG, which is usually disabled, and they should not wake that thread for nothing.
     if (log.isDebugEnabled() || (warns && log.isErrorEnabled())) {
       ClientLog.write(
           () -> {
@@ -56,8 +61,9 @@ public final class EventLog {
     if (event instanceof CoordinationEvent.SessionOpened) {
       refusals.clear();
     }
-    // A store that has run out of space refuses writes but still renews sessions. A renewal
-    // therefore counts as a recovery only if no other request is still failing.
+    // Log that the store has recovered when a session is opened or renewed. A renewal counts only
+    // if no other request is still failing, because a store that has run out of space still renews
+    // sessions while it refuses writes.
     if (event instanceof CoordinationEvent.SessionOpened
         || (event instanceof CoordinationEvent.Renewed && !isAnyMissing.getAsBoolean())) {
       int before = failures.getAndSet(0);
@@ -68,14 +74,16 @@ public final class EventLog {
   }
 
   /**
-   * Returns whether a failure is a repetition that is logged only at DEBUG. While the store is
-   * unreachable, at least one request fails each second, and only the 1st, 2nd, 4th, 8th and so on
-   * are logged as warnings. Each refusal is logged once per session.
+   * Returns whether a failure repeats an earlier failure, and is therefore logged only at DEBUG.
+   * While the store is unreachable, at least one request fails each second, so only the 1st, 2nd,
+   * 4th, 8th failure and so on are logged as warnings. If the store refuses a request, each
+   * distinct error message is logged as a warning once per session.
    */
   private boolean isRepeated(CoordinationEvent event) {
     if (event instanceof CoordinationEvent.Retrying retrying
         && retrying.cause() instanceof BackendRefusedException refused) {
-      // The store repeats the same refusal until an operator changes the setup.
+      // Warn only once for each message, because the store refuses every retry with the same
+      // message until an operator changes the setup.
       return refusals.size() >= MAX_REFUSALS || !refusals.add(String.valueOf(refused.getMessage()));
     }
     return (event instanceof CoordinationEvent.Retrying
@@ -84,8 +92,8 @@ public final class EventLog {
   }
 
   /**
-   * Returns whether an event is logged above DEBUG. A loss is expected if the application closed
-   * the client.
+   * Returns whether an event is logged above DEBUG. A lost lease or session is logged only at DEBUG
+   * if the application closed the client, because the loss is then expected.
    */
   private static boolean isTrouble(CoordinationEvent event) {
     if (event instanceof CoordinationEvent.Lost lost) {

@@ -62,7 +62,8 @@ public final class FallbackThread implements Executor, AutoCloseable {
   }
 
   /**
-   * Runs a call that arrives after the client was closed, because its caller still needs an answer.
+   * Runs a callback on a new thread, because the client is closed and the pool accepts no more
+   * calls. The callback must still run, since it may complete a future that a user waits for.
    */
   private void runOnNewThread(Runnable call) {
     try {

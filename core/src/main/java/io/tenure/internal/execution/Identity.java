@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The owner of an entry, as it is stored with the entry. The first line names the format. Each
- * further line is {@code key=value} in UTF-8, with the key and the value URL-encoded.
+ * Identifies the client that owns an entry in the queue of a lock or an election. The identity is
+ * stored with the entry as text. The first line names the format. Each further line is {@code
+ * key=value} in UTF-8, with the key and the value URL-encoded.
  *
  * <p>The stored text is untrusted, so reading never throws. Text in any other format yields a
  * candidate with the id "?".
@@ -26,17 +27,27 @@ public record Identity(String id, String host, long pid, Map<String, String> met
   private static final String FORMAT = "tenure/1";
   private static final int MAX_BYTES = 16 * 1024;
 
-  /** The extra bytes that are allowed for the lines that entries and operators append. */
+  /**
+   * How many bytes a stored queue entry may have beyond {@link #MAX_BYTES}. They leave room for the
+   * lines that are appended to the encoded identity, such as the entry's creation time or an
+   * operator's revocation.
+   */
   private static final int MAX_APPENDED_BYTES = 100;
 
   public static final String METADATA = "m.";
   public static final String CREATED = "at";
   public static final String TTL = "ttl";
 
-  /** The key with which a job's candidate announces that it obeys the commands of operators. */
+  /**
+   * The key of a line in the queue entry of a scheduled job's replica. The line announces that the
+   * replica supports operators' commands, such as pausing the job, which older versions of Tenure
+   * do not.
+   */
   public static final String COMMANDS = "commands";
 
-  /** Copies metadata, and rejects text that could forge a line of a log. */
+  /**
+   * Copies metadata, and rejects control characters and line breaks, which could forge log lines.
+   */
   public static Map<String, String> checked(Map<String, String> metadata) {
     requireNonNull(metadata, "metadata").forEach(Identity::requireText);
     return Map.copyOf(metadata);
@@ -91,8 +102,8 @@ public record Identity(String id, String host, long pid, Map<String, String> met
   }
 
   /**
-   * Formats a line with a number. Its key cannot clash with metadata, whose keys have the prefix
-   * {@link #METADATA}.
+   * Formats a {@code key=value} line whose value is a number. The key cannot clash with the user's
+   * metadata, whose keys are stored with the prefix {@link #METADATA}.
    */
   public static String number(String key, long value) {
     return key + "=" + value + "\n";
@@ -119,7 +130,8 @@ public record Identity(String id, String host, long pid, Map<String, String> met
     try {
       return of(fields(bytes));
     } catch (IllegalArgumentException e) {
-      // A malformed escape or number in one entry must not hide the other candidates.
+      // Return a placeholder identity instead of throwing. One queue entry with a malformed escape
+      // or number must not make the listing of all other candidates fail.
       return of(Map.of());
     }
   }

@@ -15,13 +15,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The serial executor that runs all state changes of one client, without a dedicated thread or a
- * lock.
+ * The serial executor that runs all state changes of one client, one task at a time and without a
+ * dedicated thread or a lock.
  *
- * <p>All mutable state of sessions, entries, latches and removals is confined to the client's lane,
- * so the code that changes it is plain sequential code. If a task is added while another task is
- * running, the running thread executes both. Tasks must therefore be short, must not block, and
- * must not call user code.
+ * <p>Only tasks of this executor access the mutable state of the client's sessions, queue entries,
+ * latches and removals, so the code that changes that state is plain sequential code. If a task is
+ * added while another task is running, the running thread executes both. Tasks must therefore be
+ * short, must not block, and must not call user code.
  */
 public final class Lane implements Executor {
   private static final ClientLog log = ClientLog.of("io.tenure.Lane");
@@ -46,8 +46,10 @@ public final class Lane implements Executor {
   /**
    * Runs a task in the calling thread, or queues it for the thread that is already running tasks.
    *
-   * <p>Virtual threads never run tasks. After waiting for any lock, a virtual thread continues only
-   * when a carrier thread is free, which may be long after every lease has expired.
+   * <p>A virtual thread hands its task to a platform thread instead. If a virtual thread waited for
+   * a lock in the middle of a task, it could continue only when a carrier thread is free. All other
+   * tasks, including the renewals, would be stalled until then, possibly until every lease has
+   * expired.
    */
   @Override
   public void execute(Runnable task) {
@@ -65,8 +67,8 @@ public final class Lane implements Executor {
   }
 
   /**
-   * Returns whether the calling thread is running a task of this lane. Lane-confined classes assert
-   * this, so that tests catch access from other threads.
+   * Returns whether the calling thread is running a task of this executor. Classes that only this
+   * executor may use assert this condition, so that tests catch access from other threads.
    */
   public boolean isCurrent() {
     return runner.get() == Thread.currentThread();

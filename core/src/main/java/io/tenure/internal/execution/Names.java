@@ -44,9 +44,9 @@ public final class Names {
         Stream.of(trimmed.split("/", -1))
             .map(segment -> segment(segment, "a namespace's segment"))
             .toList();
-    // These words are reserved, because the keys of two namespaces could collide otherwise. For
-    // example, all keys of the namespace "a/cell" would lie under "a/cell/", where the namespace
-    // "a" keeps its cells.
+    // The words in KINDS are allowed only as the first segment, because the keys of two namespaces
+    // could collide otherwise. For example, all keys of the namespace "a/cell" would lie under
+    // "a/cell/", where the namespace "a" keeps its cells (the values that users store).
     if (segments.stream().skip(1).anyMatch(KINDS::contains)) {
       throw new IllegalArgumentException(
           "only the first segment of a namespace may be 'lock', 'election', 'cell' or"
@@ -84,7 +84,11 @@ public final class Names {
         "a name must begin with '" + LOCK + "' or '" + ELECTION + "', but is '" + name + "'");
   }
 
-  /** Returns the path that contains all queues of a kind. */
+  /**
+   * Returns the path that contains the queues of all locks or of all elections.
+   *
+   * @param kind {@link #LOCK} or {@link #ELECTION}
+   */
   public String directory(String kind) {
     return namespace + "/" + kind.substring(0, kind.length() - 1);
   }
@@ -100,7 +104,10 @@ public final class Names {
     return namespace + "/cell/" + segment(key, "a cell's key");
   }
 
-  /** Returns the key of the generation, which cannot collide with a user's cell. */
+  /**
+   * Returns the key under which the namespace's generation (the high bits of each fencing token) is
+   * stored. The key cannot collide with the keys of the values that users store.
+   */
   public String generation() {
     return namespace + "/generation";
   }

@@ -19,20 +19,25 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Needs {
   /**
-   * Limits the lines in the health report, because an outage can cause one line for each waiter.
+   * The maximum number of failing requests that the health report lists. An outage could otherwise
+   * add one line for each caller that waits for a lock.
    */
   public static final int MAX_SENTENCES = 10;
 
   /**
    * A request that was recorded with {@link #failing} is forgotten after this time without a new
-   * failure. The time is longer than any pause between two attempts, so a request that still fails
+   * failure. The time is longer than any pause between two retries, so a request that still fails
    * is not forgotten.
    */
   private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final Context context;
 
-  /** The failing requests by their owners, which are compared by identity. */
+  /**
+   * The failing requests. The key is the owner that the caller passed to {@link #missing} or {@link
+   * #failing}, which is usually the object that retries the request. No owner overrides {@code
+   * equals}, so owners are compared by identity.
+   */
   private final Map<Object, Missing> missing = new ConcurrentHashMap<>();
 
   /**
@@ -60,8 +65,9 @@ public final class Needs {
   }
 
   /**
-   * Records the failure of a request whose success the client does not see or does not wait for.
-   * Such a request counts as failing only while new failures keep arriving.
+   * Records the failure of a request for which no later success will necessarily be reported, such
+   * as a watch or a write that is not retried. Such a request counts as failing only while new
+   * failures keep arriving.
    *
    * @param owner an object that is the same for all requests of this kind
    */
@@ -90,8 +96,9 @@ public final class Needs {
   }
 
   private boolean isShown(Missing it, long nowNanos) {
-    // A vital request, whose answer the client still waits for, counts as failing until now. Any
-    // other request counts only until its latest failure, so a single failure is not reported.
+    // Compute how long the request has been failing. For a vital request, whose answer the client
+    // still waits for, count from the first failure until now. For any other request, count from
+    // the first to the latest failure, so that a single failure never appears in the health report.
     long lastedNanos = (it.vital() ? nowNanos : it.newestNanos()) - it.sinceNanos();
     return !isOver(it, nowNanos) && lastedNanos >= context.config.requestTimeoutNanos();
   }
@@ -103,7 +110,8 @@ public final class Needs {
   }
 
   /**
-   * Returns whether a request without which the client cannot work has been failing for too long.
+   * Returns whether a request without which the client cannot work has been failing for at least
+   * the request timeout.
    */
   public boolean isVitalMissing() {
     long nowNanos = context.ticker.read();

@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tracks the cells that a lease created, and deletes them when the lease ends. A failed deletion is
- * not retried, because the store also deletes these cells when the session ends. This class is
- * confined to the client's {@code Lane}.
+ * Tracks the cells (values in the store) that were created through {@code Cells.boundTo(lease)},
+ * and deletes them when that lease ends. A failed deletion is not retried, because the store also
+ * deletes these cells when the session ends. Only the client's serial executor ({@code Lane}) may
+ * use this class.
  */
 public final class BoundCells {
   private static final ClientLog log = ClientLog.of("io.tenure.BoundCells");
@@ -32,7 +33,9 @@ public final class BoundCells {
   }
 
   /**
-   * Records a write. A cell that existed before the lease wrote to it is not bound to the lease.
+   * Records a write to a cell, so that the end of the lease can delete exactly this version. Only
+   * cells that the lease created are tracked. A cell that existed before the lease wrote to it
+   * outlives the lease.
    */
   public void wrote(String path, long version, boolean creation) {
     boolean mine = created.removeIf(cell -> cell.path().equals(path));
@@ -40,7 +43,8 @@ public final class BoundCells {
       created.add(new Created(path, version));
     }
     if (leaseEnded) {
-      // The store answered this write after the lease had ended, so the cell is deleted now.
+      // The store answered this write after the lease had ended and its cells had been cleaned up.
+      // Clean up again, so that a cell that this write created does not outlive the lease.
       delete(() -> {});
     }
   }

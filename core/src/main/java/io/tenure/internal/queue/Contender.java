@@ -57,16 +57,20 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The contender keeps an entry in the store's queue until the entry is granted. If the session
  * ends or the entry is deleted while the contender waits, it enqueues a new entry. The grant
- * creates one {@link HeldLease}, and the contender ends with that lease. This class is confined to
- * the client's {@code Lane}.
+ * creates one {@link HeldLease}, and the contender ends with that lease. Only the client's serial
+ * executor ({@code Lane}) may use this class.
  */
 public final class Contender implements SessionKeeper.User, EntryOwner, LocalQueue.Member {
-  /** What a contender asks for: its queues, without duplicates, and the conditions of the grant. */
+  /**
+   * What a contender asks for: the queues of the locks or the election, without duplicates, the
+   * kind of lock (exclusive or shared), the lease's time limit, and its loss policy.
+   */
   public record Terms(
       List<QueueName> queues, String name, String kind, long limitNanos, LossPolicy policy) {
     /**
-     * Separates the names in the lease of {@code lockAll}. No name can contain this character, so a
-     * guard cannot mistake the joined names for the name of a single resource.
+     * Separates the lock names that are joined to form the name of a {@code lockAll} lease. No lock
+     * name can contain this character, so a fencing guard cannot mistake the joined name for the
+     * name of a single lock.
      */
     public static final String SEPARATOR = "\t";
 
@@ -91,13 +95,17 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
   }
 
   /**
-   * Receives the events of a contender, on behalf of a lock or a latch. The lane calls all methods.
+   * Receives the events of a contender, on behalf of a lock or a latch. All methods run on the
+   * client's serial executor ({@code Lane}).
    */
   public interface Listener {
     /** Reports that the lease was granted. This method is called at most once. */
     default void granted(HeldLease lease) {}
 
-    /** Reports that other entries are ahead. Returns true to wait for them, or false to leave. */
+    /**
+     * Reports that the contender cannot get the lock yet, because other entries are ahead in the
+     * store's queue. Returns true to keep waiting, or false to leave the queue.
+     */
     default boolean blocked() {
       return true;
     }
@@ -109,7 +117,8 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
     default void ended(HeldLease lease, Optional<LossReason> loss) {}
 
     /**
-     * Reports that the contender's entry was removed, or will be removed with its ended session.
+     * Reports that the contender has left the store's queue. Either its entry was removed, or its
+     * session has ended and the entry will be removed together with that session.
      */
     default void left() {}
 
@@ -124,8 +133,9 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
   }
 
   /**
-   * The listener that ignores all events, which {@link #detach} installs after the grant. No entry
-   * can be ahead by then, so the result of {@code blocked} does not matter.
+   * The listener that ignores all events, which {@link #detach} installs after the lock was
+   * granted. A holder never has to wait for other entries, so the result of {@code blocked} does
+   * not matter.
    */
   private static final Listener NONE =
       new Listener() {
@@ -141,14 +151,18 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
   private final long enteredAtNanos;
 
   /**
-   * Slows down enqueuing when another client keeps deleting the entry. No request fails in that
-   * case, so {@link RetryGate} would not pause.
+   * The backoff before the contender enqueues again after another client has deleted its entry. It
+   * prevents a busy loop if the entry is deleted again and again. {@link RetryGate} would not pause
+   * in that case, because it pauses only after failed requests.
    */
   private @Nullable Backoff reentry;
 
   private byte[] payload;
 
-  /** Has one entry for each name. It is empty until there is a session, and after the removal. */
+  /**
+   * The contender's entries in the store's queues, one for each lock name. The list is empty until
+   * there is a session, and again after the entries have been removed.
+   */
   private List<QueueEntry> entries = List.of();
 
   private @Nullable HeldLease lease;
@@ -215,8 +229,8 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
   }
 
   private void enterStore() {
-    // A contender that is leaving must not enqueue again when its session ends. No contender may
-    // enqueue while the client is closing.
+    // This method is also called to enqueue again after the session has ended. Do nothing if the
+    // contender has stopped waiting in the meantime, or if the client is closing.
     if (!left && !context.resources.isClosed()) {
       entered = true;
       context.sessions.request(this);
@@ -287,8 +301,8 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
   }
 
   /**
-   * Handles the end of the lease. An empty {@code loss} means that it was released. The lane calls
-   * this method once.
+   * Handles the end of the lease. An empty {@code loss} means that it was released. This method
+   * runs once, on the client's serial executor ({@code Lane}).
    */
   void ended(HeldLease ended, Optional<LossReason> loss) {
     context.held.decrementAndGet();
@@ -332,9 +346,11 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
   }
 
   /**
-   * Stops waiting. After the grant this method does nothing, because the lease then removes the
-   * entries. The next contender of this client need not wait for the removal, because its entry
-   * will be behind this contender's entry.
+   * Stops waiting for the lock and removes the contender's entries from the store. Once the lock
+   * was granted, this method does nothing, because the lease then removes the entries.
+   *
+   * <p>This client's next contender for the same lock may enqueue at once, without waiting for the
+   * removal. That is safe because its entry will be behind the entry that is being removed.
    */
   public void leave() {
     assert context.lane.isCurrent();
@@ -353,8 +369,8 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
   }
 
   /**
-   * Handles the closing of the client: a holder loses its lease, and the listener of a waiting
-   * contender decides what to do.
+   * Handles the closing of the client. A contender that holds the lock loses its lease. A contender
+   * that is still waiting only notifies its listener, which decides whether to leave the queue.
    */
   void clientClosing() {
     if (lease == null) {

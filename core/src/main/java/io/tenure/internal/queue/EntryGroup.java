@@ -14,8 +14,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Presents the entries of {@code lockAll}, one for each name, as a single entry to their contender.
- * One atomic write creates the entries, and they are allowed, lost and removed together. This class
- * is confined to the client's {@code Lane}.
+ * One atomic write creates the entries, and they are allowed, lost and removed together. Only the
+ * client's serial executor ({@code Lane}) may use this class.
  *
  * <p>The entries share a revision, and each waits only for entries with smaller revisions.
  * Contenders therefore cannot deadlock, whatever names they have in common.
@@ -27,8 +27,9 @@ final class EntryGroup implements EntryOwner {
   final List<QueueEntry> entries;
 
   /**
-   * Whether any entry of the group was ever blocked. If so, the entries that are already allowed to
-   * hold their locks must be watched, because they could be deleted while the group waits.
+   * Whether any entry of the group has had to wait for its lock. If so, the entries that could
+   * already hold their locks must be watched, because another client could delete them while the
+   * group waits for the remaining locks.
    */
   private boolean waited;
 
@@ -80,9 +81,9 @@ final class EntryGroup implements EntryOwner {
   }
 
   /**
-   * Returns whether all entries may hold their locks and none can have been deleted unnoticed. If
-   * the group has waited, every entry except {@code allowed}, which has just reported that it may
-   * hold its lock, must therefore have a watch.
+   * Returns whether every entry of the group may hold its lock and is known to still exist. If the
+   * group has had to wait, an entry could have been deleted in the meantime, so each entry must
+   * have a working watch. Only {@code allowed} needs no watch, because it has just been confirmed.
    */
   private boolean areAllAllowedWith(QueueEntry allowed) {
     for (QueueEntry entry : entries) {
@@ -112,8 +113,9 @@ final class EntryGroup implements EntryOwner {
   }
 
   /**
-   * Treats the loss of one entry as the loss of all entries. If there is a lease, it must end
-   * before the entries are removed.
+   * Treats the loss of one entry as the loss of all entries of the group. A waiting group removes
+   * its entries here. A group that holds the locks leaves the removal to its lease, because the
+   * lease must end before other clients can get the locks.
    */
   @Override
   public void lost(LossReason reason) {

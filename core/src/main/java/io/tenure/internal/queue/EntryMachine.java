@@ -10,11 +10,17 @@ import java.util.List;
  * state has no output, so late answers and events need no special handling.
  */
 final class EntryMachine {
-  /** What has happened to the entry. */
+  /** The inputs of the state machine, each of which is an event that concerns the entry. */
   enum Input {
-    /** The store shows the entry, and {@link GrantRule} allows it to hold the lock. */
+    /**
+     * An answer from the store shows that the entry exists, and {@link GrantRule} allows it to hold
+     * the lock.
+     */
     ALLOWED,
-    /** The store shows the entry, and {@link GrantRule} makes it wait for entries ahead of it. */
+    /**
+     * An answer from the store shows that the entry exists, and {@link GrantRule} makes it wait for
+     * entries ahead of it.
+     */
     BLOCKED,
     /**
      * The last view of the queue is outdated, because an entry ahead was deleted or a watch failed.
@@ -29,10 +35,13 @@ final class EntryMachine {
     /** The session was renewed. */
     RENEWED,
     /**
-     * The session is retired: it gets no new entries, and will end as soon as no lease needs it.
+     * The entry's session is being phased out: it gets no new entries, and will end as soon as no
+     * lease needs it.
      */
     RETIRED,
-    /** The entry is no longer wanted. */
+    /**
+     * The entry should be removed, because its lease has ended or its caller has stopped waiting.
+     */
     UNWANTED,
     /** The store has confirmed the removal. */
     REMOVED,
@@ -43,8 +52,8 @@ final class EntryMachine {
   /** The actions to perform, in this order. */
   enum Output {
     /**
-     * Report that this queue allows the entry to hold the lock. {@link Contender} grants the lock
-     * when all its queues allow that.
+     * Report that the entry may hold the lock. {@link Contender} grants the lock once all its
+     * entries have reported that, which matters for {@code lockAll} with its entry for each name.
      */
     ALLOW,
     /**
@@ -60,7 +69,9 @@ final class EntryMachine {
     REMOVE,
     /** Report that the store refuses the entry. */
     REFUSE,
-    /** Report that the entry was lost, whether it was held or waiting. */
+    /**
+     * Report to the entry's owner that the entry was lost, whether it held the lock or was waiting.
+     */
     LOSE,
     /** Free the entry's id, and report that the entry is removed. */
     FORGET
@@ -76,8 +87,8 @@ final class EntryMachine {
     /** The queue is being read to see who is ahead now. */
     READING,
     /**
-     * This queue allows the entry to hold the lock. The other queues of a {@code lockAll} may still
-     * block.
+     * The entry may hold its lock. With {@code lockAll}, the caller may still be waiting for the
+     * entries of the other names.
      */
     ALLOWED,
     REMOVING,
@@ -124,9 +135,10 @@ final class EntryMachine {
           switch (input) {
             case RENEWED, ALLOWED -> to(State.ALLOWED, Output.WATCH);
             case OUTDATED -> to(State.ALLOWED, Output.READ);
-            // BLOCKED counts as a loss, like DELETED: no entry can be inserted ahead of a holder,
-            // so a store that shows such an entry has lost its order. The state stays ALLOWED,
-            // because the lease has to end first, and then asks for the removal of its entry.
+            // For an entry that may already hold the lock, BLOCKED counts as a loss, like DELETED.
+            // No entry can be inserted ahead of a holder, so a store that shows such an entry has
+            // corrupted the queue's order. The state stays ALLOWED for now: the lease has to end
+            // first, and it then asks for the removal of the entry.
             case DELETED, BLOCKED -> to(State.ALLOWED, Output.LOSE);
             case UNWANTED -> to(State.REMOVING, Output.REMOVE);
             default -> to(state);

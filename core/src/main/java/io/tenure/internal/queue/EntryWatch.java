@@ -10,12 +10,13 @@ import io.tenure.spi.StoreException.Outcome;
 import java.util.function.Function;
 
 /**
- * A watch on one entry, which is either the client's own entry or an entry that blocks it. The end
- * of the watch is reported once, and never after {@link #close}. Only the methods of {@link
- * EntryListener} may be called outside the client's {@code Lane}.
+ * A watch on one queue entry, which is either the client's own entry or an entry that the client
+ * waits for. The watch ends when the entry is deleted or the watch fails. The owner is notified of
+ * that once, and never after {@link #close}. Any thread may call the methods of {@link
+ * EntryListener}. Only the client's serial executor ({@code Lane}) may call the other methods.
  */
 final class EntryWatch implements EntryListener {
-  /** Gets the events of a watch, in the lane. */
+  /** Gets the events of a watch, on the client's serial executor ({@code Lane}). */
   interface Owner {
     /** A watched entry was deleted. */
     void deleted(Entry entry);
@@ -42,7 +43,11 @@ final class EntryWatch implements EntryListener {
     this.owner = owner;
   }
 
-  /** Starts watching an entry. The function {@code begin} calls the session's watch method. */
+  /**
+   * Starts watching an entry.
+   *
+   * @param begin starts the watch in the store for the given listener, and returns its subscription
+   */
   static EntryWatch start(
       SessionContext context,
       Entry entry,
@@ -93,8 +98,9 @@ final class EntryWatch implements EntryListener {
   }
 
   /**
-   * Queues the event in the lane, because a backend may report from within the call that starts or
-   * closes a watch.
+   * Queues the event on the client's serial executor ({@code Lane}) instead of handling it
+   * directly. A backend may report an event from within the call that starts or closes a watch, and
+   * the owner must not be called in the middle of that call.
    */
   private void report(Runnable event) {
     context.lane.execute(

@@ -21,13 +21,22 @@ import java.util.regex.Pattern;
  * holders.
  */
 public final class GrantRule {
-  /** The kind of an entry that allows no other holder. */
+  /**
+   * The kind that is stored with the queue entry of an exclusive lock, which allows no other
+   * holder.
+   */
   public static final String EXCLUSIVE = "w";
 
-  /** The kind of an entry that allows any number of other holders. */
+  /**
+   * The kind that is stored with the queue entry of a read lock, which allows any number of other
+   * holders.
+   */
   public static final String READER = "r";
 
-  /** The largest limit that fits into a kind, which has at most eight characters. */
+  /**
+   * The maximum number of holders of a shared lock. The number is stored in the entry's kind, as in
+   * {@code s10}, and a kind has at most eight characters.
+   */
   public static final int MAX_HOLDERS = 9_999_999;
 
   private static final Pattern PERMITS = Pattern.compile("s[1-9][0-9]{0,6}");
@@ -40,8 +49,9 @@ public final class GrantRule {
   }
 
   /**
-   * Returns whether an entry is granted. That is the case when the number of entries ahead of it is
-   * below both its own limit and the limit of each of those entries.
+   * Returns whether a queue entry may hold the lock. Each entry has a limit, which is the number of
+   * simultaneous holders that it allows. An entry may hold the lock when the number of entries
+   * ahead of it is below both its own limit and the limit of each of those entries.
    */
   public static <T> boolean grants(String kind, Collection<T> ahead, Function<T, String> kindOf) {
     int limit = limit(kind);
@@ -52,14 +62,17 @@ public final class GrantRule {
   }
 
   /**
-   * Returns the entries that a blocked entry must watch. It cannot be granted before one of them is
-   * deleted.
+   * Returns the entries that a waiting entry must watch. The waiting entry cannot get the lock
+   * before at least one of them is deleted.
    *
-   * <p>An entry's limit is the number of simultaneous holders that it allows. This method finds the
-   * last entry ahead whose limit would be exceeded if the blocked entry held the lock too. If there
-   * is no such entry, the blocked entry's own limit blocks it. For a limit of n, the result is the
-   * last n entries ahead. If the entry that sets the limit is further ahead than those entries, it
-   * replaces the first of them.
+   * <p>An entry's limit is the number of simultaneous holders that it allows. This method first
+   * finds the limit n that blocks the waiting entry. That is the limit of the nearest entry ahead
+   * whose limit would be exceeded if the waiting entry held the lock too. If there is no such
+   * entry, it is the waiting entry's own limit.
+   *
+   * <p>The result is the n entries directly ahead of the waiting entry. If the entry with the
+   * blocking limit is further ahead, its deletion may also unblock the waiting entry, so it
+   * replaces the first of those n entries.
    */
   static List<Entry> blockers(String kind, List<Entry> ahead) {
     int blocking = ahead.size() - 1;

@@ -24,15 +24,15 @@ import org.jspecify.annotations.Nullable;
  *     +----lost, or deadline passed------> LOST
  *
  * The state alone does not tell whether the lease is held, because that also depends on the clock.
- * When a lease ends, the state changes first. The lane then applies the loss policy, reports the
- * end, notifies the contender, and removes the entry. The last step does nothing if the session has
- * ended: see step 9 in Contender.
+ * When a lease ends, the state changes first. The client's serial executor (Lane) then applies the
+ * loss policy, reports the end, notifies the contender, and removes the entry from the store's
+ * queue. The last step does nothing if the session has ended: see step 9 in Contender.
  */
 
 /**
- * The lease of a contender that was granted its lock. After a release, a revocation or a time
- * limit, the lease removes its entries. If the session has ended, closing the session removes them
- * instead.
+ * The lease of a caller that was granted its lock. When the lease is released, is revoked or
+ * reaches its time limit, it removes its entries from the store's queues. If the lease ends because
+ * its session has ended, closing the session removes the entries instead.
  */
 public final class HeldLease implements Lease {
   private enum State {
@@ -42,9 +42,9 @@ public final class HeldLease implements Lease {
   }
 
   /**
-   * The future of the lease's loss, and the read-only stage that {@link #lost()} returns. All
-   * callers get the same stage, because the future would keep each new stage in memory until the
-   * loss.
+   * The future that completes when the lease is lost, and the read-only stage of it that {@link
+   * #lost()} returns. All callers get the same stage. If each call created a new stage, the future
+   * would keep all those stages in memory until the lease is lost.
    */
   private static final class LossFuture {
     final CompletableFuture<LossReason> completed = new CompletableFuture<>();
@@ -65,9 +65,9 @@ public final class HeldLease implements Lease {
   final long grantedAtNanos;
   private volatile State state = State.HELD;
 
-  // The next two futures are created on first use, to save memory. They are guarded by the monitor
-  // of the entry, which users never see. The lease's own monitor would be unsafe, because users may
-  // synchronize on the lease.
+  // The next two futures are created on first use, to save memory. Access to them synchronizes on
+  // the field "entry", an object that users never see. Synchronizing on the lease itself would be
+  // unsafe, because users may hold the lease's monitor.
   @GuardedBy("entry")
   private @Nullable LossFuture loss;
 
@@ -180,7 +180,10 @@ public final class HeldLease implements Lease {
             + " after the newest renewal that succeeded was sent");
   }
 
-  /** Returns the loss reason for a caller that notices the loss before the lane does. */
+  /**
+   * Returns why the lease was lost, when its time has run out but the timer that records the loss
+   * has not run yet. Either the session has expired, or the lease's own time limit has passed.
+   */
   private LossReason unnoticedLoss(long nowNanos) {
     return session.deadline.isOver(nowNanos) ? LossReason.EXPIRED : LossReason.AT_MOST_ELAPSED;
   }
@@ -227,7 +230,10 @@ public final class HeldLease implements Lease {
     scope.enter(user);
   }
 
-  /** Ends the lease as released, or as lost if it has expired unnoticed. */
+  /**
+   * Releases the lease. If the lease has already expired but the expiry has not been recorded yet,
+   * the lease ends as lost instead.
+   */
   public void release() {
     long nowNanos = context.ticker.read();
     if (remainingNanos(nowNanos) > 0 && end(State.RELEASED, null)) {
@@ -272,18 +278,19 @@ public final class HeldLease implements Lease {
   }
 
   /**
-   * Returns how long a holder has to stop after its time limit or a revocation, before its entry is
-   * removed. The period is a tenth of the time limit, and at most the safety margin. It need not
-   * allow for clock drift, because this client removes the entry itself and does not wait for an
-   * expiry in the store.
+   * Returns the grace period after a lease has reached its time limit or was revoked. The holder
+   * can use this time to stop, before its queue entry is removed and the next client gets the lock.
+   * The period is a tenth of the time limit, and at most the safety margin. It need not allow for
+   * clock drift, because this client removes the entry itself and does not wait for an expiry in
+   * the store.
    */
   private long graceNanos() {
     return Math.min(context.config.safetyMarginNanos(), terms.limitNanos() / GRACE_DIVISOR);
   }
 
   /**
-   * Ends the lease as lost, and removes its entry if the session still exists. Only the lane may
-   * call this method.
+   * Ends the lease as lost, and removes its entry if the session still exists. Only the client's
+   * serial executor ({@code Lane}) may call this method.
    */
   public void lose(LossReason why) {
     if (endAsLost(why)) {
@@ -350,7 +357,8 @@ public final class HeldLease implements Lease {
   }
 
   /**
-   * Returns the cells that are deleted when this lease ends. Only the lane may call this method.
+   * Returns the cells that are deleted when this lease ends. Only the client's serial executor
+   * ({@code Lane}) may call this method.
    */
   public BoundCells boundCells() {
     if (boundCells == null) {
@@ -360,8 +368,9 @@ public final class HeldLease implements Lease {
   }
 
   /**
-   * Returns a future that completes in the lane when the entries have been removed. If the session
-   * has ended, the future completes at once, and the entries go later with the session. It never
+   * Returns a future that completes when the lease's entries have been removed from the store. If
+   * the session has ended, the future completes at once, and the entries are removed later together
+   * with the session. The future completes on the client's serial executor ({@code Lane}) and never
    * fails.
    */
   public CompletableFuture<Void> entriesRemoved() {

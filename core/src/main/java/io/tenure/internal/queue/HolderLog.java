@@ -10,12 +10,14 @@ import io.tenure.spi.Entry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Logs which holder an entry is waiting for, so that a healthy standby does not look like a replica
- * that never connected. This class is confined to the client's {@code Lane}.
+ * Logs which lock holder or leader this client is waiting for, so that a healthy standby does not
+ * look like a replica that never connected. Only the client's serial executor ({@code Lane}) may
+ * use this class.
  *
  * <p>The log gets one line for each holder. A candidate in an election may wait for months, so it
- * logs at once, at the cost of one read of the queue. Most callers of a lock wait only briefly and
- * would flood the log. They log after more than a TTL, when they read the queue anyway.
+ * logs the leader at once, which costs one extra read of the queue. Most callers of a lock wait
+ * only briefly and would flood the log. Such a caller logs the holder only after it has waited for
+ * more than a TTL, and only when it has to read the queue anyway.
  */
 final class HolderLog {
   private static final ClientLog log = ClientLog.of("io.tenure.HolderLog");
@@ -30,13 +32,20 @@ final class HolderLog {
     this.entry = entry;
   }
 
-  /** Returns the level of detail that the next read of the queue needs. */
+  /**
+   * Returns how much the next read of the queue must fetch. The entries' payloads, which identify
+   * the holder, are needed only if the wait has exceeded a TTL and the holder has not been logged
+   * yet.
+   */
   Detail detail() {
     boolean isLong = entry.contender.waitedNanos() > context.config.ttlNanos();
     return !logged && isLong ? Detail.PAYLOADS : Detail.NAMES;
   }
 
-  /** Takes the first entry of the queue, and logs it if it is a new holder. */
+  /**
+   * Records the first entry of the queue, which holds the lock, and logs its owner unless this
+   * holder was already logged.
+   */
   void waitsFor(Entry first) {
     if (holder == null || !holder.id().equals(first.id()) || holder.order() != first.order()) {
       holder = first;

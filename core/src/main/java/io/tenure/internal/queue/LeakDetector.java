@@ -37,7 +37,7 @@ public final class LeakDetector {
    */
   public static String caller(Class<?> called) {
     String thread = Thread.currentThread().getName();
-    // Finding the line is expensive.
+    // Look for the calling line only at DEBUG, because walking the stack is expensive.
     return log.isDebugEnabled() ? thread + " at " + callersLine(called) : thread;
   }
 
@@ -52,14 +52,20 @@ public final class LeakDetector {
     return className.equals(LeakDetector.class.getName()) || className.equals(called.getName());
   }
 
-  /** Returns the handle for the caller of a lock, and tracks it until the lease has ended. */
+  /**
+   * Wraps a lease in the handle that the caller of a lock gets. If the handle is garbage-collected
+   * while the lease is still held, this detector reports a leak.
+   */
   public Lease handle(HeldLease lease, String acquiredBy) {
     LeaseHandle handle = new LeaseHandle(lease);
     lease.leakReference = new Tracker(handle, lease, acquiredBy);
     return handle;
   }
 
-  /** Looks for leaks and deadlocks once. Only the lane may call this method. */
+  /**
+   * Looks for leaks and deadlocks once. Only the client's serial executor ({@code Lane}) may call
+   * this method.
+   */
   void check() {
     for (Object dropped = unreachable.poll(); dropped != null; dropped = unreachable.poll()) {
       ((Tracker) dropped).handleDropped();
@@ -74,10 +80,10 @@ public final class LeakDetector {
   }
 
   /**
-   * Detects that the application has dropped its {@link LeaseHandle}. A phantom reference is
-   * reported only while it is reachable itself, and only the {@link HeldLease} refers to this
-   * tracker. The client forgets a lease that has ended, so a handle that is dropped after that is
-   * not reported.
+   * Detects that the application has dropped its {@link LeaseHandle} without closing it. The
+   * garbage collector enqueues a phantom reference only while the reference itself is reachable,
+   * and only the {@link HeldLease} refers to this tracker. When the lease ends, the client drops
+   * the lease and with it the tracker, so a handle that is dropped later is not reported as a leak.
    */
   private final class Tracker extends PhantomReference<LeaseHandle> {
     private final HeldLease lease;

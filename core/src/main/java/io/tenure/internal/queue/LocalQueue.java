@@ -6,18 +6,26 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The contenders of one client for one name, in the order of their arrival. This class is confined
- * to the client's {@code Lane}.
+ * The contenders of one client for one name, in the order of their arrival. Only the client's
+ * serial executor ({@code Lane}) may use this class.
  */
 final class LocalQueue<C extends LocalQueue.Member> {
-  /** The view that a local queue has of a contender. */
+  /**
+   * The methods that a local queue needs from a contender, which is a caller that wants the lock.
+   */
   interface Member {
     String kind();
 
-    /** Reports that one of the contender's local queues no longer blocks it. */
+    /**
+     * Reports that the contender no longer has to wait for other contenders of this client for one
+     * of its lock names.
+     */
     void passedLocalQueue();
 
-    /** Returns whether the contender has passed all its local queues and may enter the store. */
+    /**
+     * Returns whether the contender no longer has to wait for other contenders of this client for
+     * any of its lock names, and so may join the queues in the store.
+     */
     boolean isAdmitted();
 
     /**
@@ -37,12 +45,16 @@ final class LocalQueue<C extends LocalQueue.Member> {
    */
   static final int MAX_ENTERING = 32;
 
-  /** The contenders that could all hold the lock together. Most queues have only one contender. */
+  /**
+   * The contenders at the front of this queue, which could all hold the lock together and so need
+   * not wait for each other. The initial capacity is 1, because most queues have only one
+   * contender.
+   */
   private final Deque<C> front = new ArrayDeque<>(1);
 
   private final Deque<C> waiting = new ArrayDeque<>(0);
 
-  /** The time at which a lease on this name was last granted or ended. */
+  /** The last time at which one of this client's leases on this lock was granted or ended. */
   private long movedAtNanos;
 
   private boolean reported;
@@ -70,7 +82,11 @@ final class LocalQueue<C extends LocalQueue.Member> {
     return front.remove(contender) || waiting.remove(contender);
   }
 
-  /** Lets waiting contenders pass as long as they can share the lock with all contenders ahead. */
+  /**
+   * Moves waiting contenders to the front, from where they join the store's queue. It stops at the
+   * first contender that cannot share the lock with all contenders ahead of it, or when {@link
+   * #MAX_ENTERING} is reached.
+   */
   void advance() {
     while (!waiting.isEmpty()
         && GrantRule.grants(waiting.element().kind(), front, Member::kind)
@@ -97,8 +113,10 @@ final class LocalQueue<C extends LocalQueue.Member> {
   }
 
   /**
-   * Returns the first contender that waits for a lease of this client, if the queue has not moved
-   * for longer than the limit. Each stall is returned only once.
+   * Looks for a possible deadlock within this client. The queue is stalled if this client holds the
+   * lock and none of its leases on the lock was granted or ended within {@code limitNanos}. In that
+   * case, this method returns the first contender that waits for this client's holder, provided
+   * that it has also waited for longer than the limit. Each stall is returned only once.
    */
   Optional<C> takeStalled(long nowNanos, long limitNanos) {
     if (reported
@@ -116,8 +134,10 @@ final class LocalQueue<C extends LocalQueue.Member> {
   }
 
   /**
-   * Returns whether a contender waits for a holder in this client. This includes a reader that is
-   * blocked in the store: it waits for a writer, which in turn waits for this client's holder.
+   * Returns whether a contender waits for a lock holder in this same client. That is true of a
+   * contender that has not been admitted to the store's queue yet. It is also true of a reader that
+   * is blocked in the store's queue, because that reader waits for a writer, which in turn waits
+   * for this client's holder.
    */
   private static boolean waitsForOwnClient(Member contender) {
     return !contender.isAdmitted()

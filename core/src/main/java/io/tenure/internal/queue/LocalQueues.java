@@ -13,9 +13,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The queues of contenders inside one client. A contender enters the store's queue only when the
- * {@link GrantRule} would let it share the lock with this client's earlier contenders. An entry in
- * the store therefore never waits for its own client. Only {@link #size} may be called outside the
- * client's {@code Lane}.
+ * {@link GrantRule} would let it share the lock with this client's earlier contenders. Callers that
+ * exclude each other within one client therefore wait here, and not in the store. Any thread may
+ * call {@link #size}, but only the client's serial executor ({@code Lane}) may call the other
+ * methods.
  */
 public final class LocalQueues implements ClientResource {
   private final Map<QueueName, LocalQueue<Contender>> queues = new HashMap<>();
@@ -49,7 +50,10 @@ public final class LocalQueues implements ClientResource {
         .anyMatch(queue -> queue != null && queue.blocks(terms.kind()));
   }
 
-  /** Adds a contender. It enters the store as soon as it has passed the queues of all its names. */
+  /**
+   * Adds a contender to the local queue of each of its lock names. The contender joins the store's
+   * queues as soon as no earlier contender of this client blocks it in any of those local queues.
+   */
   void enter(Contender contender) {
     size.incrementAndGet();
     for (QueueName name : contender.terms.queues()) {
@@ -92,8 +96,9 @@ public final class LocalQueues implements ClientResource {
   }
 
   /**
-   * Returns the contenders that wait for a holder in this client, in queues that have not moved for
-   * the given time. Each stall is returned only once.
+   * Returns contenders that may be deadlocked, because they wait for a lock that this same client
+   * holds. A lock counts only if none of this client's leases on it was granted or ended within the
+   * given time. Each stall is returned only once.
    */
   public List<Contender> takeStalledLongerThan(long nanos) {
     long nowNanos = ticker.read();

@@ -15,7 +15,10 @@ final class LossPolicyEnforcer {
 
   private static final long MAX_FLUSH_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** The policy that only reports needs no state, so all its leases share this enforcer. */
+  /**
+   * The enforcer for {@link LossPolicy#report()}. That policy neither interrupts a thread nor halts
+   * the process, so it needs no state, and all leases with that policy share this instance.
+   */
   private static final LossPolicyEnforcer REPORT = new LossPolicyEnforcer(LossPolicy.report(), 0);
 
   private final LossPolicy policy;
@@ -39,8 +42,9 @@ final class LossPolicyEnforcer {
 
   private LossPolicyEnforcer(LossPolicy policy, long marginNanos) {
     this.policy = policy;
-    // Before it halts the process, the enforcer waits for the log for at most half the margin. A
-    // blocked logger could otherwise keep the process alive until another client gets the lock.
+    // Before the enforcer halts the process, it waits for the log to be written, but for at most
+    // half of the safety margin. Without that limit, a blocked logger could keep the process alive
+    // until another client gets the lock.
     this.flushNanos = Math.min(marginNanos / 2, MAX_FLUSH_NANOS);
   }
 
@@ -94,7 +98,8 @@ final class LossPolicyEnforcer {
   void lost(String name, FencingToken token, LossReason why) {
     if (policy instanceof LossPolicy.HaltProcess halt) {
       if (why == LossReason.CLIENT_CLOSED) {
-        // The application closed the client itself, so it is already shutting down.
+        // Do not halt the process. The lease was lost because the application closed the client, so
+        // the application is already shutting down.
         return;
       }
       halt(halt, name, token, why);
@@ -108,7 +113,8 @@ final class LossPolicyEnforcer {
   }
 
   /**
-   * Interrupts under the lock, because the thread must not be interrupted after {@link #exit()}.
+   * Interrupts the registered thread. This method holds {@code lock} meanwhile, so that no
+   * interrupt can arrive after {@link #exit()} has unregistered the thread.
    */
   private void interrupt() {
     lock.lock();

@@ -10,17 +10,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the shards that this client has assigned to each candidate, across all the sharded tasks
- * that it plans. This class is confined to the client's {@code Lane}.
+ * Counts the shards that this client has assigned to each replica, across all the sharded tasks for
+ * which this client makes the assignment. The assignment of one task's shards is called its plan.
+ * Only the client's serial executor ({@code Lane}) may use this class.
  *
  * <p>A task's plan depends on the plans of the other tasks, so every task plans again after any
- * plan has changed. These rounds end, because a task moves a shard only to a candidate with less
- * load, which makes the loads more even each time.
+ * plan has changed. This replanning cannot go on forever, because a task moves a shard only to a
+ * replica with less load, which makes the loads more even each time.
  */
 public final class PlannedLoads {
   /**
-   * The pause before all tasks plan again. A replica joins or leaves its tasks one after the other,
-   * and the pause lets it finish, so that no shard moves because of a half-finished change.
+   * The pause between a change and the reassignment of all tasks' shards. A replica that starts or
+   * stops joins or leaves its tasks one after the other. The pause lets it finish, so that no shard
+   * moves because of a half-finished change.
    */
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -35,7 +37,10 @@ public final class PlannedLoads {
    */
   @FunctionalInterface
   public interface Task {
-    /** Called in the lane after the plan of any task has changed. */
+    /**
+     * Computes the assignment of this task's shards again. This method is called on the client's
+     * serial executor ({@code Lane}) after the assignment of any task has changed.
+     */
     void planAgain();
   }
 
@@ -43,7 +48,10 @@ public final class PlannedLoads {
     this.context = context;
   }
 
-  /** Replaces the plan of a task: the number of shards of each candidate. */
+  /**
+   * Records how many shards of a task this client has assigned to each replica, and replaces the
+   * task's previous counts.
+   */
   public void put(Task task, Map<String, Integer> shards) {
     Map<String, Integer> former = byTask.put(task, shards);
     if (!shards.equals(former)) {
@@ -51,7 +59,10 @@ public final class PlannedLoads {
     }
   }
 
-  /** Removes the plan of a task, if this client has made it. */
+  /**
+   * Forgets the shard counts of a task, because this client no longer assigns its shards. An
+   * unknown task is ignored.
+   */
   public void remove(Task task) {
     Map<String, Integer> former = byTask.remove(task);
     if (former != null) {

@@ -16,20 +16,25 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the entries ahead of a blocked entry. It watches the blocking entries, and reads the queue
- * again when their deletions do not reveal which entries remain. An entry that is granted
- * immediately needs no instance. This class is confined to the client's {@code Lane}.
+ * Tracks the entries ahead of a waiting entry in a lock's queue. It watches the entries that block
+ * the waiting entry. When a watched entry is deleted and the watches alone cannot show that the
+ * lock may be granted, it reads the queue again. An entry that gets the lock immediately needs no
+ * instance. Only the client's serial executor ({@code Lane}) may use this class.
  */
 final class Predecessors implements EntryWatch.Owner {
   /**
-   * How long a blocked entry relies on its watches before it reads the queue again, plus jitter.
+   * How long a waiting entry relies on its watches before it reads the queue again as a precaution.
+   * A random jitter of up to the same time is added.
    */
   private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final QueueContext context;
   private final QueueEntry entry;
 
-  /** The entries to watch. The field {@code unwatched} counts the other entries ahead. */
+  /**
+   * The entries ahead in the queue whose deletion may unblock the waiting entry, and which are
+   * therefore watched. The field {@code unwatched} counts the other entries ahead.
+   */
   private List<Entry> blockers = List.of();
 
   private int unwatched;
@@ -48,7 +53,11 @@ final class Predecessors implements EntryWatch.Owner {
 
   private final HolderLog holderLog;
 
-  /** Paces the reads that the store refuses, so that they do not delay other requests. */
+  /**
+   * The backoff for retrying reads that the store refuses, for example for a missing permission. It
+   * is separate from the client's shared backoff for outages, so that these retries do not delay
+   * other requests.
+   */
   private final Backoff refusals;
 
   Predecessors(QueueContext context, QueueEntry entry) {
@@ -71,9 +80,9 @@ final class Predecessors implements EntryWatch.Owner {
   }
 
   /**
-   * Returns whether every entry ahead is watched. If it is, and the blocked entry is watched too,
-   * the reported deletions show when the blocked entry may hold the lock, without another read of
-   * the queue.
+   * Returns whether every entry ahead in the queue is watched. If so, and the waiting entry itself
+   * is watched too, the reported deletions show when the waiting entry may hold the lock, without
+   * another read of the queue.
    */
   boolean areAllWatched() {
     return unwatched == 0;
@@ -115,15 +124,15 @@ final class Predecessors implements EntryWatch.Owner {
    * Reads the queue, and retries until the read succeeds or the session ends. The answers to
    * earlier reads are ignored.
    *
-   * @param cause the failure that makes the read necessary, in which case it starts after a pause,
-   *     or null
+   * @param cause the failure that makes the read necessary, or null. After a failure, the read
+   *     starts only after a pause
    */
   void read(@Nullable StoreException cause) {
     unwatch();
     cancelRead();
-    // If the reason for this read is the deletion of a watched entry, and not a failure, the
-    // cheaper StoreSession.readAgain is enough. That method needs the entry that was directly
-    // ahead, and null selects a full read.
+    // If a watched entry was deleted and nothing has failed, the cheaper StoreSession.readAgain is
+    // enough. That method needs the entry that was directly ahead of the waiting entry. In all
+    // other cases "predecessor" is null, and the whole queue is read.
     Entry predecessor = departed && cause == null ? last : null;
     departed = false;
     Supplier<String> what = () -> entry.what() + ": read";

@@ -31,7 +31,10 @@ public final class QueueContext extends SessionContext {
   /** The number of entries that are being removed, which the entries keep up to date. */
   public final AtomicInteger removals = new AtomicInteger();
 
-  /** Empty unless the client has a crash directory that can be used. */
+  /**
+   * Detects crashes of other clients on this machine. It is empty unless the client has a crash
+   * directory that can be used.
+   */
   public final Optional<CrashWatcher> crashWatcher;
 
   public QueueContext(ClientConfig config, Traits traits, StoreConnection store) {

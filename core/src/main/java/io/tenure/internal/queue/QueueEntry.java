@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One entry of this client in a queue. It sends the requests and starts the watches that {@link
- * EntryMachine} asks for, and passes their results back to the machine. This class is confined to
- * the client's {@code Lane}.
+ * EntryMachine} asks for, and passes their results back to the machine. Only the client's serial
+ * executor ({@code Lane}) may use this class.
  */
 public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner {
   private final QueueContext context;
@@ -53,7 +53,10 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   private final SessionEntries.Slot slot;
   private State state = State.ENQUEUING;
 
-  /** Collects the inputs that arrive while outputs are performed. It is null at all other times. */
+  /**
+   * Collects the state machine's inputs that arrive while {@link #on} is still performing the
+   * actions for an earlier input. It is null at all other times.
+   */
   private @Nullable List<Input> queued;
 
   private final long createdMillis;
@@ -72,19 +75,25 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   private @Nullable EntryUpdates updates;
 
   /**
-   * The entry as the store returned it, or null until the enqueue request is answered. The next
-   * field, {@code version}, is the store's version of the latest view of the queue, from which
-   * watches start.
+   * This entry as the store returned it, or null until the enqueue request is answered. The next
+   * field, {@code version}, is the store's version at which this client last saw the queue. Watches
+   * report the changes after that version.
    */
   private @Nullable Entry own;
 
   private long version;
   private @Nullable EntryWatch ownWatch;
 
-  /** This field is set only while the entry is blocked or the queue has to be read. */
+  /**
+   * Watches the entries ahead and reads the queue again. It is null unless this entry is waiting
+   * for the lock or the queue has to be read.
+   */
   private @Nullable Predecessors predecessors;
 
-  /** The failure that made the latest view of the queue outdated, or null. */
+  /**
+   * The latest failure of a watch or of the enqueue request, or null. It is kept until it is passed
+   * on, either to the next read of the queue or to the owner as the reason for a refusal.
+   */
   private @Nullable StoreException disruption;
 
   private LossReason lossReason = LossReason.REVOKED;
@@ -175,7 +184,8 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   /** Handles an answer in which the store shows this entry and all entries ahead of it. */
   private void seen(List<Entry> ahead, long seenVersion) {
     version = seenVersion;
-    // If the deadline has passed, this call ends the session and with it this entry.
+    // Check the session's deadline before the lock can be granted. If the deadline has passed, this
+    // call ends the session and with it this entry.
     context.sessions.endExpiredSessions();
     if (GrantRule.grants(kind(), ahead, Entry::kind)) {
       on(Input.ALLOWED);
@@ -218,7 +228,8 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     try {
       perform(input);
     } finally {
-      // Run the queued inputs even if an output threw, because one may be the session's end.
+      // Process the queued inputs even if an action threw an exception, because one of those inputs
+      // may report that the session has ended.
       queued = null;
       caused.forEach(this::on);
     }
@@ -245,8 +256,9 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   }
 
   /**
-   * Watches the entries that this entry depends on. If none blocks it any more, this method tells
-   * the owner, which may grant the lock.
+   * Starts the watches that this entry needs. If no entry ahead blocks it any more, this method
+   * watches the entry itself and notifies the owner, which may grant the lock. Otherwise it watches
+   * the blocking entries, provided that the owner wants to wait.
    */
   private void watch() {
     Predecessors ahead = predecessors;
@@ -272,7 +284,10 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     return ownWatch != null && !ownWatch.isOver();
   }
 
-  /** Returns whether this entry's own queue allows it to hold the lock. */
+  /**
+   * Returns whether this entry may hold its lock. The other entries of a {@code lockAll} call may
+   * still be waiting.
+   */
   boolean isAllowed() {
     return state == State.ALLOWED;
   }
@@ -338,13 +353,14 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   }
 
   private void beginRemoval() {
-    // An exclusive entry that has waited and is no longer blocked must be the first in its queue.
-    // The backend may record that with the removal, which saves the next waiter a read of the whole
-    // queue.
+    // An exclusive entry that had to wait and is no longer blocked must be the first in its queue.
+    // Such an entry is removed with removeHead, so that the backend can record that no entry was
+    // ahead of it. That saves the next waiter a read of the whole queue.
     boolean isHead = waited && predecessors == null && kind().equals(GrantRule.EXCLUSIVE);
     stopUpdatesAndWatches();
-    // The watch on this entry has to be closed only here, when the entry is removed from a session
-    // that continues. When a session ends, its watches end with it.
+    // Close the watch on this entry, because the entry is being removed while its session
+    // continues. No other place has to close the watch, since the end of a session ends all its
+    // watches.
     if (ownWatch != null) {
       ownWatch.close();
     }
@@ -364,8 +380,8 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   }
 
   private void forget() {
-    // Requests of an ended session are not retried, because closing the session removes its
-    // entries.
+    // Stop retrying this entry's requests. If the entry still exists, its session has ended, and
+    // closing that session removes the entry.
     cancelEnqueue();
     stopUpdatesAndWatches();
     if (removal != null) {
@@ -390,9 +406,9 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   }
 
   /**
-   * Removes the entry, whether or not it holds the lock. The entry of an ended session must not be
-   * removed early. Closing the session in the store removes it after the holders have had time to
-   * stop.
+   * Removes the entry from the store, whether or not it holds the lock. This method does nothing if
+   * the session has ended, because the entry must then block other clients until the holders have
+   * had time to stop. Closing the session in the store removes the entry after that time.
    */
   void remove() {
     if (context.sessions.isOpen(session)) {
@@ -401,16 +417,17 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   }
 
   /**
-   * Records that a write that depends on this entry was sent, such as a guarded write of cells or
-   * an update of the payload. If the write is never answered, the entry's id is not reused.
+   * Records that a write that refers to this entry was sent, such as a write that is guarded by its
+   * lease or an update of its payload. If the write is never answered, it may still reach the store
+   * later, so the entry's id is not reused for another entry.
    */
   public void writeSent() {
     unansweredWrites++;
   }
 
   /**
-   * Records that the store answered a write that depends on this entry. An unanswered write may
-   * still be applied later.
+   * Records that the store answered a write that was announced with {@link #writeSent}, so that
+   * write can no longer be applied later.
    */
   public void writeAnswered() {
     unansweredWrites--;
@@ -427,8 +444,9 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
 
   @Override
   public void renewed() {
-    // Each renewal of the session lets a holder restart the watch on its entry, in case that watch
-    // has failed. A waiting entry must read the queue before it watches again.
+    // After each renewal of the session, a lock holder restarts the watch on its own entry, in case
+    // that watch has failed. A waiting entry does not do this, because it has to read the queue
+    // before it restarts its watches.
     if (contender.isHolding()) {
       on(Input.RENEWED);
     }
@@ -481,15 +499,17 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   /**
    * Updates the entry's payload whenever the client's metadata changes. An update is retried until
    * the store has it or the entry ends. Only one request is pending at a time, so an older update
-   * cannot overwrite a newer update. This class is confined to the client's {@code Lane}.
+   * cannot overwrite a newer update. Only the client's serial executor ({@code Lane}) may use this
+   * class.
    *
-   * <p>Updates bypass the {@link RetryGate}. The update of an entry that was deleted unnoticed
-   * fails with {@code NOT_DONE}, which the gate would mistake for an outage. It would then delay
-   * the client's other requests.
+   * <p>Updates have their own backoff and do not use the client's shared {@link RetryGate}. If the
+   * entry was deleted unnoticed, its update fails with {@code NOT_DONE}. The {@code RetryGate}
+   * would mistake that failure for an outage, and would delay the client's other requests.
    */
   private final class EntryUpdates {
     /**
-     * The description that the entry should have. The field {@code stored} is what the store has.
+     * The identity and metadata that the entry should have. The field {@code stored} is what the
+     * store currently has.
      */
     private byte[] wanted;
 
@@ -499,13 +519,13 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     private final Backoff backoff = context.backoff();
     private Scheduler.Cancellable pause = () -> {};
 
-    /** Starts with the description that the entry was created with. */
+    /** Starts with the identity and metadata that the entry was created with. */
     EntryUpdates(byte[] description) {
       this.wanted = description;
       this.stored = description;
     }
 
-    /** Writes a description to the store if it has changed. The entry must exist. */
+    /** Writes the identity and metadata to the store if they have changed. The entry must exist. */
     void store(byte[] description) {
       wanted = description;
       send();
@@ -525,9 +545,9 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
             writeAnswered();
             sending = false;
             stored = next;
-            // An operator announces a command by writing a mark into the entry's payload. This
-            // update may have overwritten such a mark before the watch saw it, so act as if there
-            // had been a mark.
+            // An operator signals a new command for a job by changing the payload of the leader's
+            // entry. This update may have overwritten that change before the watch saw it. So
+            // always notify the contender, which makes a job check for new commands.
             contender.woken();
             context.needs.met(this);
             send();
@@ -559,8 +579,8 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
    *
    * <p>If the store refuses the removal, the entry blocks its queue for as long as its session is
    * renewed. Unless the permission is restored soon, the session is therefore retired: it gets no
-   * new entries, and ends as soon as no lease needs it. This class is confined to the client's
-   * {@code Lane}.
+   * new entries, and ends as soon as no lease needs it. Only the client's serial executor ({@code
+   * Lane}) may use this class.
    */
   private final class EntryRemoval {
     private final Supplier<CompletionStage<Boolean>> attempt;
@@ -625,7 +645,9 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     }
 
     /**
-     * Returns the key of the health problem, which {@link SessionCloser} clears with the session.
+     * Returns the key under which a refused removal is listed in the health report. The key begins
+     * with the session's prefix, so {@link SessionCloser} clears the problem when it closes the
+     * session.
      */
     private String problem() {
       return SessionCloser.problems(session.store) + what();

@@ -30,8 +30,9 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches a queue for one observer, restarts the watch when it fails, and delivers the changes. All
- * state belongs to the client's {@code Lane}, except the value that is delivered to the user.
+ * Watches a queue for one observer, restarts the watch when it fails, and delivers the changes.
+ * Only the client's serial executor ({@code Lane}) may access the state of this class, except for
+ * the value that is delivered to the user.
  *
  * @param <T> what the observer sees of a queue
  */
@@ -196,7 +197,8 @@ public final class QueueObserver<T> implements ClientResource, Subscription {
   }
 
   /**
-   * Reads the entries of a queue as candidates with their tokens. Its futures complete in the lane.
+   * Reads the entries of a queue as candidates with their tokens. Its futures complete on the
+   * client's serial executor ({@code Lane}).
    */
   public static final class QueueReader {
     static final String NO_TOKEN = "the queue has an entry with an invalid revision";
@@ -242,8 +244,9 @@ public final class QueueObserver<T> implements ClientResource, Subscription {
     }
 
     /**
-     * Provides the session's generation, or reads the generation from the store if there is no
-     * session.
+     * Passes the namespace's generation (the high bits of each fencing token) to {@code then}. It
+     * uses the generation of the client's session, or reads the generation from the store if there
+     * is no session.
      */
     void withGeneration(IntConsumer then, Consumer<StoreException> failed) {
       Optional<LiveSession> session = context.sessions.endExpiredAndGetCurrent();

@@ -25,7 +25,7 @@ final class AsyncAcquire<T> {
   private final String caller;
   private final CompletableFuture<T> result = new CompletableFuture<>();
 
-  /** The current attempt. Only the lane uses this field. */
+  /** The current attempt. Only the client's serial executor ({@code Lane}) uses this field. */
   private @Nullable LockCall call;
 
   private AsyncAcquire(
@@ -74,8 +74,9 @@ final class AsyncAcquire<T> {
   }
 
   /**
-   * Cleans up after the caller's future has completed. If the future was cancelled or has failed, a
-   * lease that still waits for the executor is released.
+   * Stops waiting for the lock once the caller's future has completed. If the future was cancelled
+   * or has failed, the caller will never get a lease, so a lease that was already granted but not
+   * yet delivered is released.
    */
   private void abandon() {
     LockCall last = call;
@@ -99,7 +100,8 @@ final class AsyncAcquire<T> {
       }
       return;
     }
-    // The lease has ended since the grant, for example because the executor was busy.
+    // The lease ended before it could be delivered to the caller, for example because the executor
+    // was busy. Acquire the lock again if the timeout has not passed.
     granted.release();
     WaitTimeout left = timeout.after(granted.entry().contender.waitedNanos());
     if (left.isOver()) {

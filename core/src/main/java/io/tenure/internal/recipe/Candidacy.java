@@ -23,9 +23,10 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a latch in its election until the latch is closed, by starting one {@link Contender} after
- * another. It pauses between contenders if the store refused the last contender or if the latch
- * asks for a pause. This class is confined to the client's {@code Lane}.
+ * Keeps a leader latch in its election until the latch is closed. A {@link Contender} competes for
+ * only one term of leadership, so this class starts a new contender whenever the previous contender
+ * has left. It pauses first if the store refused the previous contender or if the latch asks for a
+ * pause. Only the client's serial executor ({@code Lane}) may use this class.
  */
 final class Candidacy implements Contender.Listener {
   private static final ClientLog log = ClientLog.of(LeaderLatch.class);
@@ -55,7 +56,10 @@ final class Candidacy implements Contender.Listener {
   /** Why the store refused the current contender, or null. */
   private @Nullable CoordinationException refusal;
 
-  /** The pause before the next contender. The field {@code pause} is its timer. */
+  /**
+   * How long to wait before rejoining the election after the current contender has left. The field
+   * {@code pause} is the timer for that wait.
+   */
   private long pauseNanos;
 
   private Scheduler.Cancellable pause = () -> {};
@@ -89,7 +93,12 @@ final class Candidacy implements Contender.Listener {
     this.fitness = function == null ? null : new Fitness(context, terms, latch, this, function);
   }
 
-  /** Tells operators that this candidate obeys commands. Call this before {@link #begin}. */
+  /**
+   * Announces in the candidate's queue entry that it supports operators' commands, such as pausing
+   * a job. Call this before {@link #begin}.
+   *
+   * @param wake runs when an operator may have stored a new command
+   */
   void acceptCommands(Runnable wake) {
     commandsLine = Identity.number(Identity.COMMANDS, 1);
     onWake = wake;
@@ -123,8 +132,9 @@ final class Candidacy implements Contender.Listener {
       update(payload);
       context.events.emit(new CoordinationEvent.Standby(latch.name()));
       next.enter();
-      // The check for a second latch runs later in the lane. The previous contender of this latch
-      // may be leaving just now, and would be mistaken for the contender of a second latch.
+      // Check in a later task whether this client has a second latch in the same election. This
+      // latch's previous contender may still be leaving right now, and an immediate check would
+      // mistake it for the contender of a second latch.
       context.lane.execute(() -> warnIfSecondLatch(next));
     }
   }
@@ -168,8 +178,9 @@ final class Candidacy implements Contender.Listener {
   }
 
   /**
-   * Takes the candidate out of the queue for the given reason, or lets it back in if the reason is
-   * empty. This method does not end a term, so the caller must also make a leader resign.
+   * Takes the candidate out of the election's queue for the given reason, or lets it back in if the
+   * reason is empty. This method affects only a waiting candidate. If the candidate is the leader,
+   * the caller must also make it resign.
    */
   void setUnfit(String reason) {
     unfit = reason;
@@ -199,7 +210,10 @@ final class Candidacy implements Contender.Listener {
     return contender == null ? OptionalLong.empty() : contender.revision();
   }
 
-  /** Requests a pause between the current contender and the next contender. */
+  /**
+   * Makes the candidate wait for the given time before it rejoins the election, once its current
+   * contender has left the queue.
+   */
   void pauseBeforeNext(long nanos) {
     pauseNanos = nanos;
   }

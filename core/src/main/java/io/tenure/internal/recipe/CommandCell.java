@@ -3,8 +3,8 @@ package io.tenure.internal.recipe;
 import java.util.function.UnaryOperator;
 
 /**
- * Reads and updates a job's {@link JobCommands} for the leader during one term. Only the job's
- * thread uses this class.
+ * Reads and updates the {@link JobCommands} that operators have stored for a job, such as a pause.
+ * The job's leader uses one instance for each term of leadership, and only from the job's thread.
  */
 final class CommandCell {
   private final ScheduleCell cell;
@@ -20,8 +20,8 @@ final class CommandCell {
   }
 
   /**
-   * Reads the commands. Content that Tenure did not write counts as no command, so the leader never
-   * changes it.
+   * Reads the commands from the store. If the stored value is not in Tenure's format, it counts as
+   * having no commands, so the leader never overwrites it.
    */
   void read() {
     commands = cell.read().flatMap(JobCommands::decode).orElse(JobCommands.NONE);
@@ -40,7 +40,10 @@ final class CommandCell {
     return true;
   }
 
-  /** Applies a change on top of whatever operators write in the meantime. */
+  /**
+   * Applies a change to the commands and stores the result. If an operator has changed the commands
+   * in the meantime, this method reads them again and reapplies the change.
+   */
   void update(UnaryOperator<JobCommands> change) {
     boolean isWritten = false;
     while (!isWritten) {

@@ -5,8 +5,8 @@ import io.tenure.internal.support.Causes;
 import io.tenure.spi.Scheduler;
 
 /**
- * Lists a task in the client's health report while its work keeps failing. This class is confined
- * to the client's {@code Lane}.
+ * Lists a task in the client's health report while its work keeps failing. Only the client's serial
+ * executor ({@code Lane}) may use this class.
  */
 final class FailureStreak {
   private static final int REPORTED_FROM = 3;
@@ -63,7 +63,8 @@ final class FailureStreak {
   }
 
   /**
-   * Ends the streak permanently because the task has ended, although its work may still be running.
+   * Removes the task's failures from the health report and ignores all later failures. The task has
+   * ended, although its work may still be running and may still fail.
    */
   void close() {
     closed = true;

@@ -26,7 +26,10 @@ final class Fields {
     this.format = format;
   }
 
-  /** Reads a cell, and returns empty if Tenure has not written it in this format. */
+  /**
+   * Parses a stored value with the given reader. Returns empty if the value does not begin with the
+   * name of the format, or is malformed.
+   */
   static <T> Optional<T> decode(Versioned stored, String format, Function<Fields, T> reader) {
     String[] words = stored.text().split(" ", -1);
     if (!words[0].equals(format)) {

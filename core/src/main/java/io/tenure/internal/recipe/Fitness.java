@@ -27,13 +27,14 @@ import java.util.function.IntSupplier;
 
 /**
  * Polls the user's fitness function for one candidate, keeps the candidate out of the queue while
- * it is unfit, and lets fitter candidates overtake it. This class is confined to the client's
- * {@code Lane}.
+ * it is unfit, and lets fitter candidates overtake it. Only the client's serial executor ({@code
+ * Lane}) may use this class.
  */
 final class Fitness {
   /**
-   * The metadata keys for a candidate's fitness, and for the revision of the entry that it asks to
-   * overtake.
+   * The metadata keys that a candidate publishes. {@code VALUE} holds its fitness. {@code ASKS}
+   * holds the revision of a less fit candidate's queue entry, and asks that candidate to give up
+   * its place.
    */
   static final String VALUE = "fitness";
 
@@ -59,13 +60,17 @@ final class Fitness {
   private List<Candidate> queue = List.of();
 
   /**
-   * The latest fitness, or 0 while the candidate is unfit. The field {@code problem} then says why.
+   * The latest result of the fitness function, or 0 while the candidate is unfit. The field {@code
+   * problem} says why the candidate is unfit.
    */
   private int value;
 
   private String problem = "";
 
-  /** The revision of the entry that this candidate should overtake, or 0 if there is none. */
+  /**
+   * The revision that identifies the queue entry of the less fit candidate that this candidate
+   * should overtake, or 0 if there is none.
+   */
   private long ahead;
 
   private long aheadSinceNanos;
@@ -157,8 +162,8 @@ final class Fitness {
    */
   void compare(List<Candidate> members) {
     queue = members;
-    // The first call of standingInLane starts the watch that reports changes of the queue, so it is
-    // needed even while this candidate is unfit.
+    // Call standingInLane before the check below, even if this candidate is unfit. Its first call
+    // starts the watch that reports changes of the election's queue.
     Standing own = latch.standingInLane();
     if (value == 0) {
       return;
@@ -182,14 +187,15 @@ final class Fitness {
   }
 
   /**
-   * Returns the revision of the entry that this candidate must overtake next, or 0. Only the
-   * fittest waiting candidate overtakes: first the first waiter, and then the leader.
+   * Returns the revision of the queue entry that this candidate should overtake next, or 0 if there
+   * is none. Only the fittest waiting candidate overtakes other candidates. It first overtakes the
+   * candidate directly behind the leader, and then the leader.
    */
   private long ahead(int position) {
     Candidate next = queue.get(position == 2 ? 0 : 1);
     long nextFitness = number(next, VALUE);
     boolean fittest = queue.stream().skip(1).noneMatch(it -> number(it, VALUE) > value);
-    // Candidates without a fitness function keep their place.
+    // A candidate without a fitness function has a fitness of 0 here, and is never overtaken.
     return fittest && nextFitness > 0 && nextFitness < value ? next.token().revision() : 0;
   }
 

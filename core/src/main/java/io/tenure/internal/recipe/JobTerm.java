@@ -50,12 +50,15 @@ final class JobTerm {
   private final RunJournal journal;
   private volatile boolean running;
 
-  /** Completes when the commands may have changed since they were read. */
+  /**
+   * Completes when an operator may have stored a new command for the job, such as a pause, since
+   * the commands were last read.
+   */
   private volatile CompletableFuture<Boolean> woken = CompletableFuture.completedFuture(true);
 
   /**
-   * The history of the job's schedules, as it is stored in the cell {@link #changes}. It is empty
-   * until this term has recorded its own schedule there.
+   * The history of the job's schedules, as it was stored through {@link #changes}. It is empty
+   * until this leader has recorded its own schedule in that history.
    */
   private Optional<ScheduleChanges> known = Optional.empty();
 
@@ -108,8 +111,9 @@ final class JobTerm {
 
   /**
    * Records this leader's schedule in the store. If the schedule differs from the previous leader's
-   * schedule, times before now are not caught up. If an operator changes a cell in the meantime,
-   * {@code known} stays empty and the caller tries again.
+   * schedule, due times before now are not caught up. If an operator changes one of the job's
+   * stored values in the meantime, the write fails and {@code known} stays empty, so the caller
+   * tries again.
    */
   private void begin(ScheduleRecord record, Instant now) {
     String id = ScheduleChanges.id(schedule);
@@ -166,8 +170,9 @@ final class JobTerm {
 
   /**
    * Drops the runs that were due while an operator had paused the job. The pause normally ends at
-   * {@code resumed}, which comes from the operator's clock. It ends at {@code now} instead if this
-   * leader has itself seen the job paused, or if {@code resumed} lies in the future.
+   * {@code resumed}, which comes from the operator's clock. This leader uses its own time {@code
+   * now} instead in two cases: if the job was still paused when this leader last checked, or if
+   * {@code resumed} lies in the future.
    */
   private void dropPausedTimes(ScheduleRecord record, Instant resumed, Instant now) {
     Instant end = wasPaused || resumed.isAfter(now) ? now : resumed;
@@ -254,8 +259,8 @@ final class JobTerm {
     } finally {
       journal.ended(run, nextDue);
     }
-    // Every failure is followed by a pause, except the last attempt of a manual run, whose outcome
-    // an operator is waiting for.
+    // Pause after a failed attempt before the job continues. Do not pause after the last attempt of
+    // a manual run, because an operator is waiting for the outcome, which is recorded next.
     if (run.outcome() == JobRun.Outcome.FAILED && !(run.manual() && run.attempt() >= MAX_STARTS)) {
       Instant now = clock.instant();
       long nextNanos = nanosUntil(ScheduleRecord.next(schedule, now), now);
@@ -271,9 +276,9 @@ final class JobTerm {
     Optional<String> error = Optional.empty();
     running = true;
     try {
-      // The term is checked only after the flag "running" was set. A graceful shutdown therefore
-      // either comes first and prevents this run, or sees the flag and gives the run time to
-      // finish.
+      // Check for a shutdown only after the flag "running" was set. A graceful shutdown that began
+      // before this check prevents the run. A shutdown that begins later sees the flag, and gives
+      // the run time to finish instead of interrupting it at once.
       if (term.isActive()) {
         term.runBegins();
         work.run(term.lease, due);
@@ -325,8 +330,9 @@ final class JobTerm {
   }
 
   /**
-   * Reports that this host's clock is behind the stored progress. The caller then returns, which
-   * makes the latch resign so that a replica with a different clock can lead.
+   * Reports that the job's stored progress lies in the future according to this host's clock. The
+   * caller then ends the job's work, which makes this replica resign, so that a replica with a
+   * different clock can lead.
    */
   private void reportClockBehindRecord(ScheduleRecord record, Instant now) {
     String sentence =

@@ -21,15 +21,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a user's work in a new thread in each term of a latch. Its state is confined to the client's
- * {@code Lane}.
+ * Runs a user's work in a new thread each time that a latch becomes the leader. Only the client's
+ * serial executor ({@code Lane}) may access its state.
  */
 public final class LatchTask implements SingletonTask, TermListener {
   private static final ClientLog log = ClientLog.of("io.tenure.LatchTask");
 
   /**
-   * The first pause before a task whose work returned rejoins the election. It doubles up to one
-   * TTL.
+   * If a task's work returns while the replica still leads, the replica resigns and waits this long
+   * before it rejoins the election. The pause doubles, up to one TTL, each time that the work again
+   * returns within a TTL.
    */
   private static final long FIRST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -43,7 +44,10 @@ public final class LatchTask implements SingletonTask, TermListener {
   private final String problem = "task " + System.identityHashCode(this);
   final FailureStreak failures;
 
-  /** Completes in the lane when the latch has ended and the work has returned. */
+  /**
+   * Completes on the client's serial executor ({@code Lane}) when the latch has ended and the work
+   * has returned.
+   */
   final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
   private @Nullable TaskTerm running;
@@ -101,9 +105,9 @@ public final class LatchTask implements SingletonTask, TermListener {
           running.lease.token());
       next = lease;
       if (running.stuck) {
-        // This latch must resign, because the work of an earlier term is stuck. The resignation
-        // runs later in the lane, so that the latch's other listeners first hear that this term has
-        // begun.
+        // This latch must resign, because the work from an earlier term of leadership is stuck. The
+        // resignation is queued as a later task, so that the latch's other listeners are first
+        // notified that the new term has begun.
         context.lane.execute(this::giveUpNext);
       }
     }
@@ -117,8 +121,9 @@ public final class LatchTask implements SingletonTask, TermListener {
           try {
             term.start();
           } catch (Throwable e) {
-            // The user's thread factory failed, or the JVM cannot start a thread. Without a
-            // reaction, this replica would lead and do no work.
+            // The user's thread factory failed, or the JVM cannot start a thread. Treat that as a
+            // failure of the task, because this replica would otherwise stay the leader without
+            // doing any work.
             context.lane.execute(() -> notStarted(term, backoff, e));
           }
         });
@@ -164,8 +169,9 @@ public final class LatchTask implements SingletonTask, TermListener {
     stop(true);
     TaskTerm term = running;
     if (term != null && term.lease == lease) {
-      // Work counts as stuck if it still runs after the drain time. After a loss, that time starts
-      // now. After a resignation it has already passed, so the check runs at once.
+      // Work counts as stuck if it is still running after the drain time, which is the time that it
+      // gets to stop. After a lost lease, the drain time starts now. A resignation has already
+      // waited for the drain time, so the check then runs at once.
       stopTimer.cancel();
       long leftNanos = loss.isPresent() ? latch.drainBoundNanos() : 0;
       stopTimer = context.after(leftNanos, () -> stuck(term));
@@ -203,8 +209,9 @@ public final class LatchTask implements SingletonTask, TermListener {
   /**
    * Interrupts the work, and returns a future that completes when the work has returned.
    *
-   * @param again whether to interrupt at once, even if the work was interrupted before and may be
-   *     cleaning up
+   * @param again true to interrupt at once, even if the work was interrupted before and may be
+   *     cleaning up. If false, the work is interrupted at most once, and a scheduled run first gets
+   *     time to finish
    */
   private CompletableFuture<Void> stop(boolean again) {
     next = null;
@@ -215,8 +222,8 @@ public final class LatchTask implements SingletonTask, TermListener {
     if (again || !term.stopping) {
       term.stopping = true;
       if (!again && term.isFinishing()) {
-        // The run gets half of the drain time to finish, and the other half to handle the
-        // interrupt.
+        // A scheduled run is in progress. It gets half of the shutdown's time limit (the drain
+        // time) to finish by itself. It is then interrupted, and has the other half to react.
         stopTimer = context.after(latch.drainBoundNanos() / 2, term::interrupt);
       } else {
         term.interrupt();
@@ -261,8 +268,8 @@ public final class LatchTask implements SingletonTask, TermListener {
 
   @Override
   public CompletableFuture<Void> flushed() {
-    // Unlike a user's listener, a task has no queue of notifications to wait for. Its work was
-    // already interrupted and awaited when the latch resigned.
+    // Return a completed future, because a task, unlike a user's listener, has no queue of pending
+    // notifications. The latch already interrupted and awaited the task's work when it resigned.
     return CompletableFuture.completedFuture(null);
   }
 
@@ -294,8 +301,8 @@ public final class LatchTask implements SingletonTask, TermListener {
       return;
     }
     if (context.dispatcher.isCallingFor(latch)) {
-      // The caller is the work itself, or a listener that the work may be waiting for, so waiting
-      // could deadlock.
+      // Return without waiting for the work to stop. The caller is the work itself, or a listener
+      // that the work may be waiting for, so waiting could deadlock.
       return;
     }
     try {

@@ -23,7 +23,9 @@ final class LeadershipFutures {
   private final String what;
   private final Supplier<Optional<Lease>> present;
 
-  /** Only the lane uses this set and the field {@code closed}. */
+  /**
+   * Only the client's serial executor ({@code Lane}) uses this set and the field {@code closed}.
+   */
   private final Set<CompletableFuture<Lease>> waiting = new LinkedHashSet<>();
 
   private boolean closed;
@@ -98,8 +100,8 @@ final class LeadershipFutures {
   }
 
   /**
-   * Completes the user's future, or waits for the next term if this term ended while the executor
-   * was busy.
+   * Completes the user's future with the leader's lease. If the lease ended while this call was
+   * queued in the executor, the future keeps waiting until the latch leads again.
    */
   private void deliver(Lease lease, CompletableFuture<Lease> users) {
     if (lease.isHeld()) {
@@ -133,15 +135,16 @@ final class LeadershipFutures {
   }
 
   /**
-   * Completes all waiting futures, because a term has begun. Only the lane may call this method.
+   * Completes all waiting futures, because a term has begun. Only the client's serial executor
+   * ({@code Lane}) may call this method.
    */
   void elected(Lease lease) {
     takeAll().forEach(future -> future.complete(lease));
   }
 
   /**
-   * Fails all waiting futures, because the latch is closed and will never lead again. Only the lane
-   * may call this method.
+   * Fails all waiting futures, because the latch is closed and will never lead again. Only the
+   * client's serial executor ({@code Lane}) may call this method.
    */
   void close() {
     closed = true;

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Passes a latch's terms on to a user's listener, one call at a time. */
+/** Notifies a user's listener when a latch gains or loses the leadership, one call at a time. */
 final class ListenerAdapter implements TermListener {
   private final LeadershipListener listener;
   private final Dispatcher.Serial serial;

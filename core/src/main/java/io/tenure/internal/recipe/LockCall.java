@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * One attempt to acquire a lock. It has a contender, a timeout, and a future that gets exactly one
- * result. This class is confined to the client's {@code Lane}.
+ * result. Only the client's serial executor ({@code Lane}) may use this class.
  */
 final class LockCall implements Contender.Listener {
   private final QueueContext context;
@@ -21,8 +21,9 @@ final class LockCall implements Contender.Listener {
   private final Contender contender;
 
   /**
-   * This future completes in the lane, so users must never see it. If the caller has cancelled it,
-   * a lease that is granted at that moment is released.
+   * The result of the attempt. Users must never see this future, because it completes on the
+   * client's serial executor ({@code Lane}), where their callbacks must not run. If the lock is
+   * granted after the caller has cancelled this future, the lease is released at once.
    */
   final CompletableFuture<Optional<HeldLease>> result = new CompletableFuture<>();
 
@@ -83,9 +84,10 @@ final class LockCall implements Contender.Listener {
   public void granted(HeldLease granted) {
     settled = true;
     timer.cancel();
-    // The contender lives as long as the lease, and refers to this LockCall, through which the
-    // caller's lease handle can be reached. Without detaching, a dropped handle would never be
-    // garbage-collected, so LeakDetector could not report the leak.
+    // Cut the contender's reference to this LockCall. The contender lives as long as the lease, and
+    // the caller's lease handle can be reached through this LockCall. With the reference in place,
+    // a handle that the caller has dropped would never be garbage-collected, so LeakDetector could
+    // not report the leak.
     contender.detach();
     if (!result.complete(Optional.of(granted))) {
       granted.release();

@@ -35,14 +35,14 @@ import org.jspecify.annotations.Nullable;
  *   while STARTED:  standby --granted--> leading --lost--> standby
  *                                           +--resign: drain, release--> standby
  *
- * A term ends in this order: the listeners drain (with a time limit), the lease is released, the
- * listeners are notified, the entry is removed, and the latch enters the election again. After a
- * loss there is no drain.
+ * A resignation takes these steps in order: the listeners get a limited time to stop their work
+ * (the drain), the lease is released, the listeners are notified, the queue entry is removed, and
+ * the latch enters the election again. If the lease is lost instead, there is no drain.
  */
 
 /**
- * Implements a latch on top of a {@link Candidacy}. Its state is changed only in the client's
- * {@code Lane}.
+ * Implements a latch on top of a {@link Candidacy}. Only the client's serial executor ({@code
+ * Lane}) changes its state.
  */
 final class QueuedLatch implements LeaderLatch, ClientResource {
   static final long DEFAULT_DRAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -68,10 +68,16 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
   private volatile @Nullable HeldLease leading;
   private volatile Runnable onUnfit = () -> {};
 
-  /** The resignation from the current term, or null if none has begun. */
+  /**
+   * Completes when the resignation that is in progress has finished. It is null unless the latch
+   * has begun to resign from its current term of leadership.
+   */
   private @Nullable CompletableFuture<Void> resignation;
 
-  /** The lease of the previous term, whose entry may still exist. */
+  /**
+   * The lease from the latch's previous term of leadership, whose queue entry may not have been
+   * removed from the store yet.
+   */
   private @Nullable HeldLease departing;
 
   QueuedLatch(QueueContext context, String name) {
@@ -110,9 +116,9 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
   }
 
   /**
-   * Returns a latch for another election, like {@link #named}, but keeps the fitness function so
-   * that the new latch leaves its election while it is unfit. Every positive fitness is reduced to
-   * 1, so no fit candidate overtakes another.
+   * Returns a latch for another election, like {@link #named}, but keeps the fitness function, so
+   * that the new latch leaves its election while the replica is unfit. Every positive fitness is
+   * reduced to 1, so all fit candidates are equally fit and keep their order in the queue.
    */
   QueuedLatch memberOf(String other) {
     IntSupplier function = fitness;
@@ -123,14 +129,18 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
   }
 
   /**
-   * Sets the action that the lane runs when an operator has a command. Call this before {@link
-   * #start}.
+   * Announces that this latch supports operators' commands, such as pausing a job. The action
+   * {@code wake} runs on the client's serial executor ({@code Lane}) when an operator may have
+   * stored a command. Call this before {@link #start}.
    */
   void acceptCommands(Runnable wake) {
     context.lane.execute(() -> candidacy.acceptCommands(wake));
   }
 
-  /** Sets the action that the lane runs each time that this candidate becomes unfit. */
+  /**
+   * Sets the action that runs on the client's serial executor ({@code Lane}) each time that the
+   * fitness function takes this candidate out of the election.
+   */
   void onUnfit(Runnable action) {
     onUnfit = action;
   }
@@ -142,22 +152,25 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
   }
 
   /**
-   * Returns whether the fitness function keeps this candidate out of the election. Only the lane
-   * may call this method.
+   * Returns whether the fitness function keeps this candidate out of the election. Only the
+   * client's serial executor ({@code Lane}) may call this method.
    */
   boolean isUnfit() {
     return candidacy.isUnfit();
   }
 
   /**
-   * Returns the revision of this candidate's entry, if it is in the store's queue. Only the lane
-   * may call this method.
+   * Returns the revision of this candidate's entry, if it is in the store's queue. Only the
+   * client's serial executor ({@code Lane}) may call this method.
    */
   OptionalLong revision() {
     return candidacy.revision();
   }
 
-  /** Returns a future that completes in the lane when this latch has ended. */
+  /**
+   * Returns a future that completes on the client's serial executor ({@code Lane}) when this latch
+   * has ended.
+   */
   CompletableFuture<Void> closed() {
     return closed;
   }
@@ -194,14 +207,18 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
   /** Ends the current term. An empty {@code loss} means that the lease was released. */
   void ended(HeldLease lease, Optional<LossReason> loss) {
     leading = null;
-    // A loss can end a term while its resignation still waits for the listeners. Forget that
-    // resignation, because the next term needs its own.
+    // The lease may be lost while a resignation is still waiting for the listeners to stop their
+    // work. Forget that resignation, so that it is not mistaken for a resignation from the next
+    // term of leadership.
     resignation = null;
     departing = lease;
     listeners.ended(lease, loss);
   }
 
-  /** Adds a listener and notifies it of the current term. */
+  /**
+   * Adds a listener. If the latch is the leader and is not resigning, the listener is notified at
+   * once that the latch was elected.
+   */
   void add(TermListener listener) {
     context.lane.execute(
         () -> {
@@ -287,7 +304,8 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
   }
 
   /**
-   * Resigns, and enters the election again only after a pause. Only the lane may call this method.
+   * Resigns, and enters the election again only after a pause. Only the client's serial executor
+   * ({@code Lane}) may call this method.
    */
   void resignFor(long nanos) {
     candidacy.pauseBeforeNext(nanos);
@@ -299,8 +317,8 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
   }
 
   /**
-   * Returns whether a resignation from the current term has begun. Only the lane may call this
-   * method.
+   * Returns whether a resignation from the current term has begun. Only the client's serial
+   * executor ({@code Lane}) may call this method.
    */
   boolean isResigning() {
     return resignation != null;
@@ -349,20 +367,24 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
   public void close() {
     CompletableFuture<Void> done = closeAsync();
     if (context.dispatcher.isCallingFor(this)) {
-      // The caller is a listener or a task of this latch, and would wait for itself.
+      // Return without waiting. The caller is a listener or a task of this latch, and closing waits
+      // for those to return, so the caller would wait for itself.
       return;
     }
     try {
       context.awaitEnd(done, drainNanos + context.config.requestTimeoutNanos());
       context.lane.execute(this::dismiss);
     } catch (InterruptedException e) {
-      // The interrupt ends only the waiting. The drain continues, so that running work keeps its
-      // lease.
+      // The interrupt only stops this thread from waiting. The graceful shutdown continues in the
+      // background, so that work that is still running keeps its lease.
       Thread.currentThread().interrupt();
     }
   }
 
-  /** Begins a graceful shutdown. The future completes in the lane and never fails. */
+  /**
+   * Begins a graceful shutdown. The future completes on the client's serial executor ({@code Lane})
+   * and never fails.
+   */
   CompletableFuture<Void> closeAsync() {
     context.lane.execute(this::closeInLane);
     return closed;
@@ -380,7 +402,7 @@ final class QueuedLatch implements LeaderLatch, ClientResource {
     candidacy.end();
   }
 
-  /** Finishes closing the latch, after the candidacy has ended and its entry is gone. */
+  /** Finishes closing the latch, after it has left the election and its queue entry is gone. */
   void left() {
     standings.close();
     context.resources.remove(this);

@@ -103,7 +103,8 @@ public final class QueuedLock implements DistributedLock {
         return Optional.of(
             context.leaks.handle(lease.get(), LeakDetector.caller(QueuedLock.class)));
       }
-      // The lease has ended since the grant, for example because the process was paused.
+      // The lease ended before this thread could return it, for example because the process was
+      // paused. Acquire the lock again if the timeout has not passed.
       lease.get().releaseAsync();
       left = left.after(lease.get().entry().contender.waitedNanos());
       if (left.isOver()) {
@@ -128,7 +129,10 @@ public final class QueuedLock implements DistributedLock {
     }
   }
 
-  /** Releases a lease that was granted at the moment of the interrupt. */
+  /**
+   * Releases the lease if the lock was granted just as the waiting thread was interrupted, because
+   * the caller will never receive that lease.
+   */
   private static void release(CompletableFuture<Optional<HeldLease>> result) {
     Stages.whenDone(
         result,

@@ -19,9 +19,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Publishes a job's runs during one term: in the store, as events and in the log. A failed write is
- * logged and retried with the next change, so it never makes a run fail or run again. Only the
- * job's thread uses this class.
+ * Publishes the runs of a job while this replica leads it: in the store, as events and in the log.
+ * If a write to the store fails, the failure is logged and the write is retried with the next
+ * update. A failed write therefore never makes a run fail or run again. Only the job's thread uses
+ * this class.
  */
 final class RunJournal {
   private static final ClientLog log = ClientLog.of(SingletonTask.class);
@@ -34,7 +35,10 @@ final class RunJournal {
   private final Cells cells;
   private RunRecord record = RunRecord.NONE;
 
-  /** The cell as it was last seen, or empty if it has to be read again. */
+  /**
+   * The job's stored {@link RunRecord} as it was last read or written, or empty if it has to be
+   * read again.
+   */
   private Optional<Stored> stored = Optional.empty();
 
   private Optional<JobEvent> announced = Optional.empty();
@@ -44,8 +48,8 @@ final class RunJournal {
   private int unlogged;
 
   /**
-   * The version and content of the cell. The content is empty if the application uses this key for
-   * its own data.
+   * The version and content of the value that is stored under the key of the job's {@link
+   * RunRecord}. The content is empty if the application uses this key for its own data.
    */
   private record Stored(Expected version, Optional<RunRecord> content) {}
 
@@ -68,7 +72,10 @@ final class RunJournal {
     }
   }
 
-  /** Publishes an attempt, after its end has been recorded in the job's other cells. */
+  /**
+   * Publishes a finished attempt as an event, in the log and in the store. Call this after the
+   * attempt's end has been recorded in the job's stored progress or commands.
+   */
   void ended(JobRun run, Instant nextDue) {
     record = record.after(run).dueAt(nextDue);
     context.events.emit(new JobEvent.RunEnded(name, run));
@@ -77,8 +84,9 @@ final class RunJournal {
   }
 
   /**
-   * Publishes that a run was given up. The details of its last attempt are kept, unless that
-   * attempt's process died before storing them.
+   * Publishes that a run was given up after too many attempts. The start time, duration, replica
+   * and error are copied from the latest stored attempt of that run. If no attempt was stored, for
+   * example because its process died, placeholders are used.
    */
   void gaveUp(Instant due, int attempts, boolean manual, Instant nextDue) {
     Optional<JobRun> last = record.lastRun().filter(run -> run.due().equals(due));
@@ -128,7 +136,9 @@ final class RunJournal {
   }
 
   private void save() {
-    // Clear any interrupt that the work has left. The end of the term is checked separately.
+    // Clear any interrupt flag that the user's work has left set, because it would abort the write.
+    // The loop does not need the flag to notice the end of the leadership, since it checks the
+    // lease.
     Thread.interrupted();
     try {
       for (int i = 0; i < ATTEMPTS && lease.isHeld(); i++) {
@@ -163,7 +173,8 @@ final class RunJournal {
   }
 
   /**
-   * Reads the cell, and takes over the last run and the last success that earlier leaders stored.
+   * Reads the job's stored {@link RunRecord}. Its last run and last success, which earlier leaders
+   * wrote, are copied into this leader's record unless this leader has its own.
    */
   private Stored read(String key) throws InterruptedException {
     Optional<Versioned> cell = cells.get(key);
@@ -179,7 +190,8 @@ final class RunJournal {
 
   /**
    * Makes sure that the {@link JobIndex} lists this job. One write adds all jobs of this client,
-   * because separate compare-and-swaps of the same cell would conflict with each other.
+   * because the index is a single stored value, and a separate compare-and-swap for each job would
+   * conflict with those of the other jobs.
    */
   private boolean addToIndex() throws InterruptedException {
     if (!isIndexed) {

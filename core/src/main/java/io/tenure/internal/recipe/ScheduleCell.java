@@ -15,14 +15,18 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads and writes one of a job's cells. Writes are guarded by the lease of the current term. */
+/**
+ * Reads and writes one of the values (cells) that the store keeps for a scheduled job. A write
+ * succeeds only while the leader still holds its lease.
+ */
 final class ScheduleCell {
   /** The prefix of the key of the {@link ScheduleRecord}. */
   static final String RECORD = "schedule:";
 
   /**
    * The prefix of the key of the {@link ScheduleChanges}. It must not be longer than {@link
-   * #RECORD}, or the key of a job with a long name would exceed the limit.
+   * #RECORD}, because the length of a job's name is validated only with that prefix. With a longer
+   * prefix, an accepted name could exceed the maximum length of a key.
    */
   static final String CHANGES = "planned:";
 
@@ -65,7 +69,10 @@ final class ScheduleCell {
     return stored;
   }
 
-  /** Returns the condition that a cell is still as it was read. */
+  /**
+   * Returns the compare-and-swap condition that a stored value has not changed since it was read:
+   * it still has the same version, or is still absent.
+   */
   static Expected expecting(Optional<Versioned> cell) {
     return cell.<Expected>map(it -> Expected.version(it.version())).orElseGet(Expected::absent);
   }
@@ -84,7 +91,8 @@ final class ScheduleCell {
         version = Expected.version(swapped.version());
         return true;
       }
-      // An earlier attempt whose answer was lost may have written this very value.
+      // The version differs, but an earlier attempt of this write may have succeeded although its
+      // answer was lost. So the write counts as successful if the store has exactly these bytes.
       Versioned current = ((CasResult.Differs) result).current();
       version = Expected.version(current.version());
       return Arrays.equals(current.value(), bytes);
@@ -110,8 +118,8 @@ final class ScheduleCell {
       try {
         return request.send();
       } catch (InterruptedException e) {
-        // The interrupt means that the term is ending. The request is repeated anyway, because the
-        // result of the term's work must still be recorded.
+        // The interrupt means that this replica's leadership is ending. Repeat the request anyway
+        // while the lease is held, because the result of the job's run must still be recorded.
       } catch (EmptyCellException | LeaseLostException | ClientClosedException e) {
         throw e;
       } catch (CoordinationException e) {

@@ -13,12 +13,13 @@ import java.util.regex.Pattern;
 /**
  * Records which schedules the leaders of a job have used, so that a changed schedule does not catch
  * up on times that were never due. It also counts how often the current run was interrupted. This
- * record has its own cell because older versions of Tenure reject a {@link ScheduleRecord} with
- * more fields, and may take turns as leader with this version.
+ * record is stored apart from the {@link ScheduleRecord}, because older versions of Tenure reject a
+ * {@code ScheduleRecord} with more fields, and may take turns as leader with this version.
  *
- * <p>During a rolling update, replicas with the old and the new schedule lead in any order. A
- * leader with the new schedule catches up on times that were due while the old schedule led. A
- * leader with the old schedule catches up on nothing after the new schedule has led.
+ * <p>During a rolling update, replicas with the old and the new schedule lead in any order. The
+ * first leader with the new schedule catches up on nothing. If a leader with the old schedule
+ * follows, it catches up on nothing either. When a leader with the new schedule takes over again,
+ * it does catch up on times that were due while the old schedule led.
  *
  * @param latest the {@link #id} of the latest leader's schedule
  * @param newest the id of the schedule that was deployed last
@@ -36,14 +37,16 @@ record ScheduleChanges(
     int times)
     implements ScheduleCell.Content {
   /**
-   * The longest rolling update. An old schedule that returns after this time counts as a new
-   * deployment.
+   * How long a rolling update is assumed to take at most. Within this time after a schedule change,
+   * a leader with the old schedule counts as a replica that has not been updated yet. After this
+   * time, the old schedule counts as a new deployment.
    */
   private static final Duration MAX_UPDATE_DURATION = Duration.ofHours(1);
 
   /**
-   * The longest restart. A job counts as switched off only after this time, because a replica that
-   * has it switched on may just be restarting.
+   * How long the restart of a replica is assumed to take at most. A job counts as switched off only
+   * after no replica has had it switched on for this long, because such a replica may just be
+   * restarting.
    */
   private static final Duration MAX_RESTART_DURATION = Duration.ofMinutes(1);
 
@@ -64,7 +67,10 @@ record ScheduleChanges(
    */
   private static final Instant SAMPLES = Instant.parse("2024-01-01T00:00:00Z");
 
-  /** With this step the samples cover all hours, all days of the week, and more than a year. */
+  /**
+   * The distance between the times at which {@link #id} samples a schedule. With this odd interval,
+   * the samples cover all hours of the day, all days of the week, and more than a year.
+   */
   private static final Duration SAMPLE_EVERY = Duration.parse("P3DT7H13M7S");
 
   private static final int SAMPLE_COUNT = 128;
@@ -84,8 +90,9 @@ record ScheduleChanges(
   }
 
   /**
-   * Returns whether the latest leader has changed the schedule, so that times before its term are
-   * not caught up.
+   * Returns whether the latest leader's schedule differs from that of the leader before it, in
+   * which case earlier due times are not caught up. A return to the newest schedule during a
+   * rolling update does not count as a change.
    */
   boolean isChangeOf(ScheduleChanges before) {
     boolean isBack = latest.equals(newest) && since.equals(before.since);
@@ -132,7 +139,10 @@ record ScheduleChanges(
     }
   }
 
-  /** Returns the content of the cell while the job is switched off in all replicas. */
+  /**
+   * Returns the value that is stored instead of this record while the job is switched off in all
+   * replicas.
+   */
   static byte[] off(Instant since) {
     return (OFF + since).getBytes(StandardCharsets.UTF_8);
   }
@@ -141,7 +151,10 @@ record ScheduleChanges(
     return stored.text().startsWith(OFF);
   }
 
-  /** Returns whether the job has been switched off for longer than a restart takes. */
+  /**
+   * Returns whether the job has been switched off in all replicas for at least {@link
+   * #MAX_RESTART_DURATION}.
+   */
   static boolean wasOff(Versioned stored, Instant now) {
     try {
       return isOff(stored)
@@ -170,8 +183,9 @@ record ScheduleChanges(
       Instant next = schedule.next(after);
       return next.getEpochSecond() * 31 + next.getNano();
     } catch (RuntimeException e) {
-      // The samples lie in the past, and a user's schedule may throw for such times, because Tenure
-      // otherwise never asks for them. A fixed value keeps the hash the same in all processes.
+      // The sampled times lie in the past. A user's schedule may throw for such times, because
+      // Tenure asks about them nowhere else. Returning a fixed value keeps the hash the same in all
+      // processes.
       return -1;
     }
   }

@@ -38,8 +38,8 @@ record ScheduleRecord(Instant done, Optional<Instant> running, int starts)
   }
 
   /**
-   * Returns the record after a graceful shutdown has interrupted the run. Such an attempt does not
-   * count as a start.
+   * Returns the record after a graceful shutdown has interrupted the run. The count of starts is
+   * decremented, because such an attempt does not count toward the limit on attempts.
    */
   ScheduleRecord handedOver() {
     return new ScheduleRecord(done, running, starts - 1);
@@ -49,16 +49,21 @@ record ScheduleRecord(Instant done, Optional<Instant> running, int starts)
     return begun(later(done, due));
   }
 
-  /** Returns the record for a new or changed schedule, for which nothing was due before now. */
+  /**
+   * Returns a copy of this record in which all due times up to {@code now} count as done, so that
+   * they are not caught up. An unfinished run is kept.
+   */
   ScheduleRecord since(Instant now) {
     return new ScheduleRecord(later(done, now), running, starts);
   }
 
   /**
-   * Guesses whether this record was written under the given schedule, which is the case if {@code
-   * done} is one of the schedule's due times. If {@code done} is not a whole minute, it is assumed
-   * to be the time at which the first leader started, which says nothing about the schedule. The
-   * result is then true, so that runs missed since that time are still caught up.
+   * Guesses whether this record was written under the given schedule. The result is true if {@code
+   * done} is one of the schedule's due times.
+   *
+   * <p>The result is also true if {@code done} is not a whole minute. Such a value is assumed to be
+   * the time at which the first leader started, which says nothing about the schedule. Treating the
+   * schedule as unchanged means that the runs missed since that time are still caught up.
    */
   boolean isOf(Schedule schedule) {
     return !done.truncatedTo(ChronoUnit.MINUTES).equals(done)
@@ -75,8 +80,8 @@ record ScheduleRecord(Instant done, Optional<Instant> running, int starts)
   }
 
   /**
-   * Returns the due time to run now, if any. An unfinished run comes first, and otherwise only the
-   * latest due time is run.
+   * Returns the due time of the run to start now, or empty if no run is due. An unfinished run
+   * comes first. Otherwise, if several due times have passed, only the latest of them is run.
    */
   Optional<Instant> due(Schedule schedule, Instant now) {
     Instant first = first(schedule);
@@ -87,7 +92,8 @@ record ScheduleRecord(Instant done, Optional<Instant> running, int starts)
       return running;
     }
     Instant due = first;
-    // A long outage may leave millions of due times, so the search goes backwards from now.
+    // Find the latest due time that has passed. A long outage may leave millions of due times, so
+    // the search goes backwards from now in growing steps instead of visiting them all.
     for (long seconds = 1; ; seconds *= 2) {
       Instant recent = now.minusSeconds(seconds);
       if (!recent.isAfter(first)) {
@@ -124,8 +130,9 @@ record ScheduleRecord(Instant done, Optional<Instant> running, int starts)
   }
 
   /**
-   * Returns whether this host's clock is behind the record by more than one interval of the
-   * schedule.
+   * Returns whether the stored progress lies so far in the future that a clock must be wrong. That
+   * is the case if at least two of the schedule's due times lie between {@code now} and the latest
+   * time in this record.
    */
   boolean isAheadOf(Instant now, Schedule schedule) {
     return latest().isAfter(now) && !next(schedule, next(schedule, now)).isAfter(latest());

@@ -13,7 +13,10 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Optional;
 
-/** A scheduled job in one replica. Each term of its latch runs a {@link JobTerm}. */
+/**
+ * A scheduled job in one replica. Each time that the replica becomes the job's leader, this class
+ * runs a new {@link JobTerm}.
+ */
 public final class ScheduledWork implements TaskTerm.Work {
   private static final ClientLog log = ClientLog.of(SingletonTask.class);
 

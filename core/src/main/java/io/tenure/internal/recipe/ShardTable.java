@@ -17,11 +17,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Assigns the shards of a task to its members, which are the replicas that run the task. The table
- * only says which member should enter the election of each shard. That election decides who runs
- * the shard.
+ * Assigns the shards of a task to its members, which are the replicas that run the task. Each shard
+ * has its own leader election, which decides who runs the shard. The table only says which member
+ * should enter that election.
  *
- * @param owners for each shard, the revision of its member's entry, or 0 if it has no member
+ * @param owners for each shard, the member that it is assigned to, or 0 if there is none. A member
+ *     is identified by the revision of its entry in the queue of members
  */
 record ShardTable(List<Long> owners) {
   private static final int RADIX = 36;
@@ -39,8 +40,9 @@ record ShardTable(List<Long> owners) {
   }
 
   /**
-   * Gives each member the same number of shards, or one more. The remainder goes to the members
-   * with the least load from other tasks. Apart from that, as few shards as possible move.
+   * Returns a table in which the members' numbers of shards differ by at most one. If the shards
+   * cannot be divided evenly, the extra shards go to the members with the least load from other
+   * tasks. Within these rules, as few shards as possible move to another member.
    */
   ShardTable balanced(List<Long> members, ToIntFunction<Long> otherLoad) {
     Map<Long, Deque<Integer>> owned = new LinkedHashMap<>();

@@ -31,13 +31,17 @@ import java.util.concurrent.TimeUnit;
  */
 
 /**
- * Runs a user's work for each shard that is assigned to this member. Its state is confined to the
- * client's {@code Lane}.
+ * Runs a user's work for each shard that is assigned to this replica. The replicas that run the
+ * task are called its members. Only the client's serial executor ({@code Lane}) may access the
+ * state of this class.
  */
 public final class ShardedTask implements SingletonTask {
   static final int MAX_SHARDS = 4_096;
 
-  /** The key of the table in the first member's metadata. */
+  /**
+   * The metadata key under which the first replica in the task's queue publishes the {@link
+   * ShardTable}, which assigns the shards to the replicas.
+   */
   static final String TABLE = "shards";
 
   /**
@@ -106,11 +110,12 @@ public final class ShardedTask implements SingletonTask {
               + own.name()
               + "' was started already");
     }
-    // The name includes the number of shards, so that deployments with different numbers do not
-    // share shards.
+    // The election's name includes the number of shards, so that deployments with different numbers
+    // of shards use separate elections and do not share shards.
     QueuedLatch member = own.memberOf(own.name() + "/" + shards);
     ShardedTask task = new ShardedTask(member, shards, work);
-    // Reject a name or metadata that is too long now, instead of when the first shard starts.
+    // The next two calls only validate. They throw now if the longest shard name, or the metadata
+    // with a full shard table, would be too long, instead of failing when the first shard starts.
     own.named(task.name(shards - 1));
     task.metadata("0".repeat(2 * shards + MEMBERS_LENGTH));
     member.onUnfit(task::standAside);
@@ -194,8 +199,9 @@ public final class ShardedTask implements SingletonTask {
   }
 
   /**
-   * Enters a shard's election if the shard is assigned to this member. Two runs of a shard must not
-   * overlap, so a shard that comes back waits until its former run has returned.
+   * Enters a shard's election if the shard is assigned to this replica. If this replica gave up the
+   * shard earlier and that work is still running, it enters only after the work has returned,
+   * because two runs of a shard must not overlap.
    */
   private void enterIfDue(int shard) {
     if (assigned.contains(shard)
@@ -248,8 +254,8 @@ public final class ShardedTask implements SingletonTask {
   public void close() {
     context.lane.execute(this::closeInLane);
     if (context.dispatcher.isCalling()) {
-      // The caller is the work itself, or a callback that the work may be waiting for, so waiting
-      // could deadlock.
+      // Return without waiting for the shards to stop. The caller is a shard's work, or a callback
+      // that the work may be waiting for, so waiting could deadlock.
       return;
     }
     try {

@@ -96,7 +96,10 @@ public final class StandardClient implements CoordinationClient, SetupWarnings {
     return inLane(context.localQueues::leases);
   }
 
-  /** Reads lane-confined state. The wait is brief, because the lane's tasks are short. */
+  /**
+   * Reads state on the client's serial executor ({@code Lane}), which alone may access that state,
+   * and waits for the result. The wait is brief, because the executor's tasks are short.
+   */
   private <T> T inLane(Supplier<T> read) {
     CompletableFuture<T> result = new CompletableFuture<>();
     context.lane.execute(() -> result.complete(read.get()));
@@ -179,9 +182,9 @@ public final class StandardClient implements CoordinationClient, SetupWarnings {
     if (context.resources.isClosed()) {
       return Health.Status.CLOSED;
     }
-    // A candidate that the store has refused has neither an entry nor a request for a session until
-    // its next attempt. The later checks look only at the session and the waiting callers, and
-    // would miss the refusal.
+    // Check for refusals first. After the store has refused a candidate, that candidate has no
+    // queue entry and does not wait for a session until its next attempt. The later checks look
+    // only at the session and the waiting callers, so they would miss the refusal.
     if (context.problems.hasRefusal() || context.needs.isVitalMissing()) {
       return Health.Status.DOWN;
     }
@@ -239,8 +242,8 @@ public final class StandardClient implements CoordinationClient, SetupWarnings {
       drain();
       endSession();
     } catch (InterruptedException e) {
-      // The interrupt ends only the waiting. Closing continues, so that running work keeps its
-      // lease.
+      // The interrupt only stops this thread from waiting. Another thread continues the graceful
+      // shutdown, so that work that is still running keeps its lease.
       runInNewThread(this::closeAndWait);
       Thread.currentThread().interrupt();
       return;
@@ -267,7 +270,8 @@ public final class StandardClient implements CoordinationClient, SetupWarnings {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     context.lane.execute(
         () -> {
-          // The session is closed first, because that deletes all its entries at once.
+          // Close the session before the locks and latches. That deletes all the session's queue
+          // entries at once, so they need not be removed one by one.
           CompletableFuture<Void> closed = context.sessions.close();
           context.resources.close();
           closed.whenComplete((done, error) -> ended.complete(null));

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes a latch's {@link Standing}. It starts watching the queue at the first call, so a latch
- * whose standing is never read costs nothing. This class is confined to the client's {@code Lane}.
+ * whose standing is never read costs nothing. Only the client's serial executor ({@code Lane}) may
+ * use this class.
  */
 final class StandingReader {
   private final QueueContext context;

@@ -34,7 +34,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes the cells of a namespace. Writes can be guarded by a lease. */
+/**
+ * Reads and writes the cells of a namespace, which are small versioned values in the store. A write
+ * can be guarded by a lease, so that it succeeds only while the lease is held.
+ */
 public final class StoreCells implements Cells {
   private final QueueContext context;
   private final @Nullable HeldLease guard;
@@ -188,8 +191,8 @@ public final class StoreCells implements Cells {
   }
 
   /**
-   * One atomic write of cells, with or without a lease. This class is confined to the client's
-   * {@code Lane}.
+   * One atomic write of cells, with or without a lease. Only the client's serial executor ({@code
+   * Lane}) may use this class.
    *
    * @param <T> the type of the result
    */
@@ -236,8 +239,8 @@ public final class StoreCells implements Cells {
 
     private void sendInLane() {
       if (guard != null) {
-        // A guarded write is sent even while the client closes, so draining work can save its
-        // state.
+        // A write that is guarded by a lease is sent even while the client is closing, so that work
+        // that is being shut down gracefully can still save its state.
         sendGuarded(guard);
       } else if (context.resources.isClosed()) {
         result.completeExceptionally(Failures.closed("write of " + cells()));
@@ -247,8 +250,8 @@ public final class StoreCells implements Cells {
     }
 
     private void sendGuarded(HeldLease lease) {
-      // The lease is checked in the lane, so that its entry cannot be removed between the check and
-      // the request.
+      // Check the lease in the same task of the client's serial executor that sends the write. This
+      // client then cannot remove the lease's queue entry between the check and the request.
       try {
         lease.ensureHeld(Duration.ZERO);
       } catch (LeaseLostException e) {
@@ -286,7 +289,8 @@ public final class StoreCells implements Cells {
         guard.entry().deleted();
         holderGone(guard);
       } else {
-        // The caller waits for a result, so an invalid answer of a backend has to fail the request.
+        // The backend's answer does not match the request. Fail the request, because the caller
+        // would otherwise wait for a result forever.
         failed(
             new StoreException(
                 Outcome.UNKNOWN,

@@ -25,8 +25,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /**
- * Lets operators list and control scheduled jobs. A command is written to a cell, and then a mark
- * is written to the leader's entry, which wakes the leader up.
+ * Lets operators list and control scheduled jobs. A command, such as a pause, is first written to
+ * the store. This class then changes the payload of the leader's queue entry. The leader watches
+ * that entry, and reads the command when it sees the change.
  */
 public final class StoreJobs implements Jobs {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -163,9 +164,9 @@ public final class StoreJobs implements Jobs {
         what("resetting", name),
         () -> {
           StoredJob job = requireExisting(name);
-          // A run whose due time is five minutes or more in the future does not prevent the reset.
-          // No leader runs a job whose stored progress lies in the future, so that run is not
-          // really in progress.
+          // Refuse the reset while a run is in progress, unless that run's due time is five minutes
+          // or more in the future. Such a run is not really in progress, because no leader runs a
+          // job whose stored progress lies in the future.
           Instant now = clock.instant();
           if (job.running()
               .filter(due -> due.isBefore(now.plus(Duration.ofMinutes(5))))
@@ -214,9 +215,10 @@ public final class StoreJobs implements Jobs {
   }
 
   /**
-   * Writes a mark into the payload of the leader's entry, which makes the leader read the job's
-   * commands. A change of leader cannot lose the command: this method looks up the leader after the
-   * command was written, and any later leader reads the commands when its term begins.
+   * Makes the job's leader read its commands, by writing a random number into the payload of the
+   * queue entry that the leader watches. A change of leader cannot lose the command: this method
+   * looks up the leader after the command was written, and any later leader reads the commands when
+   * it takes over.
    */
   private void wakeLeader(String name) throws InterruptedException {
     long mark = 1 + (long) (store.scheduler().random() * MARKS);

@@ -21,8 +21,8 @@ record StoredJob(
     RunRecord runs,
     JobCommands commands) {
   /**
-   * Returns whether an election's name can be the name of a job. The keys of a job's cells add a
-   * prefix, so the longest names do not fit.
+   * Returns whether an election's name can be the name of a job. A job's data is stored under keys
+   * that add a prefix to its name, so the longest valid election names are too long for a job.
    */
   static boolean isPossibleName(Names names, String name) {
     try {
@@ -34,8 +34,9 @@ record StoredJob(
   }
 
   /**
-   * Reads the queue and the progress record. The other cells are read only if the name turns out to
-   * belong to a job.
+   * Reads a job's election queue and its progress record. The job's run history and commands are
+   * read only if {@code isKnown} is true, or if the first reads show that the name belongs to a
+   * job.
    */
   static CompletionStage<StoredJob> read(JobCells cells, String name, boolean isKnown) {
     return cells
@@ -84,8 +85,8 @@ record StoredJob(
     try {
       return progress.map(ScheduleRecord::decode);
     } catch (IllegalStateException e) {
-      // Treat an invalid record as missing, so that an operator can still reset the job. The job's
-      // leader is the one that reports the invalid record.
+      // Treat an invalid record as missing, so that an operator can still reset the job. The
+      // invalid record is reported elsewhere, by the job's leader.
       return Optional.empty();
     }
   }

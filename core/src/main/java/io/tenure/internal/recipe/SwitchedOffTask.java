@@ -17,10 +17,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A scheduled job that is switched off in this replica, so the replica is not a candidate. If no
- * replica has the job switched on, this class records that in the store. Otherwise the due times in
- * between would look like missed runs when the job is switched on again. Its state is confined to
- * the client's {@code Lane}.
+ * A scheduled job that is switched off in this replica, so the replica does not enter the job's
+ * election. If no replica has the job switched on, this class records that in the store. Without
+ * that record, the due times that pass while the job is off would look like missed runs when it is
+ * switched on again. Only the client's serial executor ({@code Lane}) may access the state of this
+ * class.
  */
 final class SwitchedOffTask implements SingletonTask, ClientResource {
   private final QueueContext context;
@@ -32,7 +33,10 @@ final class SwitchedOffTask implements SingletonTask, ClientResource {
   private final CompletableFuture<Void> completion = new CompletableFuture<>();
   private Scheduler.Cancellable pause = () -> {};
 
-  /** Whether no replica is a candidate. */
+  /**
+   * Whether the job's election has no candidates, which means that no running replica has the job
+   * switched on.
+   */
   private boolean isOffEverywhere;
 
   private SwitchedOffTask(QueuedLatch latch) {
@@ -92,8 +96,8 @@ final class SwitchedOffTask implements SingletonTask, ClientResource {
     if (changes.filter(ScheduleChanges::isOff).isPresent()) {
       return CompletableFuture.completedFuture(null);
     }
-    // If the compare-and-swap finds that the cell has changed, it is not retried, because another
-    // replica has then just switched the job off or on.
+    // The result is ignored, so a compare-and-swap that finds a changed value is not retried. A
+    // changed value means that another replica has just switched the job off or on.
     return cells.compareAndSwapAsync(
         ScheduleCell.CHANGES + name,
         ScheduleCell.expecting(changes),

@@ -13,7 +13,10 @@ import io.tenure.spi.ClientLog;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the work of one term in its own thread. */
+/**
+ * Runs a task's work in its own thread during one term, which is one uninterrupted period of
+ * leadership.
+ */
 final class TaskTerm {
   private static final ClientLog log = ClientLog.of("io.tenure.LatchTask");
 
@@ -22,8 +25,9 @@ final class TaskTerm {
     void run(TaskTerm term) throws Exception;
 
     /**
-     * Returns whether the work is in a run that ends by itself, and so should not be interrupted at
-     * once.
+     * Returns whether the work is in the middle of a run that will end by itself, such as a run of
+     * a scheduled job. A graceful shutdown gives such a run time to finish instead of interrupting
+     * it at once.
      */
     default boolean isFinishing() {
       return false;
@@ -45,7 +49,10 @@ final class TaskTerm {
   /** When the current attempt began. Only the work's thread uses this field. */
   private long attemptAtNanos;
 
-  /** Whether the work is still running long after the term's end. Only the lane uses this field. */
+  /**
+   * Whether the work is still running although the leadership has ended and the time allowed for
+   * stopping has passed. Only the client's serial executor ({@code Lane}) uses this field.
+   */
   boolean stuck;
 
   TaskTerm(
@@ -64,8 +71,8 @@ final class TaskTerm {
   }
 
   /**
-   * Starts the work's thread. This method calls the user's thread factory, so the lane must not
-   * call it.
+   * Starts the work's thread. This method calls the user's thread factory, which may block, so it
+   * must not run on the client's serial executor ({@code Lane}).
    */
   void start() {
     requireNonNull(
@@ -169,15 +176,19 @@ final class TaskTerm {
     attemptAtNanos = context.ticker.read();
   }
 
-  /** Records that a run of a scheduled job has succeeded, which clears the task's problems. */
+  /**
+   * Records that a run of a scheduled job has succeeded, which removes the task's earlier failures
+   * from the health report.
+   */
   void runSucceeded() {
     context.problems.clear(staleToken());
     context.lane.execute(task.failures::end);
   }
 
   /**
-   * Logs an exception that the work threw after its term had ended. The usual causes are the
-   * interrupt and a refused late write.
+   * Logs an exception that the work threw after its leadership had begun to end. Such an exception
+   * is expected: usually the work was interrupted, or a write was rejected because the lease had
+   * ended.
    */
   void logLateFailure(String what, Throwable e) {
     if (e instanceof InterruptedException) {
@@ -216,8 +227,8 @@ final class TaskTerm {
 
   /** Like {@link #pause(long)}, but the pause also ends when the future completes. */
   boolean pause(long nanos, CompletableFuture<?> wake) {
-    // Clear an interrupt that the failed work has left, since it would end the pause. The end of
-    // the term is checked separately.
+    // Clear any interrupt flag that the failed work has left set, because it would end the pause at
+    // once. If the interrupt came from the end of the leadership, isActive() still shows that.
     Thread.interrupted();
     if (!isActive()) {
       return false;

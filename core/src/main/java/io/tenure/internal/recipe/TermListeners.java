@@ -15,15 +15,17 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The listeners of one latch. This class is confined to the client's {@code Lane}. */
+/**
+ * The listeners of one latch. Only the client's serial executor ({@code Lane}) may use this class.
+ */
 final class TermListeners {
   private static final ClientLog log = ClientLog.of("io.tenure.TermListeners");
 
   private final Set<TermListener> present = new LinkedHashSet<>();
 
   /**
-   * Listeners that were added while a term was ending. Its drain does not wait for them, so they
-   * are notified from the next term on.
+   * Listeners that were added while the latch was resigning. The resignation does not wait for them
+   * to stop any work, so they get no notifications until the current term of leadership has ended.
    */
   private final Set<TermListener> joining = new LinkedHashSet<>();
 
@@ -44,7 +46,9 @@ final class TermListeners {
     }
   }
 
-  /** Returns the listeners that have to drain before a term ends. */
+  /**
+   * Returns the listeners that a resignation must notify, and wait for while they stop their work.
+   */
   Collection<TermListener> present() {
     return present;
   }
@@ -55,8 +59,8 @@ final class TermListeners {
   }
 
   void ended(HeldLease lease, Optional<LossReason> loss) {
-    // Only a release and the closing of the client are logged here, because EventLog already logs
-    // every other end of a term as a warning.
+    // Log here only if the lease was released or the client was closed. EventLog already logs every
+    // other loss of the leadership as a warning.
     if (loss.isEmpty() || loss.get() == LossReason.CLIENT_CLOSED) {
       log.info(
           "no longer leader of election '{}', token {}: {}",
@@ -84,8 +88,8 @@ final class TermListeners {
   }
 
   /**
-   * Receives the start and end of each term, on behalf of a user's listener or a task. The lane
-   * calls all methods.
+   * Receives the start and end of each term, on behalf of a user's listener or a task. All methods
+   * run on the client's serial executor ({@code Lane}).
    */
   interface TermListener {
     void elected(HeldLease lease);
@@ -116,7 +120,9 @@ final class TermListeners {
   static final class Drain {
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
-    /** Begins the drain. Only the lane may call this constructor. */
+    /**
+     * Begins the drain. Only the client's serial executor ({@code Lane}) may call this constructor.
+     */
     Drain(
         QueueContext context,
         HeldLease lease,
@@ -146,7 +152,11 @@ final class TermListeners {
                       }));
     }
 
-    /** Returns a future that completes in the lane when the drain is over. It never fails. */
+    /**
+     * Returns a future that completes when all listeners have stopped their work or the time limit
+     * has passed. The future completes on the client's serial executor ({@code Lane}) and never
+     * fails.
+     */
     CompletableFuture<Void> drained() {
       return drained;
     }

@@ -6,15 +6,18 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Keeps the {@link UpcomingTimes} of a job current during one term. Only the job's thread uses this
- * class.
+ * Keeps a job's stored list of {@link UpcomingTimes} up to date while this replica is the job's
+ * leader. Only the job's thread uses this class.
  */
 final class UpcomingCell {
   private final ScheduleCell cell;
   private final Schedule schedule;
   private Optional<UpcomingTimes> stored = Optional.empty();
 
-  /** Whether the application has a cell of its own under this key. */
+  /**
+   * Whether the application stores its own data under this key, in which case this class never
+   * overwrites it.
+   */
   private boolean isForeign;
 
   UpcomingCell(ScheduleCell cell, Schedule schedule) {

@@ -15,9 +15,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The next due times that the latest leader has planned. A new leader catches up only on these
- * times, so a changed schedule never runs for a time that was not due. The id in {@link
- * ScheduleChanges} cannot ensure that, because it only samples the schedule.
+ * The next due times of a job according to the latest leader's schedule. A new leader does not
+ * catch up on a time that this list covers but does not contain, so a changed schedule does not run
+ * for a time that was never due. The schedule's hash in {@link ScheduleChanges} cannot ensure that
+ * by itself, because it is computed from samples and can miss a change.
  *
  * @param after the time from which the list is complete
  * @param times all due times after that, up to the last time in the list
@@ -44,8 +45,9 @@ record UpcomingTimes(Instant after, List<Instant> times) implements ScheduleCell
   }
 
   /**
-   * Returns the job's progress, changed so that a missed due time of the given schedule is not
-   * caught up if this list of planned times shows that it was never due.
+   * Returns the job's progress record, adjusted for a change of the schedule. The new leader's
+   * schedule may have a missed due time that the previous leader did not plan, according to this
+   * list. In that case, the returned record marks that time as done, so that it is not caught up.
    */
   ScheduleRecord restrict(ScheduleRecord record, Schedule schedule, Instant now) {
     Instant done = record.latest();
@@ -84,7 +86,10 @@ record UpcomingTimes(Instant after, List<Instant> times) implements ScheduleCell
     return ("after=" + after + " due=" + due).getBytes(UTF_8);
   }
 
-  /** Returns empty if the cell has other content, which then belongs to the application. */
+  /**
+   * Parses the stored list. Returns empty if the value has another format, which means that the
+   * application uses this key for its own data.
+   */
   static Optional<UpcomingTimes> decode(Versioned stored) {
     Matcher text = TEXT.matcher(stored.text());
     try {

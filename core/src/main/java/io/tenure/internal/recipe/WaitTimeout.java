@@ -18,7 +18,10 @@ record WaitTimeout(boolean waits, long nanos) {
     return new WaitTimeout(true, nanos);
   }
 
-  /** Returns the timeout that is left after waiting, which is zero for a single attempt. */
+  /**
+   * Returns the timeout that is left after waiting for the given time. A call that makes only a
+   * single attempt, without waiting for the lock, has no time left afterwards.
+   */
   WaitTimeout after(long waitedNanos) {
     return this == NONE ? this : new WaitTimeout(waits, waits ? nanos - waitedNanos : 0);
   }

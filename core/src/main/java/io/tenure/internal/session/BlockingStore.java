@@ -24,7 +24,10 @@ import java.util.function.Supplier;
  * @param timeout the longest wait for one answer
  */
 public record BlockingStore(StoreConnection connection, Scheduler scheduler, Duration timeout) {
-  /** This many parallel reads hide the latency, but do not delay the renewals of other clients. */
+  /**
+   * The maximum number of parallel reads. It is high enough to hide the network latency, and low
+   * enough not to overload the store and delay other clients' session renewals.
+   */
   private static final int READS_AT_ONCE = 32;
 
   /** A sequence of blocking requests that produces one result. */

@@ -39,10 +39,17 @@ final class CrashSocket implements AutoCloseable {
   private static final int SEAL_BYTES = 8;
   private static final int NAME_LENGTH = TAG_LENGTH + 1 + 2 * SEAL_BYTES;
 
-  /** The JDK allows 106 bytes for the path of a socket, including a slash and the file's name. */
+  /**
+   * The maximum length of the directory's path. The JDK allows 106 bytes for the whole path of a
+   * socket, which also includes a slash and the file's name.
+   */
   private static final int MAX_DIRECTORY_BYTES = 106 - 1 - NAME_LENGTH;
 
-  /** On these file systems, every process that finds a socket's file reaches the same socket. */
+  /**
+   * The file systems that a crash directory may use. On these file systems, every process that
+   * finds a socket's file reaches the same socket, so a refused connection proves that the socket's
+   * owner is gone.
+   */
   private static final List<String> FILE_SYSTEMS = List.of("tmpfs", "ext4", "xfs", "btrfs", "zfs");
 
   private static final int BACKLOG = 1;
@@ -105,8 +112,9 @@ final class CrashSocket implements AutoCloseable {
   }
 
   /**
-   * Checks that the kernel does not refuse connections when the backlog is full. The backlog soon
-   * fills up, because the client never accepts a connection.
+   * Checks that the kernel does not report a refused connection when a socket's backlog is full.
+   * The backlog soon fills up, because the client never accepts a connection, and a refusal would
+   * make the live client look dead.
    */
   private static void requireNoRefusalWithFullBacklog(Path socket) throws IOException {
     for (int i = 0; i < SELF_TEST_CONNECTIONS; i++) {
@@ -125,18 +133,24 @@ final class CrashSocket implements AutoCloseable {
     return isSealed(file);
   }
 
-  /** Returns the socket files of the clients whose processes are gone, by their tags. */
+  /**
+   * Returns the socket files of the clients whose processes are gone. Each key is the client's tag,
+   * the random number with which its file name and the ids of its queue entries begin.
+   */
   Map<String, Path> findDead() throws IOException {
     Map<String, Path> dead = new HashMap<>();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
       for (Path other : files) {
-        // The second check of the seal notices a file that was replaced during the connection.
+        // A client is dead if its socket refuses connections. isSealed checks that the file is
+        // still the original socket file that its name was computed for. It is checked again after
+        // the connection attempt, in case the file was replaced in between.
         if (!other.equals(file) && isSealed(other) && refuses(other) && isSealed(other)) {
           dead.put(other.getFileName().toString().substring(0, TAG_LENGTH), other);
         }
       }
     } catch (NoSuchFileException e) {
-      // The directory was deleted, which isVisible() reports.
+      // The directory was deleted. That needs no handling here, because the caller notices it
+      // through isVisible().
     }
     return dead;
   }
@@ -147,7 +161,8 @@ final class CrashSocket implements AutoCloseable {
       return name.length() == NAME_LENGTH
           && name.equals(sealedName(name.substring(0, TAG_LENGTH), socket, scope));
     } catch (IOException e) {
-      // A file that has vanished or cannot be examined proves nothing.
+      // A file that has vanished or cannot be examined is not treated as a client's socket, so it
+      // never counts as evidence of a crash.
       return false;
     }
   }
@@ -178,8 +193,9 @@ final class CrashSocket implements AutoCloseable {
       probe.connect(UnixDomainSocketAddress.of(socket));
       return false;
     } catch (IOException e) {
-      // Only ECONNREFUSED counts. A full backlog, a missing file, a missing permission and a lack
-      // of file descriptors are other exceptions, and say nothing about the owner.
+      // Only ECONNREFUSED, which Java reports as ConnectException, shows that the socket's owner is
+      // gone. A full backlog, a missing file, a missing permission and a lack of file descriptors
+      // cause other exceptions, and say nothing about the owner.
       return e instanceof ConnectException;
     }
   }

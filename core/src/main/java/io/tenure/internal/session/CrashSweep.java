@@ -23,23 +23,26 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Removes the entries of crashed clients from all queues of the namespace. Its methods block, and
- * only the thread of the {@link CrashWatcher} calls them.
+ * Removes the entries of crashed clients from the queues of all locks and elections in the
+ * namespace. Its methods block, and only the thread of the {@link CrashWatcher} calls them.
  *
- * <p>It removes entries instead of ending the crashed client's session, for two reasons. First, an
- * entry's id is random, so even if the crashed client used another store, its ids cannot match
- * another client's entry in this store. Second, ending a session on ZooKeeper would need the
- * session's password. The session, which then has no entries, expires by itself.
+ * <p>It removes entries instead of ending the crashed client's session, for two reasons. First, the
+ * crashed client may have used a different store. Its entry ids are random, so they cannot match a
+ * live client's entry in this store by accident. Second, ending a session on ZooKeeper would need
+ * the session's password. The session, which then has no entries, expires by itself.
  */
 final class CrashSweep {
-  /** This many concurrent requests hide the latency without delaying the client's renewals. */
+  /**
+   * The maximum number of concurrent requests. It is high enough to hide the network latency, and
+   * low enough not to delay the renewals of this client's session.
+   */
   private static final int MAX_CONCURRENT_REQUESTS = 16;
 
   private final SessionContext context;
 
   /**
-   * The entries that were removed but not reported yet, by the tag of the crashed client's {@link
-   * CrashSocket}.
+   * The queue entries that were removed but not yet reported in a {@link CrashEvent}. The key is
+   * the random tag that identifies the crashed client; see {@link CrashSocket}.
    */
   private final Map<String, List<Entry>> removed = new HashMap<>();
 
@@ -94,11 +97,13 @@ final class CrashSweep {
         sendAll(entries, entry -> context.store.change(entry, Optional.empty()));
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
-      // A failed removal counts as done for the CrashEvent. It may have been applied, and the next
-      // sweep would then not find the entry, which would never be reported.
+      // List the entry in the CrashEvent even if the removal request failed. The store may have
+      // applied the removal anyway. The next attempt would then not find the entry, and it would
+      // never be reported.
       if (await(answers.get(i)).orElse(true)) {
         List<Entry> ofOwner = removed.computeIfAbsent(tag(entry), tag -> new ArrayList<>());
-        // Repeated failures must not make the list grow.
+        // An entry whose removal keeps failing gets here on every attempt. Remove its earlier copy,
+        // so that the list does not grow.
         ofOwner.removeIf(it -> it.id().equals(entry.id()) && it.queue().equals(entry.queue()));
         ofOwner.add(entry);
       }
@@ -150,8 +155,9 @@ final class CrashSweep {
   }
 
   /**
-   * Sends a request from the client's {@code Lane}, where it gets a timeout. The lane also orders
-   * the request with the closing of the client, so no request is sent after the client was closed.
+   * Sends a request from the client's serial executor ({@code Lane}), which gives the request a
+   * timeout. The client is also marked as closed on that executor, so the check here ensures that
+   * no request is sent after the client was closed.
    */
   private <T> CompletableFuture<T> send(Supplier<CompletionStage<T>> request) {
     CompletableFuture<T> answer = new CompletableFuture<>();

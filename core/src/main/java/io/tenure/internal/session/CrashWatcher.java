@@ -46,7 +46,10 @@ public final class CrashWatcher {
   private volatile boolean isHiding;
   private volatile boolean isHidden;
 
-  /** The socket files of the crashed clients that may still have entries, by their tags. */
+  /**
+   * The socket files of the crashed clients that may still have queue entries in the store. The key
+   * is the random tag that identifies each client; see {@link CrashSocket}.
+   */
   private final Map<String, Path> crashed = new HashMap<>();
 
   private boolean isConnected;
@@ -71,7 +74,8 @@ public final class CrashWatcher {
       CrashSocket socket = new CrashSocket(absolute, Kernel.read(Path.of("/proc")), store);
       return Optional.of(new CrashWatcher(context, absolute, socket));
     } catch (IOException | UnsupportedOperationException e) {
-      // The message of a FileSystemException is often only a path.
+      // For a FileSystemException, include the exception's class, because its message is often only
+      // a path.
       String reason = e instanceof FileSystemException ? Causes.describe(e) : Causes.message(e);
       warnThatTtlApplies(context, "the crash directory " + absolute + " cannot be used: " + reason);
       return Optional.empty();
@@ -185,11 +189,14 @@ public final class CrashWatcher {
   }
 
   /**
-   * Gives up the fast failover for this client by deleting its socket's file. This must happen
-   * before the client binds a cell to its session, because after a crash only the end of the
-   * session deletes such a cell. If another client removed the entries earlier, the next holder
-   * could overwrite the cell, and the store would delete that new value when the old session
-   * expires. This client still removes the entries of other crashed clients.
+   * Turns off the fast failover after a crash of this process, by deleting the client's socket
+   * file. Other clients then have to wait until its session expires. This client still removes the
+   * entries of other crashed clients.
+   *
+   * <p>This method must be called before the client creates a cell (a stored value) that is bound
+   * to a lease. After a crash, only the expiry of the session deletes such a cell. If another
+   * client got the lock earlier, it could overwrite the cell, and the store would delete that new
+   * value when the old session expires.
    *
    * @throws CoordinationException if the socket's file cannot be deleted
    */

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 public final class Failures {
   private Failures() {}
 
-  /** Converts the failure of any request other than a write to cells. */
+  /**
+   * Converts a failed request to the exception that users see. For a write of stored values, whose
+   * outcome may be unknown, use {@link #ofWrite} instead.
+   */
   public static CoordinationException of(String what, StoreException e) {
     String message = what + ": " + e.getMessage();
     return isRefusal(e)
@@ -28,7 +31,11 @@ public final class Failures {
     return e.outcome() == StoreException.Outcome.REFUSED || e instanceof LinkageFailure;
   }
 
-  /** Converts the failure of a write. Callers must not retry a write that may have been applied. */
+  /**
+   * Converts a failed write to the exception that users see. If the write may have been applied,
+   * the result is an {@link OutcomeUnknownException}, because callers must not simply retry such a
+   * write.
+   */
   public static CoordinationException ofWrite(String what, StoreException e) {
     return switch (e.outcome()) {
       case UNKNOWN, STORE_REGRESSED ->

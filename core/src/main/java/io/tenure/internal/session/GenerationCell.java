@@ -10,13 +10,16 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.ObjIntConsumer;
 
-/** Reads the namespace's generation, which the store keeps as a decimal number. */
+/**
+ * Reads the namespace's generation, which forms the high bits of each fencing token. The store
+ * keeps it as a decimal number.
+ */
 public final class GenerationCell {
   private GenerationCell() {}
 
   /**
-   * Reads the generation, which is 0 if no operator has ever set it. Only the lane may call this
-   * method.
+   * Reads the generation, which is 0 if no operator has ever set it. Only the client's serial
+   * executor ({@code Lane}) may call this method.
    */
   public static void read(
       SessionContext context, IntConsumer then, Consumer<StoreException> failed) {

@@ -16,10 +16,10 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
 /**
- * Remembers the highest generation that this client has read. A store that loses its data also
- * loses the generation, and tokens would then go backwards. The client therefore writes its
- * generation back, and never uses a lower generation. This class is confined to the client's {@code
- * Lane}.
+ * Remembers the highest generation that this client has read. The generation forms the high bits of
+ * each fencing token. A store that loses its data also loses the generation, and tokens would then
+ * go backwards. The client therefore writes its generation back, and never uses a lower generation.
+ * Only the client's serial executor ({@code Lane}) may use this class.
  */
 final class KnownGeneration {
   private static final ClientLog log = ClientLog.of("io.tenure.SessionKeeper");
@@ -47,8 +47,9 @@ final class KnownGeneration {
   }
 
   /**
-   * Restores the generation if the store has lost it. Other clients need it even if this client
-   * opens no further session.
+   * Writes the highest known generation back if the store has lost it. This happens right away,
+   * without waiting until this client opens another session, because other clients need the
+   * generation for their tokens too.
    */
   void restoreIfLost() {
     if (highest > 0) {

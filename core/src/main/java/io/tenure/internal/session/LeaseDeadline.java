@@ -8,9 +8,10 @@ package io.tenure.internal.session;
  * arrive late and out of order. The deadline only moves forward, and it stops moving once it has
  * passed or was ended. A lease that was seen to end is therefore never held again.
  *
- * <p>Only the client's lane moves the deadline, but any thread may read it. A reader that finds the
- * deadline passed marks it as ended, because the lane may have read the clock before a pause and
- * may be about to extend the deadline.
+ * <p>Only the client's serial executor ({@code Lane}) moves the deadline, but any thread may read
+ * it. A reader that finds the deadline passed marks it as ended. Without that flag, an executor
+ * task that read the clock and was then paused could still extend the deadline, and the lease would
+ * be held again.
  */
 public final class LeaseDeadline {
   /**
@@ -28,8 +29,9 @@ public final class LeaseDeadline {
   }
 
   /**
-   * Returns the validity minus drift and margin. The result is negative if those exceed the
-   * validity.
+   * Returns how long the client may rely on a session: the time for which the store guarantees the
+   * session, minus clock drift and the safety margin. The result is negative if drift and margin
+   * exceed the guaranteed time.
    */
   public static long usableNanos(long validityNanos, long marginNanos) {
     return validityNanos - validityNanos / DRIFT_DIVISOR - marginNanos;

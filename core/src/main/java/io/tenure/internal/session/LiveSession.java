@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * An open session, with its deadline and its entries. Only the final and volatile fields may be
- * read outside the client's {@code Lane}.
+ * An open session, with its deadline and its entries. Any thread may read the final and volatile
+ * fields, but only the client's serial executor ({@code Lane}) may use the other fields.
  */
 public final class LiveSession {
   public final StoreSession store;
@@ -80,8 +80,8 @@ public final class LiveSession {
   }
 
   /**
-   * Sends the heartbeats of one session, and notices when its deadline passes. This class is
-   * confined to the client's {@code Lane}.
+   * Sends the heartbeats of one session, and notices when its deadline passes. Only the client's
+   * serial executor ({@code Lane}) may use this class.
    *
    * <p>The clock is read before each heartbeat is sent, and only an answer moves the deadline.
    */
@@ -189,11 +189,14 @@ public final class LiveSession {
    * keys, so a new key for each acquisition would make a lock slower with every use.
    *
    * <p>An id is reused only if every request for its entry was answered. A late request could
-   * otherwise recreate a removed entry, or remove the next entry with that id. This class is
-   * confined to the client's {@code Lane}.
+   * otherwise recreate a removed entry, or remove the next entry with that id. Only the client's
+   * serial executor ({@code Lane}) may use this class.
    */
   public static final class SessionEntries {
-    /** The view that a session has of an entry. The lane calls all methods. */
+    /**
+     * The callbacks through which a session notifies one of its queue entries. All methods run on
+     * the client's serial executor ({@code Lane}).
+     */
     public interface Member {
       /** The session has ended. */
       void sessionEnded(LossReason reason);
@@ -202,10 +205,12 @@ public final class LiveSession {
       void renewed();
 
       /**
-       * Reports that the session is retired: it is renewed only while a lease needs it, so waiting
-       * entries move to a new session. This method is called before each renewal.
+       * Reports that the session is being phased out: it is renewed only while a lease needs it, so
+       * waiting entries move to a new session. This method is called before each renewal of such a
+       * session.
        *
-       * @return whether this entry has a lease, or may still get a lease, in the retired session
+       * @return whether this entry has a lease, or may still get a lease, in the session that is
+       *     being phased out
        */
       boolean sessionRetired();
     }
@@ -214,29 +219,35 @@ public final class LiveSession {
 
     private final String prefix;
 
-    /** The entry ids, indexed by slot number. All queues share them. */
+    /**
+     * The ids that the session gives to its queue entries, indexed by {@link Slot#number()}. The
+     * same id can be in use in several queues at once.
+     */
     private final List<String> ids = new ArrayList<>();
 
     private final Map<Slot, Member> entries = new LinkedHashMap<>();
 
     /**
-     * The slots whose former entry has an unanswered request. That request could still reach the
-     * store and affect a new entry with the same id, so these slots stay unused until the session
-     * ends.
+     * The combinations of queue and entry id that must not be reused, because a request for the
+     * previous entry was never answered. That request could still reach the store and affect a new
+     * entry with the same id, so the id stays unused in that queue until the session ends.
      */
     private final Set<Slot> unusable = new HashSet<>();
 
     /**
-     * Creates the empty list for a new session.
+     * Creates the empty list of entries for a new session.
      *
-     * @param uniqueId 32 hexadecimal digits. The store's session id would not be unique, because
-     *     two clients may share a ZooKeeper session
+     * @param uniqueId 32 hexadecimal digits from which the entries' ids are derived. The store's
+     *     session id cannot serve this purpose, because two clients may share a ZooKeeper session
      */
     SessionEntries(String uniqueId) {
       this.prefix = uniqueId.substring(NUMBER_DIGITS);
     }
 
-    /** An entry's queue, and the number of its id. */
+    /**
+     * Identifies an entry within its session, by the entry's queue and the number of the reusable
+     * id that the entry has in that queue.
+     */
     public record Slot(QueueName queue, int number) {}
 
     /**

@@ -9,9 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Recognizes a released entry that has come back because the store was restored from a backup. Ids
- * are reused and an enqueue is idempotent, so the next acquire would otherwise adopt that entry
- * with its old token, or wait behind it. This class is confined to the client's {@code Lane}.
+ * Recognizes a queue entry that this client had removed, but that exists again because the store
+ * was restored from a backup. Entry ids are reused, and enqueuing with an existing id returns the
+ * existing entry. Without this check, the next acquisition would adopt the restored entry with its
+ * old fencing token, or wait behind it. Only the client's serial executor ({@code Lane}) may use
+ * this class.
  */
 public final class ReleasedEntries {
   /**

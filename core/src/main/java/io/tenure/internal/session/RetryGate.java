@@ -18,18 +18,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Retries all requests of one client that failed because the store was unreachable.
  *
- * <p>After each pause the gate sends one request as a probe, and one warning reports how many
- * requests are waiting. When the probe is answered, the gate sends two more requests for each
- * answer, so their number doubles with every round trip. Pauses have jitter and grow to {@link
- * #MAX_PAUSE_NANOS}. During an outage, new requests join the waiting requests.
+ * <p>Failed requests wait in a queue. After each pause, this class sends one of them as a probe,
+ * and one warning reports how many requests are waiting. When the probe is answered, two more
+ * waiting requests are sent for each answer, so their number doubles with every round trip. Pauses
+ * have jitter and grow to {@link #MAX_PAUSE_NANOS}. During an outage, new requests join the waiting
+ * requests.
  *
- * <p>Failures that say nothing about the connection use a separate {@link Backoff}, so that they
- * delay no other request. These are refusals, entries that other clients delete, and failures of
- * users' work. Heartbeats also bypass the gate, because they must never wait. A request that fails
- * with {@link StoreException.InUse} has already waited in the backend, and is retried at once.
+ * <p>Failures that say nothing about the connection are retried elsewhere with a separate {@link
+ * Backoff}, so that they delay no other request. These are requests that the store refuses, queue
+ * entries that other clients delete, and failures of users' work. Heartbeats do not use this class
+ * either, because they must never wait. A request that fails with {@link StoreException.InUse} has
+ * already waited in the backend, and is retried at once.
  *
- * <p>The lane calls all methods. Callbacks also run in the lane, but never from within the method
- * that causes them.
+ * <p>All methods and callbacks run on the client's serial executor ({@code Lane}). A callback never
+ * runs from within the method that causes it.
  */
 public final class RetryGate {
   /**
@@ -51,8 +53,8 @@ public final class RetryGate {
   private final Set<Waiter> waiting = new LinkedHashSet<>();
 
   /**
-   * Whether the store answered the latest request that went through this gate. This says nothing
-   * about watches, which may fail even while requests are answered.
+   * Whether the store answered the latest request that this class sent. This says nothing about
+   * watches, which may fail even while requests are answered.
    */
   private boolean reachable = true;
 
@@ -82,7 +84,10 @@ public final class RetryGate {
     return () -> waiting.remove(waiter);
   }
 
-  /** Sends the next waiting requests, because the store has answered a request that waited here. */
+  /**
+   * Reports that the store has answered a request, usually a retry. The store is evidently
+   * reachable, so the next two requests that wait for their retry are sent.
+   */
   public void answered() {
     context.lane.execute(() -> release(RELEASED_PER_ANSWER));
   }
@@ -131,7 +136,10 @@ public final class RetryGate {
     return sent;
   }
 
-  /** Fails all waiting requests, because no timer runs after the client has been closed. */
+  /**
+   * Fails all requests that wait for their retry. They would wait forever, because no timer runs
+   * after the client has been closed.
+   */
   void close() {
     closed = true;
     List<Waiter> ended = List.copyOf(waiting);
@@ -173,7 +181,8 @@ public final class RetryGate {
     pausing = false;
     reported = false;
     release(1);
-    // Schedule the next probe now, because this probe may never be answered.
+    // Schedule the next retry now instead of after the answer, because the request that was just
+    // sent may never be answered.
     if (!waiting.isEmpty()) {
       pause();
     }
@@ -202,7 +211,10 @@ public final class RetryGate {
     }
   }
 
-  /** A request that the gate retries until its result is definite. */
+  /**
+   * A request that is retried until its result is definite: it succeeds, the store refuses it, or
+   * its session has ended.
+   */
   public final class Request<T extends @Nullable Object> {
     private final Waiter waiter;
     private final Supplier<CompletionStage<T>> request;

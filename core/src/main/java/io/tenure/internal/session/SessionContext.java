@@ -33,8 +33,8 @@ public abstract class SessionContext extends Context {
   }
 
   /**
-   * Runs periodic checks whenever a heartbeat is due, so that they need no timer of their own. The
-   * lane calls this method.
+   * Runs periodic checks whenever a heartbeat is due, so that they need no timer of their own. This
+   * method runs on the client's serial executor ({@code Lane}).
    */
   public abstract void heartbeatDue();
 
@@ -46,7 +46,10 @@ public abstract class SessionContext extends Context {
     return newest != null || timeoutNanos >= config.requestTimeoutNanos();
   }
 
-  /** Fails every unanswered request, because no timer runs after the client has been closed. */
+  /**
+   * Fails every unanswered request. Such a request might wait forever, because the timers for
+   * timeouts and retries no longer run after the client has been closed.
+   */
   public void endRequests() {
     gate.close();
     calls.close();

@@ -46,7 +46,10 @@ import org.jspecify.annotations.Nullable;
 public final class SessionKeeper {
   private static final ClientLog log = ClientLog.of("io.tenure.SessionKeeper");
 
-  /** A caller that waits for a session. The lane calls all methods. */
+  /**
+   * A caller that waits for a session. All methods run on the client's serial executor ({@code
+   * Lane}).
+   */
   public interface User {
     void sessionReady(LiveSession session);
 
@@ -63,7 +66,10 @@ public final class SessionKeeper {
   private final Set<User> waiting = new LinkedHashSet<>();
   private volatile @Nullable LiveSession current;
 
-  /** Former sessions that leases still need. The list is usually empty. */
+  /**
+   * Sessions that are no longer used for new requests, but are still renewed because leases need
+   * them; see {@link #retire}. The list is usually empty.
+   */
   private final List<LiveSession> retired = new CopyOnWriteArrayList<>();
 
   private volatile boolean needed;
@@ -76,9 +82,10 @@ public final class SessionKeeper {
     this.context = context;
     this.closer = new SessionCloser(context);
     this.knownGeneration = new KnownGeneration(context);
-    // Opening a session may take several requests, and the backend limits the time of each. The
-    // timeout of the whole attempt is one TTL, or the request timeout if that is longer. An answer
-    // that takes more than a TTL would not prove that the session is still alive.
+    // The timeout for opening a session is one TTL, or the request timeout if that is longer. It is
+    // longer than for other requests because opening may take several requests, each of which the
+    // backend limits itself. Waiting even longer would be useless, because after a TTL the new
+    // session may already have expired.
     this.openings =
         new StoreRequests(
             context, Math.max(context.config.ttlNanos(), context.config.requestTimeoutNanos()));
@@ -138,7 +145,8 @@ public final class SessionKeeper {
   }
 
   /**
-   * Returns the session without checking its deadline. Any thread may call this method for reports.
+   * Returns the client's session without checking its deadline, so the session may have expired.
+   * Any thread may call this method, for example for the health report.
    */
   public Optional<LiveSession> current() {
     return Optional.ofNullable(current).or(() -> retired.stream().findFirst());
@@ -154,15 +162,16 @@ public final class SessionKeeper {
   }
 
   private void open() {
-    // A new request during a pause does not start another series of attempts.
+    // Do nothing if an attempt to open a session is pending or its retry is scheduled, so that a
+    // new caller does not start a second series of attempts.
     boolean underway = opening || nextOpening != null;
     if (underway || current != null || waiting.isEmpty() || closing != null) {
       return;
     }
     opening = true;
-    // The generation is read before the session opens, so that the read uses none of the session's
-    // TTL. The value cannot become outdated in between, because operators raise the generation
-    // while the clients are stopped.
+    // Read the generation (the high bits of each fencing token) before opening the session, so that
+    // the read uses none of the session's TTL. The value cannot become outdated in between, because
+    // operators raise the generation only while the clients are stopped.
     knownGeneration.read(this::openSession, this::openFailed);
   }
 
@@ -257,8 +266,9 @@ public final class SessionKeeper {
   }
 
   /**
-   * Stops using a session for new requests. The store refuses to remove one of its entries, which
-   * blocks other clients until the session ends.
+   * Stops using a session for new requests, and ends it as soon as no lease needs it. This method
+   * is called when the store refuses to remove one of the session's queue entries, because that
+   * entry blocks other clients until the session ends.
    */
   public void retire(LiveSession session) {
     if (current == session) {
@@ -268,7 +278,10 @@ public final class SessionKeeper {
     }
   }
 
-  /** Ends a session that has expired, or that is retired and no longer needed. */
+  /**
+   * Ends a session if it has expired, or if it was {@linkplain #retire retired} and no lease needs
+   * it any more.
+   */
   void endIfExpiredOrUnused(LiveSession session) {
     if (endExpiredAndCheckOpen(session)
         && retired.contains(session)
@@ -278,7 +291,8 @@ public final class SessionKeeper {
   }
 
   /**
-   * Moves the waiting entries out of a retired session, and returns whether a lease still needs it.
+   * Makes the waiting entries of a {@linkplain #retire retired} session enqueue again in a new
+   * session, and returns whether a lease still needs the retired session.
    */
   private static boolean evictWaitersAndCheckInUse(LiveSession session) {
     return session.entries().all().stream().filter(SessionEntries.Member::sessionRetired).count()
@@ -320,14 +334,16 @@ public final class SessionKeeper {
     retired.remove(session);
     session.renewal.cancel();
     session.deadline.end();
-    // Handle the loss before reporting it, since a logger may block.
+    // End the session's leases before emitting the event, so that a blocked logger cannot delay
+    // their end.
     session.entries().all().forEach(entry -> entry.sessionEnded(reason));
     context.events.emit(new CoordinationEvent.SessionLost(session.store.id(), reason, cause));
   }
 
   /**
-   * Ends the session, and closes it and all former sessions in the store. The future completes in
-   * the lane when the store has confirmed the closing, and never fails.
+   * Ends the session, and closes it and all former sessions in the store. The future completes on
+   * the client's serial executor ({@code Lane}) when the store has confirmed the closing, and never
+   * fails.
    */
   public CompletableFuture<Void> close() {
     if (closing == null) {
@@ -353,8 +369,8 @@ public final class SessionKeeper {
   /**
    * Closes former sessions in the store, and retries until the result is definite. A store restarts
    * a session's TTL after an outage, so the entries of an unclosed session would block other
-   * clients and this client's next session for another TTL. This class is confined to the client's
-   * {@code Lane}.
+   * clients and this client's next session for another TTL. Only the client's serial executor
+   * ({@code Lane}) may use this class.
    */
   public static final class SessionCloser {
     private static final ClientLog log = ClientLog.of("io.tenure.SessionCloser");
@@ -411,8 +427,8 @@ public final class SessionKeeper {
     }
 
     /**
-     * Returns a future that completes in the lane when all registered sessions are closed. It never
-     * fails.
+     * Returns a future that completes on the client's serial executor ({@code Lane}) when all
+     * registered sessions are closed. It never fails.
      */
     CompletableFuture<Void> allClosed() {
       return CompletableFuture.allOf(open.toArray(CompletableFuture<?>[]::new));

@@ -17,8 +17,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests to the store. Each request ends exactly once, in the lane, with a result or a
- * {@link StoreException}. A request that times out has the outcome {@code UNKNOWN}.
+ * Sends requests to the store. Each request ends exactly once, on the client's serial executor
+ * ({@link Lane}), with a result or a {@link StoreException}. A request that times out has the
+ * outcome {@code UNKNOWN}.
  */
 public final class StoreRequests {
   private final Lane lane;
@@ -50,9 +51,10 @@ public final class StoreRequests {
   }
 
   /**
-   * Sends a request. Only the lane may call this method.
+   * Sends a request. Only the client's serial executor ({@link Lane}) may call this method.
    *
-   * @param late receives an answer that arrives after the timeout, in the lane
+   * @param late receives an answer that arrives after the timeout. It runs on the client's serial
+   *     executor ({@link Lane})
    */
   <T extends @Nullable Object> void call(
       Supplier<CompletionStage<T>> request,
@@ -64,15 +66,16 @@ public final class StoreRequests {
   }
 
   /**
-   * Fails all unanswered requests, because no timer runs after the client has been closed. Only the
-   * lane may call this method.
+   * Fails all unanswered requests. They might wait forever, because their timeouts no longer fire
+   * after the client has been closed. Only the client's serial executor ({@link Lane}) may call
+   * this method.
    */
   public void close() {
     closed = true;
     List.copyOf(open).forEach(PendingRequest::clientClosed);
   }
 
-  /** One pending request. This class is confined to the client's {@code Lane}. */
+  /** One pending request. Only the client's serial executor ({@link Lane}) may use this class. */
   private final class PendingRequest<T extends @Nullable Object> {
     private final Consumer<T> done;
     private final Consumer<StoreException> failed;
@@ -102,7 +105,8 @@ public final class StoreRequests {
             hasAnswer = true;
             lane.execute(() -> answered(value, error));
           });
-      // An in-memory store answers within the call, and then no timer is needed.
+      // Set the timeout only if the answer has not arrived yet. An in-memory store answers within
+      // the call, and then needs no timer.
       if (!hasAnswer) {
         open.add(this);
         timer = scheduler.schedule(() -> lane.execute(this::timeOut), limitNanos);

@@ -9,16 +9,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides when the session of another client is dead, on stores that expire nothing themselves.
+ * Decides when the session of another client is dead, on stores that do not expire sessions
+ * themselves.
  *
  * <p>A session is dead if this client has seen no new renewal for a whole TTL, measured with its
  * own monotonic clock. The time counts from the <em>answer</em> that first showed the latest
  * renewal. The session's owner counts from before it <em>sent</em> that renewal, so the owner's
  * deadline always passes first.
  *
- * <p>A client that lives for less than a TTL can record in the store how long it has seen no
- * renewal (the {@link #silence}). The next client continues from that record, and no period is
- * counted twice.
+ * <p>A client that lives for less than a TTL could never reach that verdict alone. It can record in
+ * the store how long it has seen no renewal (the {@link #silence}). The next client continues from
+ * that record, and no period is counted twice.
  *
  * <p>This class does no I/O and cannot know whether a read is outdated. The backend must therefore
  * end a session, or record its silence, with a write that fails if the session has been renewed
@@ -42,13 +43,19 @@ public final class ExpiryRule<K> {
    */
   public record Sighting(Object renewal, Duration ttl, Duration notedSilence) {}
 
-  /** The conclusion from all sightings of a session. */
+  /** What all reads of a session so far show about whether its owner is alive. */
   public enum Verdict {
-    /** The latest renewal has been seen for less than a TTL. */
+    /**
+     * The session may be alive or dead. No new renewal was seen, but the latest renewal is not yet
+     * known to be a whole TTL old.
+     */
     UNDECIDED,
-    /** The session was renewed since the previous sighting. */
+    /** The session was renewed since this client last read it. */
     RENEWED,
-    /** The owner's deadline has passed, unless the session was renewed after the read. */
+    /**
+     * No renewal was seen for a whole TTL. The session's owner therefore no longer relies on the
+     * session, unless it renewed the session after this read.
+     */
     DEAD
   }
 
@@ -60,7 +67,8 @@ public final class ExpiryRule<K> {
   }
 
   /**
-   * Records a sighting and returns the verdict. Call this after the answer to the read has arrived.
+   * Records what a read showed about a session, and returns whether the session is dead, was
+   * renewed, or is still undecided. Call this after the answer to the read has arrived.
    */
   public synchronized Verdict observe(K session, Sighting sighting) {
     long nowNanos = ticker.read();
@@ -79,22 +87,28 @@ public final class ExpiryRule<K> {
     return renewed ? Verdict.RENEWED : Verdict.UNDECIDED;
   }
 
-  /** Returns the minimum age of the last renewal that was seen, or zero for an unknown session. */
+  /**
+   * Returns how long the session is known to have gone without a renewal, provided that it was not
+   * renewed after the latest read. The result is zero for an unknown session.
+   */
   public synchronized Duration silence(K session) {
     Observation seen = observations.get(session);
     return seen == null ? Duration.ZERO : Duration.ofNanos(ticker.read() - seen.sinceNanos());
   }
 
   /**
-   * Returns how long it takes until another sighting can show that a session is dead, or empty for
-   * an unknown session.
+   * Returns the time until the session will have gone a whole TTL without a renewal, after which
+   * another read can show that it is dead. The result is empty for an unknown session.
    */
   public synchronized Optional<Duration> remaining(K session) {
     return Optional.ofNullable(observations.get(session))
         .map(seen -> seen.ttl().minus(silence(session)));
   }
 
-  /** Forgets a session. Forgetting is always safe, but it delays the verdict. */
+  /**
+   * Forgets what was observed about a session. That is always safe, but a dead session is then
+   * recognized later, because the measurement of its time without a renewal starts again.
+   */
   public synchronized void forget(K session) {
     observations.remove(session);
   }

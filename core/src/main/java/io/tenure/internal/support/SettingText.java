@@ -152,7 +152,8 @@ public final class SettingText {
   /** Reads a secret from a file, without the byte order mark and line break that editors add. */
   public static Optional<String> credential(Path file) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
-    // Windows PowerShell writes UTF-16. No UTF-8 text begins with 0xFE or 0xFF.
+    // Detect UTF-16, which Windows PowerShell writes, by the first byte of its byte order mark.
+    // That byte is 0xFE or 0xFF, and no UTF-8 text begins with either.
     boolean isWide = bytes.hasRemaining() && (bytes.get(0) & 0xFE) == 0xFE;
     String text = (isWide ? UTF_16 : UTF_8).newDecoder().decode(bytes).toString();
     return credential(text.stripTrailing());
