@@ -1,8 +1,9 @@
 /** Routes a Kubernetes Service to the leader. */
 @org.jspecify.annotations.NullMarked
-// The warnings concern the export to the Kubernetes backend's module. That module is compiled
-// later, so it is unknown here, and it requires java.net.http itself, whose types the exported
-// package uses.
+// The suppressed warnings concern the export to the Kubernetes backend's module, and are harmless.
+// "module" is reported because that module is compiled later, and so is unknown here. "exports" is
+// reported because the exported package uses types of java.net.http, which the backend's module
+// requires itself.
 @SuppressWarnings({"module", "exports"})
 module io.tenure.kubernetes {
   requires java.net.http;

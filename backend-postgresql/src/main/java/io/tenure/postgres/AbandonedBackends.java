@@ -28,8 +28,9 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class AbandonedBackends {
   /**
-   * The minimum time between checks, which limits the rate of new connections while the server is
-   * stalled.
+   * The minimum time between two checks of whether the abandoned server processes have finished.
+   * Each check opens a connection, so this time limits the rate of new connections while the server
+   * is stalled.
    */
   private static final long RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -41,8 +42,9 @@ final class AbandonedBackends {
               .formatted(Sql.advisoryKey("l")));
 
   /**
-   * For each abandoned backend, the {@link Quota} against which it still counts. The key is the
-   * {@linkplain Db#tag() tag} of its connection.
+   * The server processes whose connections this client has given up, each with the {@link Quota}
+   * against which it still counts. The key is the {@linkplain Db#tag() tag} that identifies the
+   * connection.
    */
   private final Map<Long, Quota> abandoned = new ConcurrentHashMap<>();
 
@@ -60,7 +62,10 @@ final class AbandonedBackends {
     return new Quota(connections);
   }
 
-  /** The connection allowance of one group of threads, which other groups cannot use up. */
+  /**
+   * The number of connections that one group of threads may open. Each group has its own quota, so
+   * that it cannot use up the connections of another group.
+   */
   final class Quota {
     private final Semaphore free;
 
@@ -69,9 +74,11 @@ final class AbandonedBackends {
     }
 
     /**
-     * Opens a connection that counts until {@link #closed} or {@link #abandoned} is called.
+     * Opens a connection, which counts against this quota until it is {@linkplain #closed closed}.
+     * If it is {@linkplain #abandoned abandoned} instead, it counts until a check finds that its
+     * server process no longer waits.
      *
-     * @throws StoreException if abandoned backends use up the quota
+     * @throws StoreException if the server processes of abandoned connections use up the quota
      */
     OpenConnection open(Opener opener) throws SQLException {
       if (!free.tryAcquire()) {
@@ -89,8 +96,10 @@ final class AbandonedBackends {
     }
 
     /**
-     * Checks the abandoned backends and reserves a freed slot. Returns the connection that ran the
-     * check, or empty if another thread's check has already freed a slot.
+     * Asks the server which processes of abandoned connections have stopped waiting, and reserves a
+     * slot of the quota that this check frees. Returns the connection that ran the check, for the
+     * caller to keep. Returns empty if a slot was free without a check, in which case the caller
+     * opens a connection itself.
      */
     private Optional<OpenConnection> checkAndReserve(Opener opener) throws SQLException {
       fifthConnection.lock();

@@ -66,11 +66,15 @@ final class Blockers {
 
   private final Warnings warnings;
 
-  /** The state of each blocked dead session, by session id. */
+  /**
+   * The dead sessions that cannot be removed because another transaction has locked their rows, by
+   * session id.
+   */
   private final Map<Long, Blocked> blocked = new ConcurrentHashMap<>();
 
   /**
-   * Tracks the blocking backends with the expiry rule for sessions: a backend that makes no
+   * Since when a dead session's rows have been locked, and the server processes that lock them. The
+   * processes are tracked with the same {@link ExpiryRule} as sessions: a process that makes no
    * progress for a TTL counts as dead.
    */
   private record Blocked(long sinceNanos, ExpiryRule<Long> backends) {}

@@ -22,9 +22,10 @@ final class Cells {
       Sql.transaction("SELECT value, version, session FROM tenure_cell WHERE key = :key");
 
   /**
-   * Begins a write. It takes advisory locks on the keys, because a cell that does not exist has no
-   * row to lock. The rows of the guard and the session stay locked until the commit, so the
-   * statement sets a timeout that ends the transaction if this client freezes.
+   * Begins the transaction that writes cells, and reads their current values. It takes advisory
+   * locks on the keys, because a cell that does not exist has no row to lock. It also locks the
+   * session's row and the row of the lock entry that guards the write. These locks last until the
+   * commit, so the statement sets a timeout that ends the transaction if this client freezes.
    */
   private static final Sql FIND =
       Sql.begin(
@@ -72,8 +73,9 @@ final class Cells {
    * Writes cells atomically.
    *
    * @param session the session that writes, or a key with the id 0 for a write without a session
-   * @throws History.Changed if the server is in another history, in which new versions may be too
-   *     small
+   * @throws History.Changed if the server has restarted, failed over or been restored since the
+   *     client last reached it. Its sequence may then have gone back, and would give the cells
+   *     versions that are too small
    */
   static WriteOutcome write(
       Db db, Sessions.Key session, Optional<Entry> guard, List<Mutation> writes)

@@ -17,16 +17,16 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Groups the enqueues and removals of one session. Enqueues that wait at the same time share a
- * transaction, and so do removals, because a transaction costs the server as much as ten more
- * changes inside it.
+ * Batches the enqueues and removals of one session. Enqueues that wait at the same time share a
+ * transaction, and so do removals, because the overhead of one transaction costs the server as much
+ * as ten additional changes inside a transaction.
  */
 final class Changes {
   private static final int MAX_GROUP_SIZE = 32;
 
   /**
-   * How long a group waits for more changes. That is enough for the callers of the previous group
-   * to wake up and send their next change.
+   * How long a batch waits for more changes before it is sent. This time is enough for the callers
+   * of the previous batch to wake up and submit their next change.
    */
   private static final Duration LINGER = Duration.ofNanos(250_000);
 
@@ -57,8 +57,8 @@ final class Changes {
   }
 
   /**
-   * Enqueues as part of a group. If the result is empty, the group has not added the entry, and the
-   * caller retries it in its own transaction.
+   * Adds an entry in a transaction that is shared with other enqueues. If the result is empty, that
+   * transaction has not added the entry, and the caller tries again in a separate transaction.
    */
   CompletableFuture<Optional<Added>> add(QueueName queue, EntrySpec spec) {
     return groups
@@ -67,8 +67,9 @@ final class Changes {
   }
 
   /**
-   * Removes as part of a group. If the result is false, the group has not removed the entry, and
-   * the caller retries it in its own transaction.
+   * Removes an entry in a transaction that is shared with other removals. If the result is false,
+   * that transaction has not removed the entry, and the caller tries again in a separate
+   * transaction.
    */
   CompletableFuture<Boolean> remove(Entry entry) {
     return groups

@@ -93,7 +93,8 @@ record DatabaseAddress(
             name.equals("target_session_attrs") && value.equals("read-write") ? "primary" : value);
       }
     }
-    // As in libpq, the system's CA certificates are pointless without a check of the host name.
+    // sslrootcert=system implies verify-full, as in libpq. Anyone can get a certificate from a
+    // public CA, so trusting those CAs protects nothing unless the host name is checked too.
     if ("system".equals(properties.getProperty("sslrootcert"))) {
       properties.putIfAbsent("sslmode", "verify-full");
     }
@@ -111,9 +112,9 @@ record DatabaseAddress(
             .filter(name -> !name.isEmpty() && !name.equals(decoded(inPath)))
             .map(name -> URLEncoder.encode(name, UTF_8))
             .orElse(inPath);
-    // Earlier versions of Tenure ignored dbname and used the database in the path, which may
-    // therefore still have their tables. They refused an address without a host, so such an address
-    // cannot have tables from them.
+    // Earlier versions of Tenure ignored the parameter dbname and used the database in the URL's
+    // path, so their tables may still be in that database. This cannot apply to an address without
+    // a host, because those versions refused such addresses.
     boolean hasMoved = !database.equals(inPath) && parts.group("hosts") != null;
     return new DatabaseAddress(
         hosts, database, hasMoved ? Optional.of(inPath) : Optional.empty(), properties);
@@ -208,7 +209,8 @@ record DatabaseAddress(
   }
 
   private static String decoded(String text) {
-    // The decoder's own message would repeat a part of a password.
+    // Check for a malformed percent escape here, because URLDecoder's error message would quote a
+    // part of the text, which may be a password.
     if (text.matches(".*%(?!\\p{XDigit}{2}).*")) {
       throw new IllegalArgumentException("a percent sign in an address must be written as %25");
     }
@@ -225,7 +227,7 @@ record DatabaseAddress(
     return "jdbc:postgresql://" + hosts + "/" + encodedName;
   }
 
-  /** Leaves out the properties, which may contain secrets. */
+  /** Returns the hosts and the database, but not the properties, which may contain secrets. */
   @Override
   public String toString() {
     return hosts + "/" + database;

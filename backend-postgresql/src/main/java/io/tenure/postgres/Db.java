@@ -30,8 +30,8 @@ record Db(
   }
 
   /**
-   * Returns a copy with a tenth of the lock timeout, for requests that would hold up other
-   * requests.
+   * Returns a copy with a tenth of the lock timeout. It is used for requests that would delay other
+   * requests while they wait for a database lock.
    */
   Db withShortLockTimeout() {
     return new Db(connection, tag, lockTimeout.dividedBy(10), schema, session);

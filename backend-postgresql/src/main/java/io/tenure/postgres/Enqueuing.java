@@ -30,9 +30,10 @@ final class Enqueuing {
         each(:payloads) payload) n""";
 
   /**
-   * Selects the rows of the queues, and whether each row's session seems to be dead. Here and
-   * below, OFFSET 0 keeps the planner from using a join, which would also scan the index below the
-   * {@linkplain #floors floors}.
+   * Selects the entries of the given queues, and whether each entry's session seems to be dead. In
+   * this and the following queries, OFFSET 0 keeps the planner from turning the subquery into a
+   * join. A join would also scan the deleted rows before the queue's {@linkplain #floors first
+   * known entry}, which is slow.
    */
   private static final String PRESENT =
       """
@@ -43,7 +44,10 @@ final class Enqueuing {
         ORDER BY revision OFFSET 0) e"""
           .formatted(FLOORS, ExpiryQueries.isLate(1));
 
-  /** An SQL condition: no other request has added or withdrawn the entry. */
+  /**
+   * An SQL condition that is true if the entry to be added is not yet in its queue, and has not
+   * been withdrawn (cancelled) by its session.
+   */
   private static final String IS_NEW =
       """
       NOT EXISTS (SELECT FROM tenure_entry
@@ -52,10 +56,10 @@ final class Enqueuing {
         WHERE session = :session AND queue = n.queue AND id = n.id OFFSET 0)""";
 
   /**
-   * Adds independent entries, each with its own revision. The queues are read before the insert,
-   * when most of them are empty. The rows that were read therefore lack the new entries. A call
-   * must not add two entries to one queue, because the second entry would not see that the first is
-   * ahead of it.
+   * Adds independent entries to different queues, each with its own revision. The queues are read
+   * before the insert, because most of them are empty then, so the rows that are read do not
+   * include the new entries. A call therefore must not add two entries to one queue: the second
+   * entry would not see that the first is ahead of it.
    */
   private static final Sql EACH =
       Sql.locked(Entries.LOCK, PRESENT, insert("nextval('tenure_revision')", "1", IS_NEW));
@@ -87,10 +91,11 @@ final class Enqueuing {
           Sessions.STATE + " FOR KEY SHARE");
 
   /**
-   * Withdraws an entry. The queue's lock is taken first, so that an enqueue that is applied later
-   * sees the withdrawal. The withdrawal's row is deleted with the session. Writing {@code session +
-   * 0} keeps the planner from using the index on sessions, which cannot skip the rows below the
-   * floor.
+   * Withdraws an entry: deletes the entry if it exists, and records its id in {@code
+   * tenure_withdrawn}, so that a delayed enqueue cannot add it later. The queue's lock is taken
+   * first, so that such an enqueue is certain to see the record. The record is deleted with the
+   * session. Writing {@code session + 0} keeps the planner from using the index on sessions, which
+   * cannot skip the deleted rows before the queue's {@linkplain #floors first known entry}.
    */
   private static final Sql WITHDRAW =
       Sql.locked(
@@ -155,11 +160,11 @@ final class Enqueuing {
     }
 
     /**
-     * Records in {@link RecentWrites} that the entries exist, as {@link #recordIn} does, and in
-     * addition how many entries are ahead of each. A retried enqueue may find an entry that an
-     * earlier attempt created, and entries ahead of it may have left in between. After a failover,
-     * the server could still have that entry but have lost those removals, so the entry's existence
-     * alone would not show that nothing was lost.
+     * Records in {@link RecentWrites} what must still be true after a failover: that the entries
+     * exist, and that no more entries are ahead of each than are now. {@link #recordIn} records
+     * only the existence, which is not enough for a retried enqueue. A retry may find the entry
+     * that an earlier attempt created, after entries ahead of it have been removed. A failover
+     * could then keep that entry but lose the later removals.
      */
     Added recordWithQueuesIn(RecentWrites.Answer answer) {
       enqueued.forEach(one -> answer.hasAtMostAhead(one.self(), one.ahead().size()));
@@ -170,8 +175,8 @@ final class Enqueuing {
   /**
    * Adds entries that do not depend on each other.
    *
-   * @return the entries that this request has added, by queue path. For any other entry, {@link
-   *     #all} finds out why it was not added
+   * @return the entries that this request has added, by queue path. For an entry that was not
+   *     added, call {@link #all}, which adds it, finds it or reports the reason
    */
   Map<String, Added> each(Db db, Sessions.Key session, Map<QueueName, EntrySpec> specs)
       throws SQLException {

@@ -60,8 +60,9 @@ final class Entries {
 
   /**
    * Deletes entries, but skips a row that a user's transaction has locked. It deletes nothing if
-   * the server's {@linkplain History history} differs from the session's, because the request may
-   * then have reached another server than the server that renews the session.
+   * the server has restarted or failed over since the session last reached it (see {@link
+   * History}), because this request and the session's renewals may then be going to different
+   * servers.
    */
   private static final String DELETE =
       """
@@ -157,8 +158,8 @@ final class Entries {
   /**
    * Removes entries of different queues.
    *
-   * @return the paths of the queues whose entries were removed. {@link #remove} finds out why the
-   *     other entries were not
+   * @return the paths of the queues whose entries were removed. For an entry that was not removed,
+   *     call {@link #remove} to learn the reason
    */
   static Set<String> removeAll(Db db, Sessions.Key session, List<Entry> entries)
       throws SQLException {

@@ -36,11 +36,12 @@ final class EntryWatch implements Subscription {
   }
 
   /**
-   * Processes a row with three columns: the session's state, whether the entry exists, and the
-   * payload if the entry is this client's own.
+   * Processes this watch's row of a poll, and tells the listener about any change. The row has
+   * three columns: the session's state, whether the entry exists, and the payload if the entry is
+   * this client's own.
    *
-   * @return false if the row comes from a different history than the session's, and so must be
-   *     ignored
+   * @return false if the row was ignored, because the server has restarted or failed over and the
+   *     session has not yet checked that its writes survived
    */
   boolean seen(Row row) {
     if (!row.has(0)) {
@@ -48,11 +49,10 @@ final class EntryWatch implements Subscription {
     } else if (!row.flag(0)) {
       return false;
     } else if (!row.flag(1)) {
-      // After a restart of the server, the session checks that no change in RecentWrites was lost.
-      // A
-      // change may be added only if no such check has begun since expectAnswer(). The checks run on
-      // this
-      // thread, so none has begun since the read, and expectAnswer() can be called this late.
+      // Record the deletion, so that the session can check after a server restart that the entry
+      // has not come back. expectAnswer() is normally called before the read, to detect a check
+      // that begins between the read and the recording. Calling it this late is safe here, because
+      // those checks run on this same thread.
       session.recent().expectAnswer().isGone(entry);
       end(listener::deleted);
     } else if (own && !revoked && EntrySpec.isRevoked(row.bytes(2))) {

@@ -35,12 +35,16 @@ final class Expiry {
   private static final ClientLog log = ClientLog.of(Expiry.class);
 
   /**
-   * The interval between polls. A dead client's session must be ended at most 3 seconds after its
-   * TTL has run out, and this interval uses half of those 3 seconds.
+   * The interval between polls of other clients' sessions. The backend promises to end a dead
+   * client's session at most 3 seconds after it is due to expire, and waiting for the next poll may
+   * use up half of that time.
    */
   static final Duration POLL_INTERVAL = Duration.ofMillis(1_500);
 
-  /** The interval between polls while an enqueue waits for the end of a session. */
+  /**
+   * The shorter interval between polls that applies while an enqueue waits for a seemingly dead
+   * session to end.
+   */
   private static final Duration FAST_POLL_INTERVAL = Duration.ofMillis(200);
 
   private final Requests requests;
@@ -49,18 +53,21 @@ final class Expiry {
   private final ExpiryRule<Long> rule = new ExpiryRule<>(Ticker.system());
 
   /**
-   * The sessions that are observed although no watch waits for them. A session stays in this set
-   * only while it seems to be late.
+   * The sessions of other clients that are polled although no watch waits for them. A session stays
+   * in this set only while it has missed a heartbeat or seems to be dead.
    */
   private final Set<Long> followed = ConcurrentHashMap.newKeySet();
 
   /**
-   * For each late session, the queues in which it was found. The mapping is removed when the
-   * session is renewed or has ended.
+   * For each session that seems to be dead, the queues in which an enqueue of this client found its
+   * entries. A session is removed from this map when it is renewed or has ended.
    */
   private final Map<Long, Set<QueueName>> blocking = new ConcurrentHashMap<>();
 
-  /** The waiting enqueues, each with the late sessions that it waits for. */
+  /**
+   * The enqueues whose answers are being delayed, each with the seemingly dead sessions whose end
+   * or renewal it waits for.
+   */
   private final Map<CompletableFuture<Boolean>, Set<Long>> enqueues = new ConcurrentHashMap<>();
 
   /** The dead sessions for which an attempt to end them is queued or running. */
@@ -71,8 +78,8 @@ final class Expiry {
   private volatile Map<Long, SessionRow> latest = Map.of();
 
   /**
-   * Completes after the last queued attempt. Only the thread of the {@linkplain Store keeper} uses
-   * this field.
+   * Completes when the last queued attempt to end a dead session has finished. Only the {@linkplain
+   * Store keeper thread}, which renews sessions and polls, uses this field.
    */
   private CompletableFuture<Boolean> attempts = completedFuture(true);
 
@@ -94,7 +101,10 @@ final class Expiry {
     followed.addAll(sessions);
   }
 
-  /** Includes all sessions that seem to be late in the next poll. */
+  /**
+   * Makes the next poll search the whole table for sessions that have missed a heartbeat, instead
+   * of reading only the sessions that this client depends on.
+   */
   void sweep() {
     sweep.set(true);
   }
@@ -121,7 +131,10 @@ final class Expiry {
     return new PollRequest(Set.copyOf(followed), sweep.getAndSet(false));
   }
 
-  /** Processes the rows of a poll. It runs on the keeper's thread. */
+  /**
+   * Processes the sessions that a poll has read: ends the dead sessions, and completes the enqueues
+   * that no longer need to wait. It runs on the {@linkplain Store keeper thread}.
+   */
   void seen(PollRequest question, List<SessionRow> rows) {
     Map<Long, SessionRow> present = rows.stream().collect(toMap(SessionRow::id, row -> row));
     latest = present;
@@ -189,8 +202,8 @@ final class Expiry {
 
   /**
    * Waits until the sessions that seem to be dead have ended or are renewed. Without this wait, a
-   * single attempt to acquire their lock would fail at once, and if clients made only such
-   * attempts, nobody would ever end the sessions.
+   * non-blocking attempt to acquire a dead session's lock would give up before the session could be
+   * ended. If all clients made only such attempts, the lock would never become free.
    *
    * @return whether all sessions ended or were renewed in time. The future never fails
    */
@@ -207,7 +220,10 @@ final class Expiry {
         .whenComplete((result, error) -> enqueues.remove(settled));
   }
 
-  /** Returns how long it may take to end the late sessions of a queue, plus the given reserve. */
+  /**
+   * Returns how long it may take to end the seemingly dead sessions that have entries in a queue:
+   * their longest TTL plus {@code reserve}. Returns zero if the queue has no such session.
+   */
   Duration pending(QueueName queue, Duration reserve) {
     return latest.values().stream()
         .filter(row -> blocking.getOrDefault(row.id(), Set.of()).contains(queue))
@@ -217,8 +233,9 @@ final class Expiry {
   }
 
   /**
-   * Records in the tables for how long this client has seen no renewal of each late session, so
-   * that the next client can continue counting from that duration.
+   * Called when this client closes. For each session that seems to be dead, it writes into the
+   * session's row for how long this client has seen no renewal. The next client that observes the
+   * session continues counting from that duration, instead of waiting a whole TTL again.
    */
   CompletableFuture<Boolean> handOver(Requests keeper) {
     if (latest.values().stream().noneMatch(SessionRow::isLate)) {

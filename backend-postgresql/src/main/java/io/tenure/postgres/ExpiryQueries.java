@@ -8,7 +8,10 @@ import java.util.Map;
 
 /** The SQL statements of {@link Expiry}. */
 final class ExpiryQueries {
-  /** An SQL condition: a session is overdue enough to be observed even if nobody waits for it. */
+  /**
+   * An SQL condition that is true if a session has ended or has not been renewed for 30% of its
+   * TTL. Such a session is observed even if no client waits for it.
+   */
   private static final String IS_SUSPECT = "(ended OR " + isLate(0.3) + ")";
 
   /**
@@ -62,9 +65,10 @@ final class ExpiryQueries {
         AND NOT EXISTS (SELECT FROM tenure_cell WHERE session = :session)""";
 
   /**
-   * Closes this client's session. It marks the session as ended only if its history begins with
-   * {@link History#PREFIX}, which shows that this version of Tenure wrote the row. After a restore,
-   * the same id may belong to a new session of a client that runs Tenure's first version.
+   * Closes this client's session and deletes its rows. After a restore of the database, the same
+   * session id may belong to another client that runs Tenure's first version. The statement
+   * therefore marks the session as ended only if the column {@code history} begins with {@link
+   * History#PREFIX}, which the first version never writes.
    */
   private static final Sql CLOSE =
       Sql.transaction(

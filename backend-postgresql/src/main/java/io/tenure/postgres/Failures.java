@@ -17,12 +17,15 @@ final class Failures {
   private static final String NO_TABLE = "42P01";
 
   /**
-   * The outcome is unknown. If the WAL's disk is full, the server stops at once, possibly after it
-   * has written the commit.
+   * The SQL state for a full disk, after which it is unknown whether the request was applied. If
+   * the WAL's disk is full, the server stops at once, possibly after it has written the commit.
    */
   private static final String DISK_FULL = "53100";
 
-  /** The outcome is unknown. This timeout ends the connection, possibly just after the commit. */
+  /**
+   * The SQL state for a transaction timeout, after which it is unknown whether the request was
+   * applied. The timeout ends the connection, possibly just after the commit.
+   */
   private static final String TRANSACTION_TIMEOUT = "25P04";
 
   private Failures() {}
@@ -81,12 +84,13 @@ final class Failures {
       return Outcome.UNKNOWN;
     }
     return switch (state.length() < 2 ? "" : state.substring(0, 2)) {
-      // A retry cannot fix these classes: invalid data, a violated constraint, failed
+      // A retry cannot fix these classes of SQL states: invalid data, a violated constraint, failed
       // authentication, a missing database or schema, a missing permission or table, and an
       // exceeded size limit.
       case "22", "23", "28", "3D", "3F", "42", "54" -> Outcome.REFUSED;
-      // The server has rolled back after these classes: a read-only server, a conflict, a lack of
-      // resources, and an unavailable lock or a timeout.
+      // With these classes of SQL states, the server has rolled the transaction back, so the
+      // request was not applied: a read-only server, a conflict, a lack of resources, and an
+      // unavailable lock or a timeout.
       case "0A", "25", "40", "53", "55" -> Outcome.NOT_DONE;
       default ->
           sent && !state.equals("57014") && !state.equals("57P03")

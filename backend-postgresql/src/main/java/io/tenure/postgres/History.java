@@ -19,12 +19,15 @@ import java.util.Map;
  */
 final class History {
   /**
-   * Begins the value in the sessions' column {@code history}. The first version of Tenure wrote
-   * values without this prefix.
+   * The prefix of every value that this version of Tenure writes into the column {@code history} of
+   * a session's row. Tenure's first version wrote values without this prefix.
    */
   static final String PREFIX = "started ";
 
-  /** An SQL expression for the current history. */
+  /**
+   * An SQL expression for the identifier of the server's current history, which changes with each
+   * restart, failover or restore.
+   */
   static final String CURRENT =
       """
       ('%s' || extract(epoch FROM pg_postmaster_start_time()) || '/' || current_database()
@@ -32,13 +35,15 @@ final class History {
           .formatted(PREFIX);
 
   /**
-   * Advances the sequence, so that no revision of an earlier history is given out again.
+   * Advances the sequence of revisions after a restart, a failover or a restore, so that revisions
+   * which the server has lost are not given out again.
    *
    * <p>The sequence continues from the number of microseconds since 1970, which grows faster than
-   * revisions do and fits into 54 bits until the year 2540. If a session already exists in the
-   * current history, the sequence has already been advanced. The row lock excludes other clients
-   * that set the sequence, including clients of the first version. If the clock is behind, the gap
-   * of 1,000 covers concurrent calls of {@code nextval}.
+   * revisions do and fits into 54 bits until the year 2540. The statement is normally skipped if a
+   * session already exists in the current history, because the sequence was advanced for that
+   * session. The row lock excludes other clients that set the sequence, including clients of
+   * Tenure's first version. If the clock is behind the sequence, the sequence advances by 1,000
+   * instead, so that it stays ahead of concurrent calls of {@code nextval}.
    */
   static final String ADVANCE =
       """
@@ -58,15 +63,18 @@ final class History {
     return ENTER.last(db, Map.of("regressed", false)).get(0).text(0);
   }
 
-  /** Tells whether two histories differ only in the server's start time. */
+  /**
+   * Returns whether two histories have the same database and the same tables, which means that
+   * their identifiers differ at most in the server's start time.
+   */
   static boolean haveSameTables(String one, String other) {
     return one.startsWith(PREFIX)
         && one.substring(one.indexOf('/')).equals(other.substring(other.indexOf('/')));
   }
 
   /**
-   * Signals that a request reached a server whose history differs from the history that the client
-   * knows.
+   * Signals that a request was not applied, because the server has restarted, failed over or been
+   * restored since the client last reached it.
    */
   static final class Changed extends StoreException {
     private static final long serialVersionUID = 1L;

@@ -26,11 +26,14 @@ final class LeaseCheck {
    * user has set a shorter timeout. The advisory lock makes the transaction visible to {@link
    * Blockers}.
    *
-   * <p>The session must be in the current history, because after a failover the row may belong to a
-   * mere waiter. The session is read inside a savepoint, whose rollback releases the lock on the
-   * table of sessions. Otherwise a VACUUM FULL could wait for this transaction, and all renewals
-   * would wait behind the VACUUM. That rollback would also undo a timeout that was set inside the
-   * savepoint, so the TTL is taken from the entry instead of the session.
+   * <p>The session must have been confirmed since the server's last restart or failover (see {@link
+   * History}). A failover can bring back the row of an earlier holder, and the lease's row would
+   * then only be waiting behind that row.
+   *
+   * <p>The session is read inside a savepoint, whose rollback releases the lock on the table of
+   * sessions. Otherwise a VACUUM FULL could wait for this transaction, and all renewals would wait
+   * behind the VACUUM. That rollback would also undo a timeout that was set inside the savepoint,
+   * so the TTL is taken from the entry instead of the session.
    */
   private static final String LOCK_ROWS =
       """
@@ -63,7 +66,8 @@ final class LeaseCheck {
   }
 
   void require(Connection transaction, Lease lease) throws SQLException {
-    // A pool for JTA may join the transaction only when the first statement is created.
+    // Create a statement before checking auto-commit, because a JTA pool may enlist the connection
+    // in the transaction, and turn auto-commit off, only when the first statement is created.
     try (Statement first = transaction.createStatement()) {
       if (transaction.getAutoCommit()) {
         throw new IllegalStateException(

@@ -41,7 +41,10 @@ record Look(List<Row> entries, Map<Long, List<Row>> queues, List<SessionRow> ses
   private static final Sql ONLY_ENTRIES = Sql.transaction(ENTRIES);
   private static final Sql EVERYTHING = Sql.transaction(ENTRIES, QUEUES, ExpiryQueries.OBSERVED);
 
-  /** The range of revisions in a queue whose sessions the client observes. */
+  /**
+   * A range of revisions in a queue. The client checks whether the sessions that own the entries in
+   * this range are alive.
+   */
   private record Range(long first, long last) {
     Range span(Range other) {
       return new Range(Math.min(first, other.first), Math.max(last, other.last));
@@ -87,7 +90,11 @@ record Look(List<Row> entries, Map<Long, List<Row>> queues, List<SessionRow> ses
         found.get(2).stream().map(SessionRow::of).toList());
   }
 
-  /** A waiter observes all sessions ahead of it, because several clients can die together. */
+  /**
+   * Returns, for each queue, the range of entries whose sessions must be checked for expiry. A
+   * waiter checks all sessions ahead of it, not only its predecessor, because several clients can
+   * die together.
+   */
   private static Map<QueueName, Range> ranges(List<EntryWatch> entries, List<QueueWatch> queues) {
     Map<QueueName, Range> ranges = new HashMap<>();
     for (EntryWatch watch : entries) {
@@ -101,7 +108,10 @@ record Look(List<Row> entries, Map<Long, List<Row>> queues, List<SessionRow> ses
     return ranges;
   }
 
-  /** Returns the view of the watch at a position of the list that was passed to {@link #take}. */
+  /**
+   * Returns the entries that were read for one watched queue. The position is the watch's index in
+   * the list of queue watches that was passed to {@link #take}.
+   */
   QueueView view(int position) {
     return new QueueView(Entries.entries(queues.getOrDefault(position + 1L, List.of())), 0);
   }

@@ -31,9 +31,10 @@ final class NoConnectionException extends StoreException {
   }
 
   /**
-   * Turns an exhausted pool into a refusal, which ends an acquire instead of retrying it. The
-   * caller may be inside a transaction that holds the pool's last connection, and retries would
-   * then wait for a connection that only the caller can return.
+   * Changes a failure that an exhausted connection pool caused to the outcome {@code REFUSED}, so
+   * that the acquire fails instead of being retried. The caller may be inside a transaction that
+   * holds the pool's last connection, and retries would then wait for a connection that only the
+   * caller can return.
    */
   static <T> CompletableFuture<T> endingAcquire(CompletableFuture<T> request) {
     return request.exceptionallyCompose(

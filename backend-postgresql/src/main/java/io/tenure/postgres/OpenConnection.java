@@ -14,8 +14,8 @@ final class OpenConnection {
   private static final ClientLog log = ClientLog.of(OpenConnection.class);
 
   /**
-   * The network timeout exceeds the request timeout by this much, so that a slightly late answer
-   * does not cost the connection.
+   * The network timeout exceeds the request timeout by this much, so that the driver does not close
+   * the connection when an answer is only slightly late.
    */
   private static final int EXTRA_MILLIS = 500;
 

@@ -62,9 +62,10 @@ final class OwnConnections implements Connector {
   }
 
   /**
-   * Chooses the database if the address names one in its path and another in the parameter {@code
-   * dbname}. The database in the path wins if it already has Tenure's tables, because earlier
-   * versions of Tenure ignored {@code dbname}, and their replicas may still be running.
+   * Chooses between two databases if the address names a database in its path and a different
+   * database in the parameter {@code dbname}. The parameter normally wins. The path wins if its
+   * database already has Tenure's tables, because earlier versions of Tenure ignored {@code
+   * dbname}, and their replicas may still be running.
    */
   private String chooseDatabase(Duration timeout) throws SQLException {
     Optional<String> former = address.formerDatabase();

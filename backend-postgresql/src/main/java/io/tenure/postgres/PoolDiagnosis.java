@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class PoolDiagnosis {
   /**
-   * A pool that stays silent for this many request timeouts counts as exhausted. With the default
-   * request timeout, that is longer than the 30 seconds that common pools wait.
+   * A pool counts as exhausted if a call for a connection has neither returned nor thrown for this
+   * many request timeouts. With the default request timeout, that is longer than the 30 seconds
+   * after which common pools throw.
    */
   private static final int TIMEOUTS_WITHOUT_ANSWER = 8;
 

@@ -42,8 +42,9 @@ final class PostgresSession implements StoreSession {
   private final AtomicReference<Use> use = new AtomicReference<>(Use.NONE_YET);
 
   /**
-   * Whether a request of this session has ever obtained a connection other than the {@linkplain
-   * Store keeper}'s.
+   * Whether the session has been used, which means that one of its requests has obtained a
+   * connection. Renewals do not count, because they have their own connection. An unused session is
+   * given up if the pool has no connection for its first request.
    */
   private enum Use {
     NONE_YET,
@@ -52,8 +53,8 @@ final class PostgresSession implements StoreSession {
   }
 
   /**
-   * A request of a session. It records in {@code answer} what it has written or relied on, so that
-   * {@link RecentWrites} can check after a restart that the server has lost none of it.
+   * A request of a session. It records in {@code answer} the rows that it has written or relied on,
+   * so that {@link RecentWrites} can check after a server restart that none of those rows was lost.
    */
   interface Work<T> {
     T run(Db db, Sessions.Key key, RecentWrites.Answer answer) throws SQLException;
@@ -123,9 +124,9 @@ final class PostgresSession implements StoreSession {
 
   private <T> T run(Db db, Work<T> work) throws SQLException {
     try {
-      // Call expectAnswer before key(). The key changes when the session moves to a restarted
-      // server, and an Answer rejects its facts only if that move began after the Answer was
-      // created.
+      // Call expectAnswer() before key(). After a server restart, the session checks its recent
+      // writes and gets a new key. An Answer detects only a check that began after the Answer was
+      // created, so in the opposite order a request with the old key could be recorded unchecked.
       RecentWrites.Answer answer = recent.expectAnswer();
       return work.run(db.in(schema).onBehalfOf(id), key(), answer);
     } catch (SQLException e) {
@@ -144,7 +145,10 @@ final class PostgresSession implements StoreSession {
     return evidence;
   }
 
-  /** Sends a request that the core does not repeat if its outcome is unknown. */
+  /**
+   * Sends a request that is not idempotent, and that Tenure's core therefore does not repeat if its
+   * outcome is unknown.
+   */
   private <T> CompletableFuture<T> ask(Work<T> work) {
     return askAcrossRestart(db -> use(db, work));
   }
@@ -183,9 +187,10 @@ final class PostgresSession implements StoreSession {
   }
 
   /**
-   * Rethrows a failure to move the session to the server's new {@link History}. A known outcome is
-   * kept, and an unknown outcome becomes "not done": only the move is in doubt, whereas the request
-   * that made the move necessary was certainly not applied.
+   * Rethrows a failure to resume the session after a server restart or failover, as the failure of
+   * the request that noticed the restart. A known outcome is kept. An unknown outcome becomes "not
+   * done", because only the attempt to resume is in doubt: the request itself was certainly not
+   * applied.
    */
   private static boolean rethrowResumeFailure(Throwable error) {
     Throwable cause = Failures.unwrap(error);
@@ -195,8 +200,9 @@ final class PostgresSession implements StoreSession {
   }
 
   /**
-   * Ends the session if it has never been used. It then protects nothing, and its renewals may be
-   * occupying the pool's only connection.
+   * Handles a request for which the pool had no connection, by ending the session if none of its
+   * requests has ever run. Such a session holds no lock, and its renewals may be occupying the
+   * pool's only connection.
    */
   private StoreException giveUpIfUnused(NoConnectionException starved) {
     if (!use.compareAndSet(Use.NONE_YET, Use.GIVEN_UP)) {
@@ -233,7 +239,8 @@ final class PostgresSession implements StoreSession {
   }
 
   /**
-   * If the enqueue found sessions that seem to be dead, waits for them to end before it answers.
+   * Delays the result of an enqueue that found seemingly dead sessions in its queues, until those
+   * sessions have ended or are renewed, or the wait times out.
    */
   private CompletableFuture<Added> withoutDead(
       Map<QueueName, EntrySpec> specs, CompletableFuture<Added> request) {
@@ -243,8 +250,9 @@ final class PostgresSession implements StoreSession {
   }
 
   /**
-   * Waits for the late sessions and reads the queues again. The entries already exist, so a failure
-   * here must be reported as unknown rather than as not done.
+   * Waits for the seemingly dead sessions to end or be renewed, and then reads the queues again.
+   * This session's entries have already been added, so a failure here must be reported with the
+   * outcome "unknown" rather than "not done".
    */
   private CompletableFuture<Added> afterEnd(Map<QueueName, EntrySpec> specs, Added added) {
     return store

@@ -45,9 +45,9 @@ public class PostgresStoreProvider implements StoreProvider {
   }
 
   /**
-   * Applies the root of the store's settings, which for PostgreSQL says where the tables are and
-   * has the syntax of a search path. A single name sets the schema, and anything else sets the
-   * search path.
+   * Applies the generic store setting {@code root}. For PostgreSQL, that setting says where the
+   * tables are, and has the syntax of a search path. A single name sets the schema, and any other
+   * value sets the search path.
    */
   private static void setSchema(PostgresBackend.Builder builder, String root) {
     if (root.matches("[A-Za-z_][A-Za-z0-9_]*")) {

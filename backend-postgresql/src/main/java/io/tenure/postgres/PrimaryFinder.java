@@ -45,8 +45,9 @@ final class PrimaryFinder {
         failures.add(e);
       }
     }
-    // A specific error, such as a wrong password, is thrown only if all hosts agree on it.
-    // Otherwise the primary may merely be unavailable, and a retry may succeed.
+    // A specific error, such as a wrong password, is thrown only if all hosts failed with the same
+    // SQL state. If the errors differ, the primary may merely be unavailable, so a general
+    // connection error is thrown, which is retried.
     throw failures.stream().map(SQLException::getSQLState).distinct().count() == 1
         ? failures.get(0)
         : new SQLException(

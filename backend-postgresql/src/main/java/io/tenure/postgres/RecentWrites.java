@@ -27,7 +27,9 @@ import java.util.function.Predicate;
  */
 final class RecentWrites {
   /**
-   * Limits the memory use. A session with more facts cannot prove anything until its next renewal.
+   * The maximum number of recorded writes and reads, which limits memory use. If a session exceeds
+   * it, the records are dropped, and the session cannot survive a server restart until its next
+   * renewal.
    */
   private static final int MAX_FACTS = 50_000;
 
@@ -37,11 +39,15 @@ final class RecentWrites {
   @GuardedBy("this")
   private long recorded;
 
-  /** Increases when a proof begins and when it ends, so it is odd during a proof. */
+  /**
+   * Increases when a {@linkplain Proof check of a restarted server} begins and when it ends, so the
+   * value is odd during a check.
+   */
   private volatile long epoch;
 
   /**
-   * The rows that a proof has read from the server.
+   * The rows that were read from a restarted server, to check that it still has the session's
+   * recent writes.
    *
    * @param queues for each queue, the session that owns each revision
    * @param cells the version of each cell
@@ -59,12 +65,18 @@ final class RecentWrites {
     UNPROVABLE
   }
 
-  /** What a fact is about. A later fact about the same subject replaces the earlier fact. */
+  /**
+   * Identifies the entry, queue position or cell that a recorded condition is about. A later
+   * condition about the same subject replaces the earlier condition.
+   */
   private record Subject(Kind kind, String path, long revision) {}
 
   private record Fact(long number, Predicate<Contents> holds) {}
 
-  /** Starts collecting facts from the answer to a request that is about to be sent. */
+  /**
+   * Returns an object that records what the answer to a request says about the tables. Call this
+   * method before the request is sent.
+   */
   Answer expectAnswer() {
     return new Answer(epoch);
   }
@@ -125,8 +137,9 @@ final class RecentWrites {
     }
 
     /**
-     * Makes any proof fail until the next heartbeat. It is used for rare writes that do not justify
-     * their own kind of fact.
+     * Records a write that cannot be verified, so that the session ends if the server restarts
+     * before the next heartbeat. It is used for rare writes, for which a specific check is not
+     * worth the code.
      */
     void cannotBeProved() {
       record(new Subject(Kind.UNPROVABLE, "", 0), rows -> false);
@@ -152,32 +165,35 @@ final class RecentWrites {
   }
 
   /**
-   * Returns how many facts have been recorded so far. Call this method before a heartbeat is sent,
-   * and pass the result to {@link #confirm} when the heartbeat has been acknowledged.
+   * Returns how many conditions about the tables have been recorded so far. Call this method before
+   * a heartbeat is sent, and pass the result to {@link #confirm} when the heartbeat has been
+   * acknowledged.
    */
   synchronized long position() {
     return recorded;
   }
 
   /**
-   * Drops the facts that were recorded before an acknowledged heartbeat was sent. They need no
-   * check any more, because a server that has the heartbeat also has the earlier writes.
+   * Forgets the writes and reads that were recorded before an acknowledged heartbeat was sent. They
+   * no longer need to be checked after a restart, because a server that has the heartbeat also has
+   * all earlier writes.
    */
   synchronized void confirm(long position) {
     facts.values().removeIf(fact -> fact.number() <= position);
   }
 
   /**
-   * Drops the fact that an entry exists, because its removal may be applied even if no answer
-   * arrives.
+   * Stops requiring that an entry still exists after a server restart. Call this method before
+   * sending the entry's removal, because the removal may be applied even if no answer arrives.
    */
   synchronized void mayBeRemoved(Entry entry) {
     facts.remove(subject(entry));
   }
 
   /**
-   * Begins a proof, which checks the recorded facts against a restarted server. Until the proof is
-   * closed, every attempt to record a fact throws. Only one thread at a time calls this method.
+   * Begins a check that a restarted server still has the session's recent writes. Until the
+   * returned object is closed, every attempt to record an answer throws. Only one thread at a time
+   * calls this method.
    */
   synchronized Proof beginProof() {
     epoch = epoch + 1;

@@ -7,9 +7,9 @@ import java.sql.SQLException;
 import java.util.OptionalLong;
 
 /**
- * Sends the heartbeats of one session, and lets the session survive a restart of the server if it
- * has lost nothing. Only the thread of the {@linkplain Store keeper} calls the methods that take a
- * connection.
+ * Sends the heartbeats of one session, and lets the session survive a restart of the server if the
+ * server has lost none of the session's writes. Only the {@linkplain Store keeper thread} calls the
+ * methods that take a connection.
  */
 final class Renewals {
   private static final ClientLog log = ClientLog.of(PostgresBackend.class);
@@ -21,8 +21,9 @@ final class Renewals {
   private long beats;
 
   /**
-   * The {@link History} to which {@link #resume} last tried to move the session. The session's row
-   * may contain this history even if the answer to that attempt was lost.
+   * The identifier of the server's {@link History} that {@link #resume} last tried to write into
+   * the session's row. That write may have succeeded even if its answer was lost, so the next
+   * attempt also accepts this value in the row.
    */
   private String attempted;
 
@@ -49,7 +50,9 @@ final class Renewals {
   }
 
   /**
-   * Moves the session to the server's current history.
+   * Lets the session continue after a restart or failover of the server. It checks that the server
+   * still has all of the session's writes, and then stores the server's new {@link History} in the
+   * session's row.
    *
    * @throws StoreException if the session has ended, or the server may have lost one of its writes
    */

@@ -51,8 +51,9 @@ final class Requests {
   private int alive;
 
   /**
-   * The idle threads, most recently used first. That thread's connection has warm caches, and
-   * preferring it lets the unneeded threads end.
+   * The idle threads, most recently used first. The most recently used thread gets the next
+   * request, because its connection has warm caches, and because unneeded threads then stay idle
+   * and can end.
    */
   @GuardedBy("lock")
   private final Deque<Condition> idle = new ArrayDeque<>();
@@ -94,7 +95,8 @@ final class Requests {
     this.threads = threads;
     this.timeout = timeout;
     this.pool = new PoolDiagnosis(timeout);
-    // This timeout is slightly shorter than the core's, because it produces a more useful message.
+    // This timeout is slightly shorter than the request timeout that Tenure's core applies, so that
+    // it fires first and the caller gets this class's more specific error message.
     this.timeouts = new RequestTimeouts(timeout.multipliedBy(9).dividedBy(10));
   }
 
@@ -198,7 +200,8 @@ final class Requests {
     Condition needed = lock.newCondition();
     try {
       while (waiting.isEmpty() && !closed && (leftNanos > 0 || pinned.getAsBoolean())) {
-        // A thread that has lost its connection may be unable to open another, so it is woken last.
+        // A thread without a connection may be unable to open a new connection, so it goes to the
+        // end of the idle list, and threads that have a connection get requests first.
         if (slot.isEmpty() && !connector.isLent()) {
           idle.addLast(needed);
         } else {

@@ -56,10 +56,10 @@ final class SchemaChoice {
   private final AtomicBoolean logged = new AtomicBoolean();
 
   /**
-   * A search path.
+   * What a connection's {@code search_path} resolves to.
    *
-   * @param first the first schema that exists
-   * @param withTables the first schema that has Tenure's tables
+   * @param first the first schema on the path that exists
+   * @param withTables the first schema on the path that has Tenure's tables
    * @param named whether the path was set explicitly, in the address or for the role
    */
   private record SearchPath(Optional<String> first, Optional<String> withTables, boolean named) {
@@ -148,8 +148,9 @@ final class SchemaChoice {
   }
 
   /**
-   * Makes a schema with existing tables the final choice, unless another client of the backend has
-   * already chosen. Returns the chosen schema.
+   * Fixes the schema for all clients of the backend, once Tenure's tables are known to exist in
+   * {@code found}. If another client has already fixed a schema, that earlier choice stays. Returns
+   * the schema in effect.
    */
   Schema settle(Schema found) {
     chosen.compareAndSet(null, found);

@@ -16,8 +16,8 @@ import java.util.OptionalLong;
 /** The statements for the rows of a client's own sessions. */
 final class Sessions {
   /**
-   * Selects a session's state: no row if the session has ended, false if the server is in another
-   * history, and otherwise true.
+   * Selects a session's state. The query returns no row if the session has ended, false if the
+   * server has restarted or failed over since the session last reached it, and true otherwise.
    */
   static final String STATE = state(":session", ":history");
 
@@ -58,7 +58,10 @@ final class Sessions {
           WHERE id = :session AND NOT ended AND :history = %s RETURNING id"""
               .formatted(History.CURRENT));
 
-  /** A session, and the history in which a request expects it. */
+  /**
+   * A session's id, and the identifier of the server's {@link History} as the session last knew it.
+   * Requests send both, so that they notice a restart or failover of the server.
+   */
   record Key(long id, String history) {
     /** Adds the parameters of {@link #STATE} to those of a statement. */
     Map<String, ?> and(Map<String, ?> others) {
@@ -76,7 +79,10 @@ final class Sessions {
       checkHistory(state);
     }
 
-    /** Checks only the history, for requests that are harmless after the session has ended. */
+    /**
+     * Throws if the server has restarted or failed over, but not if the session has ended. It is
+     * used for requests that are harmless after the session has ended.
+     */
     void checkHistory(List<Row> state) {
       if (!state.isEmpty() && !state.get(0).flag(0)) {
         throw new History.Changed();
@@ -84,7 +90,10 @@ final class Sessions {
     }
   }
 
-  /** A session's row, and what the tables contain of its recent writes. */
+  /**
+   * What a possibly restarted server has stored about a session: the session's row, and the current
+   * state of the queues and cells that the session has used recently.
+   */
   record Inspection(
       String storedHistory, long beats, String currentHistory, RecentWrites.Contents contents) {}
 
@@ -140,7 +149,10 @@ final class Sessions {
             found.get(2).stream().collect(toMap(cell -> cell.text(0), cell -> cell.number(1)))));
   }
 
-  /** Moves a session to the history in its key, if that is still the current history. */
+  /**
+   * Writes the server's new {@link History}, taken from the key, into the session's row. Throws if
+   * the server has restarted again in the meantime, or the session has ended.
+   */
   static void move(Db db, Key session) throws SQLException {
     if (MOVE.last(db, session.and(Map.of("regressed", false))).isEmpty()) {
       throw new History.Changed();

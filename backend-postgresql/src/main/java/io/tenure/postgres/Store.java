@@ -47,7 +47,10 @@ import java.util.stream.Stream;
 final class Store implements StoreConnection {
   private static final ClientLog log = ClientLog.of(Store.class);
 
-  /** The keeper has a fourth connection, and {@link AbandonedBackends} needs the fifth. */
+  /**
+   * Requests use three of a client's five connections. The fourth is for renewals and watches, and
+   * {@link AbandonedBackends} needs the fifth to check on lost connections.
+   */
   private static final int MAX_CONCURRENT_REQUESTS = 3;
 
   private static final Executor RETRY_DELAY =
@@ -63,8 +66,8 @@ final class Store implements StoreConnection {
   private final Requests requests;
 
   /**
-   * The keeper has its own connection, so that neither requests nor an exhausted pool can delay a
-   * renewal.
+   * The single thread that renews sessions and runs watches. It has its own connection, so that
+   * neither other requests nor an exhausted pool can delay a renewal.
    */
   private final Requests keeper;
 
@@ -77,15 +80,16 @@ final class Store implements StoreConnection {
   private volatile boolean regressed;
 
   /**
-   * Whether the pool last failed to provide a second connection while the keeper held a connection
-   * that protected no lease.
+   * Whether the application's pool seems to have only one connection. It is set when a request gets
+   * no connection while this client keeps a connection for an unused session or for notifications.
+   * It is cleared when a request succeeds while a session is open.
    */
   private final AtomicBoolean poolSeemsTooSmall = new AtomicBoolean();
 
   /**
-   * The {@link History} in which this client last advanced the sequence of revisions for a write
-   * without a session. Advancing it keeps the revisions of earlier histories from being given out
-   * again.
+   * The identifier of the server's {@link History} when this client last advanced the sequence of
+   * revisions for a write without a session. If the identifier changes, the server may have lost
+   * revisions, so the client advances the sequence again before it writes.
    */
   private volatile String history = "";
 
@@ -127,18 +131,18 @@ final class Store implements StoreConnection {
               if (error == null && !sessions.isEmpty()) {
                 poolSeemsTooSmall.set(false);
               } else if (error != null && Failures.unwrap(error) instanceof StoreException.InUse) {
-                // The request failed because rows are in use by another transaction. That
-                // transaction may belong to a dead client that nobody observes yet, so look for
-                // dead sessions.
+                // The request failed because another transaction has locked its rows. That
+                // transaction may belong to a dead client that no other client has noticed yet, so
+                // look for dead sessions.
                 sweep();
               }
             });
   }
 
   /**
-   * Sends a request on the keeper's connection. The work must be idempotent, because {@link
-   * Requests} checks that the connection is alive before any work that is not, and that check would
-   * discard the notifications that have arrived on the connection.
+   * Sends a request on the connection that is reserved for renewals and notifications. The work
+   * must be idempotent. Before non-idempotent work, {@link Requests} checks that the connection is
+   * alive, and that check would discard the notifications that have arrived.
    */
   <T> CompletableFuture<T> askKeeper(Requests.IdempotentWork<T> work) {
     return keeper.ask(work);
@@ -150,7 +154,8 @@ final class Store implements StoreConnection {
   }
 
   /**
-   * Periodically removes dead sessions that block nobody, for as long as this client has a session.
+   * Searches for dead sessions periodically, for as long as this client has a session. This search
+   * removes even the dead sessions for which no client is waiting.
    */
   private void sweepRegularly() {
     if (!sessions.isEmpty() && !keeper.isClosed() && sweeping.compareAndSet(false, true)) {
@@ -182,7 +187,10 @@ final class Store implements StoreConnection {
     return expiry.pending(queue, spec.requestTimeout().plusSeconds(2));
   }
 
-  /** Returns how long a request may wait for other clients and still be answered in time. */
+  /**
+   * Returns how long a request may wait for another client's session or transaction to end. It is
+   * half the request timeout, so that the request can still be answered before it times out.
+   */
   private Duration maxWait() {
     return spec.requestTimeout().dividedBy(2);
   }
@@ -210,7 +218,10 @@ final class Store implements StoreConnection {
             });
   }
 
-  /** The keeper opens the session, so every session has a connection for its renewals. */
+  /**
+   * Opens a session on the connection that will also renew it, so that no session exists without a
+   * connection for its renewals.
+   */
   @Override
   public CompletionStage<StoreSession> openSession() {
     CompletableFuture<PostgresSession> opened = new CompletableFuture<>();
@@ -231,8 +242,9 @@ final class Store implements StoreConnection {
   }
 
   /**
-   * Ends a session that was opened after its request had timed out. Nobody else knows the session,
-   * and it would keep the keeper's connection from the application's pool.
+   * Ends a session that was opened after the request to open it had timed out. The caller never
+   * received the session and so cannot close it, and an open session keeps a connection of the
+   * application's pool occupied.
    */
   private void abandon(PostgresSession session) {
     askKeeper(db -> close(db, session)).whenComplete((done, error) -> sessions.remove(session));
@@ -258,16 +270,20 @@ final class Store implements StoreConnection {
     return session;
   }
 
-  /** Notes that the server has lost writes, so that the next session checks everything again. */
+  /**
+   * Notes that the server has lost writes, so that opening the next session validates the tables
+   * again and advances the sequence of revisions.
+   */
   void regressed() {
     regressed = true;
     tables.forget();
   }
 
   /**
-   * Ends a session for which the pool had no second connection, and returns the keeper's connection
-   * to the pool. An outage can cause this once. If it happens twice in a row, the pool must be too
-   * small, because the pool did provide the connection that opened each session.
+   * Ends a session whose first request got no connection from the pool, which frees the connection
+   * that was reserved for the session's renewals. A single such failure may be an outage. Two in a
+   * row mean that the pool is too small, because each time the pool did provide one connection, to
+   * open the session.
    *
    * @return the failure to report
    */
@@ -304,9 +320,9 @@ final class Store implements StoreConnection {
   public CompletionStage<QueueView> read(QueueName queue, Detail detail) {
     return ask(
         db -> {
-          // Each session of this client records the view in its RecentWrites, because the core may
-          // grant a lock to a waiting entry when the view shows that the entries ahead have left. A
-          // restart must then not bring them back unnoticed.
+          // Each session of this client records how many entries the view shows ahead of its own
+          // entries. The client may grant a lock because the view shows that earlier entries have
+          // left, so the session must notice if a server restart brings those entries back.
           Map<Long, RecentWrites.Answer> answers = new HashMap<>();
           sessions.forEach(own -> answers.put(own.key().id(), own.recent().expectAnswer()));
           QueueView view =
@@ -333,8 +349,9 @@ final class Store implements StoreConnection {
   }
 
   /**
-   * Checks whether the pool has a second connection, and stops listening if it has none. A client
-   * that only observes must not occupy the application's only connection.
+   * Checks whether the pool has a second connection. If it has none, the client stops listening for
+   * notifications, which returns the listening connection to the pool. A client that only observes
+   * must not occupy the application's only connection.
    */
   private void stopListeningIfPoolIsEmpty() {
     boolean listening = watches.isListening();

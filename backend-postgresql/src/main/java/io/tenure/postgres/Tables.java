@@ -177,8 +177,8 @@ final class Tables {
   }
 
   /**
-   * Checks the permission to advance the sequence. It is rarely needed, so its absence would
-   * otherwise show only during a failover.
+   * Checks that the role may advance the sequence of revisions. The permission is rarely needed, so
+   * without this check a missing permission would be noticed only during a failover.
    */
   private static void checkSequence(Db db) throws SQLException {
     Row answer = MAY_ADVANCE.last(db, Map.of()).get(0);

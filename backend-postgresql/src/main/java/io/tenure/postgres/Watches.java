@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * All watches of a client, and the loop that polls the tables for them and for {@link Expiry}.
  *
- * <p>The loop runs on the keeper's connection, which also renews the session. Its steps are short
- * enough that no renewal is late, and each step waits for notifications. The loop always reads what
+ * <p>The loop runs on the thread and connection that also renew the session. Each step (iteration)
+ * waits for notifications, but only briefly, so that no renewal is late. The loop always reads what
  * has happened from the tables, and it polls everything regularly, so a notification only saves
  * time and a lost notification does no harm.
  */
@@ -64,12 +64,14 @@ final class Watches {
   private volatile boolean closed;
   private volatile long lookedAtNanos = System.nanoTime();
 
-  // Only the keeper's thread uses the following fields.
+  // When the loop last had a watch to serve. Only the loop's thread uses this field and the
+  // following field.
   private long usedAtNanos;
 
   /**
-   * How long a step waits for notifications. The wait is short right after a notification, because
-   * a watch that begins then may have missed it and reads the tables only in the next step.
+   * How long one iteration of the loop waits for notifications. The wait is short right after a
+   * notification has arrived. A watch that is registered just then has missed the notification, and
+   * learns of the change only when the next iteration reads the tables.
    */
   private int stepMillis = STEP_MILLIS;
 
@@ -77,7 +79,8 @@ final class Watches {
    * Creates an instance without starting the loop.
    *
    * @param keeper runs the loop, on one thread and one connection
-   * @param mayListen returns false while the keeper's connection is shared with other users
+   * @param mayListen returns whether the loop may use LISTEN, which it may not if the user has
+   *     chosen polling or the pool cannot spare a connection
    * @param every how often to poll everything
    */
   Watches(
@@ -107,7 +110,10 @@ final class Watches {
     return watch;
   }
 
-  /** Returns whether the keeper's connection is listening, and so must not go back to its pool. */
+  /**
+   * Returns whether the loop's connection is listening for notifications, and so must not go back
+   * to its pool.
+   */
   boolean isListening() {
     return notifications.isListening();
   }
@@ -130,8 +136,8 @@ final class Watches {
   }
 
   /**
-   * Schedules the next step. It takes a connection only if there is work to do, because the
-   * connection may come from the application's pool.
+   * Schedules the next iteration of the polling loop. It takes a connection only if there is work
+   * to do, because the connection may come from the application's pool.
    */
   private void next() {
     long nowNanos = System.nanoTime();
@@ -173,8 +179,8 @@ final class Watches {
   }
 
   /**
-   * Runs one step. Its reads have a short lock timeout, so that maintenance of a table cannot delay
-   * a renewal.
+   * Runs one iteration of the polling loop. Its reads have a short lock timeout, because renewals
+   * use the same connection and must not wait while maintenance has locked a table.
    */
   private boolean step(Db patient) throws SQLException {
     Db db = patient.withShortLockTimeout();

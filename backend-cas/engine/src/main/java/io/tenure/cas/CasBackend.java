@@ -46,7 +46,7 @@ public final class CasBackend implements Backend {
   }
 
   /**
-   * Begins a backend with further settings.
+   * Returns a builder for a backend with further settings.
    *
    * @param store the store's name for messages, such as "MongoDB"
    * @param drivers opens a driver for each client
@@ -149,9 +149,9 @@ public final class CasBackend implements Backend {
     }
 
     /**
-     * Applies the {@link #quarantine} also to a store in which a new client finds no records. A
-     * store that can restart without its data needs this setting, because its first use cannot be
-     * told apart from such a restart.
+     * Applies the {@link #quarantine}, the wait before any lock is granted, even when a new client
+     * finds the store empty. A store that can restart without its data needs this setting, because
+     * a client cannot tell the store's first use from a restart that has erased held locks.
      *
      * @return this builder
      */

@@ -29,7 +29,10 @@ final class AbandonedStatements {
     return marker;
   }
 
-  /** Notes that a statement may still be running. */
+  /**
+   * Notes that a failed statement may still be running on the server, so that the next request
+   * checks the process list first.
+   */
   void suspect() {
     isSuspected = true;
   }
@@ -49,7 +52,11 @@ final class AbandonedStatements {
     isSuspected = false;
   }
 
-  /** Every user sees its own connections in the list, without the PROCESS privilege. */
+  /**
+   * Returns the states of this client's statements that have been running for at least a second.
+   * SHOW PROCESSLIST needs no PROCESS privilege for this, because every user sees its own
+   * connections.
+   */
   private List<String> statesOfOldStatements(Connection connection) throws SQLException {
     List<String> states = new ArrayList<>();
     try (Statement statement = connection.createStatement();

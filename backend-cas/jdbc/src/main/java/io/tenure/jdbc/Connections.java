@@ -11,7 +11,9 @@ import java.util.List;
 
 /** One client's source of connections. Implementations are thread-safe. */
 interface Connections {
-  /** Work on a connection, which must not be kept. */
+  /**
+   * Work that uses a connection. It must not keep a reference to the connection after it returns.
+   */
   @FunctionalInterface
   interface Work<T> {
     T on(Connection connection) throws SQLException;
@@ -30,10 +32,16 @@ interface Connections {
     return List.of();
   }
 
-  /** Gives up the connections. A connection that is in use is given up when its work ends. */
+  /**
+   * Closes the connections, or returns them to their pool. For a connection that is in use, that
+   * happens when its work ends.
+   */
   void close();
 
-  /** Explains why there is no connection. Nothing was sent in that case. */
+  /**
+   * Creates the exception for a failure to get a connection. No statement was sent, so the outcome
+   * is {@code NOT_DONE}, or {@code REFUSED} if the login or the database file was rejected.
+   */
   static StoreException unavailable(String what, Exception cause) {
     boolean isRefused =
         cause instanceof SQLException sql && (isRefusedLogin(sql) || Sqlite.isRefusal(sql));

@@ -12,12 +12,19 @@ import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.function.Function;
 
-/** Opens the drivers of one backend, and holds what must outlive a driver. Thread-safe. */
+/**
+ * Opens the drivers of one backend. It also holds the state that must survive when a client
+ * replaces its driver, such as the chosen schema. Thread-safe.
+ */
 final class Database implements CasDriver.Factory {
   private final Function<Duration, Connections> connections;
   private final SchemaChoice schema;
 
-  /** Each client has its own limit, which lasts while the client opens one driver after another. */
+  /**
+   * For each client, the tracker of its failed statements that may still be running on the server.
+   * It is kept here so that the limit on such statements still applies after the client has opened
+   * a new driver.
+   */
   private final Map<ClientSpec, AbandonedStatements> abandoned =
       Collections.synchronizedMap(new WeakHashMap<>());
 

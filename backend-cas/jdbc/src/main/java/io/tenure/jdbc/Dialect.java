@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 
-/** What differs between the databases, for one driver. Implementations are thread-safe. */
+/**
+ * The SQL and the error handling that differ between the databases. Each {@link JdbcDriver} has its
+ * own instance. Implementations are thread-safe.
+ */
 interface Dialect {
   String TABLE = "tenure_record";
 
@@ -25,7 +28,10 @@ interface Dialect {
     return new Sql();
   }
 
-  /** Returns a condition that is true on the expected server, and raises an error on any other. */
+  /**
+   * Returns an SQL condition that is true on the server to which the driver first connected, and
+   * raises an error on any other server, for example after a failover.
+   */
   default String serverCondition() {
     return "TRUE";
   }
@@ -34,8 +40,10 @@ interface Dialect {
   Sql insertAbsent(SortedMap<String, Stored> records);
 
   /**
-   * Adds a subquery that counts the records of a swap. By default the subquery counts the records
-   * that exist, and a record with another tag fails the statement by violating NOT NULL.
+   * Appends a subquery that counts the records of a multi-record compare-and-swap. The UPDATE
+   * applies only if the count equals the number of swaps. By default the subquery counts the
+   * records that exist and ignores their tags. A record with an unexpected tag then fails the whole
+   * UPDATE, which sets that tag to NULL and so violates the NOT NULL constraint.
    */
   default void addCount(Sql sql, List<Swap> swaps) {
     sql.add("SELECT COUNT(*) FROM " + table() + " WHERE name IN (")
@@ -43,7 +51,10 @@ interface Dialect {
         .add(")");
   }
 
-  /** Returns the server's identity and time. An embedded database has those of this host. */
+  /**
+   * Returns the server's identity and time. The default suits an embedded database: a constant
+   * identity, and this host's time.
+   */
   default Server server(Connection connection) throws SQLException {
     return new Server("-", Instant.now());
   }
@@ -59,10 +70,13 @@ interface Dialect {
   /** Returns whether a statement was rolled back because another client's write came first. */
   boolean isConflict(SQLException e);
 
-  /** Tells what is known about a statement that failed. This method may use the connection. */
+  /**
+   * Converts the failure of a statement to an exception whose outcome says whether the statement
+   * may have been applied. This method may use the connection to find out.
+   */
   StoreException explain(Connection connection, SQLException e);
 
-  /** Fills a row's three parameters with the key, the tag and the value. */
+  /** Returns an SQL fragment with its three parameters bound to a record's key, tag and value. */
   static Sql row(String text, Map.Entry<String, Stored> record) {
     return Sql.of(text, record.getKey(), record.getValue().tag(), record.getValue().value());
   }

@@ -32,7 +32,11 @@ final class JdbcAddress {
   private static final Pattern URL =
       Pattern.compile("(?is)(?:jdbc:)?(?<scheme>[a-z0-9]+):(?<rest>.*)");
 
-  /** The mode is a driver's own handling of several hosts, such as {@code sequential:}. */
+  /**
+   * Matches the part of a MySQL or MariaDB URL after the scheme. The group {@code mode} is an
+   * optional prefix, such as {@code sequential:}, that selects the JDBC driver's own handling of
+   * several hosts.
+   */
   private static final Pattern SERVER =
       Pattern.compile(
           "(?s)(?<mode>[a-z-]+:)?//(?:(?<login>[^/?]*)@)?(?<hosts>[^/?@]+)"
@@ -118,7 +122,8 @@ final class JdbcAddress {
                   .formatted(product.urlPrefix())
               + " password's characters / ? and % are percent-encoded");
     }
-    // Both drivers speak to both servers.
+    // The JDBC drivers of MySQL and MariaDB each work with both servers, so use the other driver if
+    // the driver that the URL names is not on the class path.
     Product other = product == Product.MYSQL ? Product.MARIADB : Product.MYSQL;
     Product speaker =
         findDriver(product).isEmpty() && findDriver(other).isPresent() ? other : product;
@@ -127,7 +132,9 @@ final class JdbcAddress {
     String database = requireNonNullElse(parts.group("database"), "");
     Function<String, String> url =
         host -> speaker.urlPrefix() + mode + "//" + host + "/" + database;
-    // The drivers would accept a read-only host, so the connector tries the hosts itself.
+    // Make one URL per host, so that Connector can look for the writable primary. Given the whole
+    // list, the JDBC drivers would also accept a read-only host. If the URL selects a driver's own
+    // multi-host mode, the list stays whole.
     String[] candidates = mode.isEmpty() ? hosts.split(",") : new String[] {hosts};
     JdbcAddress address =
         new JdbcAddress(
@@ -135,7 +142,8 @@ final class JdbcAddress {
             requireDriver(speaker),
             Stream.of(candidates).map(url).toList(),
             url.apply(hosts));
-    // Of the two drivers, only MySQL's decodes the parameters.
+    // Percent-decode the parameters only in a mysql: URL. That matches the JDBC drivers: MySQL's
+    // driver decodes them, and MariaDB's driver does not.
     UnaryOperator<String> decoding =
         product == Product.MYSQL ? JdbcAddress::decode : UnaryOperator.identity();
     parameters(requireNonNullElse(parts.group("query"), ""), decoding).forEach(address::set);
@@ -144,7 +152,11 @@ final class JdbcAddress {
     return address;
   }
 
-  /** A port that is not a number is usually the beginning of a password with a slash. */
+  /**
+   * Returns whether the text is a list of hosts with optional numeric ports. A non-numeric port is
+   * rejected because it usually comes from user:password with an unescaped slash in the password,
+   * and so must not reach the driver's error messages.
+   */
   private static boolean hasValidHosts(String hosts) {
     return PLAIN_HOSTS.matcher(hosts).matches()
         && !hosts.endsWith(",")
@@ -166,7 +178,8 @@ final class JdbcAddress {
     try {
       return URLDecoder.decode(text, UTF_8);
     } catch (IllegalArgumentException e) {
-      // The cause would repeat a part of the password.
+      // The original exception is not attached as the cause, because its message may quote a part
+      // of the password.
       throw new IllegalArgumentException("a percent sign in the URL must be written as %25");
     }
   }
@@ -184,7 +197,8 @@ final class JdbcAddress {
     if (isSetting(name)) {
       settings.put(name, value);
     } else {
-      // Providers print the option of MySQL's command-line client, ssl-mode.
+      // Also accept ssl-mode for the driver's sslMode. That is how MySQL's command-line client
+      // spells the option, and hosting providers print it in their connection URLs.
       properties.put(name.matches("(?i)ssl[-_]?mode") ? "sslMode" : name, value);
     }
   }
@@ -193,7 +207,10 @@ final class JdbcAddress {
     return SETTINGS.contains(name.toLowerCase(Locale.ROOT));
   }
 
-  /** Both drivers ignore unknown parameters, and would connect without the requested protection. */
+  /**
+   * Rejects TLS and certificate parameters that the JDBC driver does not know. The drivers of MySQL
+   * and MariaDB ignore unknown parameters, and so would connect without the requested protection.
+   */
   private void refuseUnknownSecurityParameters() {
     for (String name : properties.keySet()) {
       if (SECURITY.matcher(name).matches() && !name.equals("useSSL") && !driverKnows(name)) {

@@ -75,7 +75,7 @@ public final class JdbcBackend implements Backend {
   }
 
   /**
-   * Begins a backend that opens its own connections.
+   * Returns a builder for a backend that opens its own connections.
    *
    * @param url as for {@link #connect}
    * @return a builder
@@ -92,7 +92,7 @@ public final class JdbcBackend implements Backend {
   }
 
   /**
-   * Begins a backend that uses the application's connection pool.
+   * Returns a builder for a backend that uses the application's connection pool.
    *
    * @param source as for {@link #using}
    * @return a builder
@@ -198,11 +198,12 @@ public final class JdbcBackend implements Backend {
     }
 
     /**
-     * Sets the longest TTL that a client may use. The quarantine lasts for this time plus {@link
-     * #oldPrimaryTimeout}. The limit can be raised during a rolling update.
+     * Sets the longest TTL that a client may use. After a failover, clients grant no lock for this
+     * time plus {@link #oldPrimaryTimeout}, which is called the quarantine. The limit can be raised
+     * during a rolling update.
      *
-     * <p>A backend with the URL of SQLite or H2 has neither a limit nor a quarantine unless one of
-     * the two settings is given.
+     * <p>A backend with the URL of SQLite or H2 has neither a TTL limit nor a quarantine, unless
+     * this method or {@link #oldPrimaryTimeout} is called.
      *
      * @param limit from a second to a day, which {@link #build} checks; 30 seconds by default
      * @return this builder
@@ -227,9 +228,10 @@ public final class JdbcBackend implements Backend {
     }
 
     /**
-     * Turns off the quarantine and the limit on the TTL. After the database has lost writes, a
-     * client can then get a lock that another client still believes to hold. Fencing tokens keep
-     * growing, so guards still refuse the earlier holder.
+     * Turns off the quarantine, which is the wait after a failover, and the limit on the TTL. After
+     * the database has lost writes, a client can then get a lock while its earlier holder still
+     * considers itself the holder. Fencing tokens keep growing, so guards still refuse the earlier
+     * holder.
      *
      * @return this builder
      */

@@ -22,7 +22,11 @@ import org.jspecify.annotations.Nullable;
  * that froze inside a transaction would block the records that it has locked.
  */
 final class JdbcDriver implements CasDriver {
-  /** Each conflict means that another client has created some of the records. */
+  /**
+   * How often to try inserting records when the insert conflicts with another client. Retrying
+   * makes progress, because each conflict means that another client has created some of the
+   * records.
+   */
   private static final int CREATE_ATTEMPTS = 10;
 
   private static final int CONFLICT = -1;
@@ -32,7 +36,10 @@ final class JdbcDriver implements CasDriver {
   private final Dialect dialect;
   private final String table;
 
-  /** Why this driver no longer trusts the database. */
+  /**
+   * The error that showed that the database may have lost writes, or null. Once it is set, every
+   * call of this driver fails.
+   */
   private volatile @Nullable StoreException regression;
 
   JdbcDriver(Connections connections, Dialect dialect) {
@@ -63,7 +70,8 @@ final class JdbcDriver implements CasDriver {
     }
     sql.add(" FROM " + table + " WHERE name IN (")
         .addEach(knownTags.keySet(), ",", key -> Sql.of("?", key))
-        // A row of its own, so that the server is checked even if none of the records exists.
+        // Add an extra result row that evaluates the check of the server's identity, so that the
+        // check runs even if none of the records exists.
         .add(") UNION ALL SELECT NULL, " + ifOnServer("0") + ", NULL");
     return run(connection -> sql.query(connection, JdbcDriver::records));
   }
@@ -102,7 +110,11 @@ final class JdbcDriver implements CasDriver {
     return changed == swaps.size();
   }
 
-  /** The content is assigned first, because MySQL's assignments see the earlier assignments. */
+  /**
+   * Builds the UPDATE that swaps several records atomically. It assigns the content before the tag,
+   * because in MySQL each assignment sees the results of the earlier assignments in the same
+   * statement.
+   */
   private Sql swapAll(List<Swap> swaps) {
     Sql sql = dialect.begin();
     sql.add("UPDATE " + table + " SET content = CASE name")
@@ -161,7 +173,11 @@ final class JdbcDriver implements CasDriver {
         });
   }
 
-  /** The server would close the connection, and the backend would try again without end. */
+  /**
+   * Refuses a statement that may exceed the server's max_allowed_packet. If it were sent, the
+   * server would close the connection, which looks like a temporary failure, and the write would be
+   * retried forever.
+   */
   private void checkSize(Sql sql) {
     if (sql.maxBytes() > dialect.maxStatementBytes()) {
       throw new StoreException(

@@ -48,8 +48,9 @@ final class MySql implements Dialect {
   /**
    * Checks the server, and creates the table if it is missing.
    *
-   * @param hasMetPrimary whether the address has led to a primary before. A read-only server is
-   *     then a passing stage of a failover, and otherwise a mistake
+   * @param hasMetPrimary whether this backend has reached a writable primary before. If so, a
+   *     read-only server probably means that a failover is in progress, and the failure is
+   *     temporary. If not, it is reported as a configuration mistake
    */
   static MySql prepare(
       Connection connection,
@@ -113,7 +114,11 @@ final class MySql implements Dialect {
     return condition;
   }
 
-  /** INSERT IGNORE would also ignore the error of the server's condition. */
+  /**
+   * Inserts the records that do not exist. It uses ON DUPLICATE KEY UPDATE, because INSERT IGNORE
+   * would also suppress the error that the check of the server's identity raises on the wrong
+   * server.
+   */
   @Override
   public Sql insertAbsent(SortedMap<String, Stored> records) {
     String checkedRow = "(?, IF(" + condition + ", ?, NULL), ?)";
@@ -129,9 +134,11 @@ final class MySql implements Dialect {
   }
 
   /**
-   * Locks and counts the records that have their expected tags, so that a conflict changes no row.
-   * A violated constraint would depend on the SQL mode, and MariaDB's driver logs every error. The
-   * derived table is necessary because MySQL refuses a subquery on the table that it updates.
+   * Appends a subquery that locks the records and counts those with their expected tags, so that
+   * the UPDATE changes no row if any tag differs. The default implementation relies on a NOT NULL
+   * violation instead. That does not suit MySQL, where the violation depends on the SQL mode, and
+   * MariaDB's driver would log each conflict as an error. The derived table is necessary because
+   * MySQL refuses a subquery on the table that it updates.
    */
   @Override
   public void addCount(Sql sql, List<Swap> swaps) {
@@ -145,7 +152,9 @@ final class MySql implements Dialect {
   @Override
   public Server server(Connection connection) throws SQLException {
     MySqlServer server = MySqlServer.ask(connection, setup.isMariaDb(), "");
-    // A replica that answers while the primary restarts has lost nothing, unless it is promoted.
+    // Check for a read-only server before comparing identities. A replica may answer while the
+    // primary restarts. That is only an outage and not a loss of data, unless the replica is
+    // promoted.
     if (server.isReadOnly()) {
       throw readOnly(Outcome.NOT_DONE, server);
     }
@@ -204,7 +213,11 @@ final class MySql implements Dialect {
     };
   }
 
-  /** Returns what is wrong with the server that answers now, for a statement that had no effect. */
+  /**
+   * Diagnoses a statement that had no effect by querying the server that answers now. Returns an
+   * exception if that server is read-only, has a different identity or cannot be queried. Returns
+   * empty if it is the expected primary.
+   */
   private Optional<StoreException> explainServer(Connection connection, SQLException cause) {
     try {
       server(connection);

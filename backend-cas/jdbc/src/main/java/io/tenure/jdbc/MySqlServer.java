@@ -21,10 +21,17 @@ record MySqlServer(
     boolean isDurable,
     long startSecond,
     Instant time) {
-  /** Amazon Aurora's readers set only the second variable. */
+  /**
+   * An SQL condition that is true on a read-only server. It checks innodb_read_only too, because
+   * the reader instances of Amazon Aurora do not set read_only.
+   */
   private static final String READ_ONLY = "(@@global.read_only OR @@global.innodb_read_only)";
 
-  /** With a binary log, crash recovery rolls back the transactions that the log lacks. */
+  /**
+   * An SQL condition that is true if a crash cannot lose an acknowledged commit. If the binary log
+   * is on, it must be synced on each commit too, because crash recovery rolls back the transactions
+   * that the binary log lacks.
+   */
   private static final String DURABLE =
       "@@global.innodb_flush_log_at_trx_commit IN (1, 3)"
           + " AND (NOT @@global.log_bin OR @@global.sync_binlog = 1)";
@@ -41,7 +48,8 @@ record MySqlServer(
   static MySqlServer ask(Connection connection, boolean isMariaDb, String suffix)
       throws SQLException {
     String idVariable = isMariaDb ? "server_id" : "server_uuid";
-    // Uptime and UNIX_TIMESTAMP() both use the statement's start, so their difference is constant.
+    // Compute the server's start time as the current time minus its uptime. Both values refer to
+    // the start of the statement, so the result is the same in every query.
     String start =
         "(SELECT UNIX_TIMESTAMP() - variable_value FROM %s.global_status WHERE variable_name = 'Uptime')"
             .formatted(isMariaDb ? "information_schema" : "performance_schema");
@@ -57,7 +65,8 @@ record MySqlServer(
     boolean isDurable = row.getInt(3) == 1;
     return new MySqlServer(
         idVariable,
-        // The id becomes a part of every statement.
+        // Remove unexpected characters, because the id is later inserted as a literal into the SQL
+        // of every statement.
         row.getString(1).replaceAll("[^0-9A-Za-z-]", ""),
         row.getInt(2) == 1,
         isDurable,
@@ -71,14 +80,17 @@ record MySqlServer(
   }
 
   /**
-   * Returns a condition that is true as long as this server answers and is writable. Otherwise the
-   * addition overflows, which is an error in every SQL mode.
+   * Returns an SQL condition that is true as long as the statement runs on this server and the
+   * server is writable. On any other server, the condition makes the statement fail: it adds 1 to
+   * the largest unsigned integer, and that overflow is an error in every SQL mode.
    */
   String condition() {
     String isSame = "@@global.%s = '%s' AND NOT %s".formatted(idVariable, id, READ_ONLY);
     if (!isDurable) {
-      // UUID_SHORT() is the only cheap way to the start time: bits 24 to 55 are that second, plus 1
-      // for every 16 million calls. A server that restarts after this moment has a later value.
+      // This server can lose commits in a restart, so the condition must also detect a restart.
+      // UUID_SHORT() is the only cheap way to read the server's start time: its bits 24 to 55 are
+      // the start time in seconds, plus 1 for every 16 million calls. A later restart makes that
+      // value exceed latestStart.
       long latestStart = Math.max(startSecond, time.getEpochSecond() - 1);
       isSame += " AND ((UUID_SHORT() >> 24) & 4294967295) <= " + latestStart;
     }

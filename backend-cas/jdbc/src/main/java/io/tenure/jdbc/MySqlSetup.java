@@ -31,7 +31,10 @@ final class MySqlSetup {
     return new MySqlSetup(variables);
   }
 
-  /** The name that the JDBC driver reports depends on the driver, so this asks the server. */
+  /**
+   * Returns whether the server is MariaDB. It uses the server's version string, because the product
+   * name in the JDBC metadata depends on which driver is used.
+   */
   boolean isMariaDb() {
     return variables.getOrDefault("version", "").contains("MariaDB");
   }
@@ -62,14 +65,20 @@ final class MySqlSetup {
     return checkRouting(connection);
   }
 
-  /** Proxies that split reads from writes send locking reads to the primary. */
+  /**
+   * Refuses a proxy that sends reads to a replica. Such proxies still send locking reads (FOR
+   * UPDATE) to the primary, so this method compares the servers that answer a plain read and a
+   * locking read.
+   */
   private MySqlServer checkRouting(Connection connection) throws SQLException {
     MySqlServer reader = MySqlServer.ask(connection, isMariaDb(), "");
     MySqlServer writer = MySqlServer.ask(connection, isMariaDb(), " FOR UPDATE");
     if (reader.id().equals(writer.id())) {
       return writer;
     }
-    // A failover between the two queries looks the same, but not twice.
+    // Different servers answered the two queries. A failover between the queries would have the
+    // same effect as a proxy that splits them, so repeat the plain read. After a failover, it now
+    // reaches the same server as the locking read.
     reader = MySqlServer.ask(connection, isMariaDb(), "");
     refuseIf(
         !reader.id().equals(writer.id()),

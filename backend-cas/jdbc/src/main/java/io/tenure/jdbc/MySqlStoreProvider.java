@@ -6,8 +6,10 @@ import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreProvider;
 
 /**
- * Reads {@code mysql://user:password@host:3306/database?sslMode=VERIFY_IDENTITY}. {@link
- * io.tenure.spi.StoreAddress} finds this class, and programs use {@link JdbcBackend} instead.
+ * Creates a backend from an address such as {@code
+ * mysql://user:password@host:3306/database?sslMode=VERIFY_IDENTITY}. {@link
+ * io.tenure.spi.StoreAddress} finds this provider through the service loader. Applications use
+ * {@link JdbcBackend} instead.
  */
 public class MySqlStoreProvider implements StoreProvider {
   /** Called by the service loader. */
@@ -36,7 +38,7 @@ public class MySqlStoreProvider implements StoreProvider {
     access.password().ifPresent(password -> parsed.set("password", password));
     setTls(parsed, access);
     JdbcBackend.Builder builder = JdbcBackend.builder(parsed);
-    // Spring Boot quotes the schema's name.
+    // Tenure's Spring Boot integration passes the schema's name in double quotes, so remove them.
     access.root().ifPresent(root -> builder.schema(root.replaceFirst("^\"(.*)\"$", "$1")));
     return builder.build();
   }
@@ -48,7 +50,7 @@ public class MySqlStoreProvider implements StoreProvider {
               + " address, with keyStore (MariaDB) or clientCertificateKeyStoreUrl (MySQL)");
     }
     if (access.tls() || access.trust().isPresent()) {
-      // Both drivers understand this value.
+      // The JDBC drivers of MySQL and MariaDB both accept this value of sslMode.
       address.set("sslMode", "VERIFY_IDENTITY");
     }
     if (access.trust().isPresent()) {
@@ -61,7 +63,10 @@ public class MySqlStoreProvider implements StoreProvider {
     }
   }
 
-  /** Reads {@code mariadb://…}, which prefers MariaDB's JDBC driver. */
+  /**
+   * Creates a backend from an address that begins with {@code mariadb://}. It prefers MariaDB's
+   * JDBC driver to MySQL's.
+   */
   public static final class MariaDb extends MySqlStoreProvider {
     /** Called by the service loader. */
     public MariaDb() {}

@@ -36,7 +36,8 @@ final class OwnConnections implements Connections {
       } else {
         Connections.closeQuietly(connection);
       }
-      // Whatever broke this connection has probably broken the idle connection too.
+      // After a failure, close the idle connection too, because whatever broke this connection has
+      // probably broken both. After close(), no connection may stay open either.
       if (!succeeded || closed) {
         closeIdle();
       }

@@ -33,7 +33,10 @@ final class PoolConnection implements Connections {
   private volatile OptionalLong waitsSinceNanos = OptionalLong.empty();
   private volatile boolean closed;
 
-  /** Guards the following fields. It is fair, so that a renewal waits for one request at most. */
+  /**
+   * Guards the following fields, and lets one request at a time use the connection. The lock is
+   * fair, so that a renewal waits for at most one other request.
+   */
   private final ReentrantLock lock = new ReentrantLock(true);
 
   private @Nullable Borrowed kept;
@@ -97,7 +100,10 @@ final class PoolConnection implements Connections {
     }
   }
 
-  /** Asks the pool for a second connection. After a failure, it asks less and less often. */
+  /**
+   * Returns whether the pool can lend a second connection while this client holds the first. After
+   * each failed check, it waits longer before it checks again, and returns false meanwhile.
+   */
   private boolean hasSpare() {
     if (!spare.isDone() || System.nanoTime() - nextSpareCheckNanos < 0) {
       return false;
@@ -141,7 +147,10 @@ final class PoolConnection implements Connections {
     giveBackIfClosed();
   }
 
-  /** If the lock is taken, the thread that holds it calls this method afterwards. */
+  /**
+   * Returns the kept connection to the pool if this object has been closed. If another thread holds
+   * the lock, this call does nothing, because that thread calls this method again after unlocking.
+   */
   private void giveBackIfClosed() {
     if (closed && lock.tryLock()) {
       try {
@@ -155,7 +164,10 @@ final class PoolConnection implements Connections {
     }
   }
 
-  /** A connection with the settings that it had in the pool. Not every pool restores them. */
+  /**
+   * A borrowed connection with its original settings. They are restored before the connection is
+   * returned, because not every pool does that itself.
+   */
   private record Borrowed(
       Connection connection, boolean autoCommit, boolean readsUncommitted, int networkMillis) {
     static Borrowed from(DataSource pool, Duration timeout) throws SQLException {

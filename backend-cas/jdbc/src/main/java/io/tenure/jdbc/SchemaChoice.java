@@ -44,7 +44,10 @@ final class SchemaChoice {
     return setting;
   }
 
-  /** Returns the setting, or else the database that the connection's URL names. */
+  /**
+   * Returns the schema to use in MySQL or MariaDB: the configured schema, or else the database that
+   * the connection's URL names.
+   */
   String inMySql(Connection connection) throws SQLException {
     if (chosen.get() == null) {
       String name = setting.isPresent() ? setting.get() : databaseInUrl(connection);

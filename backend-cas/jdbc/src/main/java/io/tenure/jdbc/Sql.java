@@ -44,7 +44,10 @@ final class Sql {
     return this;
   }
 
-  /** Returns the size on the wire if the driver writes each byte as two characters. */
+  /**
+   * Returns an upper bound on the statement's size on the wire. It assumes the worst case, in which
+   * the driver escapes each byte of a binary value as two characters.
+   */
   long maxBytes() {
     long bytes = text.length();
     for (Object value : values) {

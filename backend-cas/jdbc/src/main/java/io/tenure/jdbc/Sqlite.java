@@ -47,7 +47,10 @@ final class Sqlite implements Dialect {
     this.fileKey = keyOf(file);
   }
 
-  /** Sets up a connection that Tenure has opened. With a write-ahead log, reads never wait. */
+  /**
+   * Sets up a connection that Tenure has opened. Unless the URL sets a journal mode, it switches
+   * the database to write-ahead logging, in which reads never wait for a writer.
+   */
   static void configure(Connection connection, String url, Duration timeout) throws SQLException {
     Sql.of("PRAGMA busy_timeout = " + Connections.millis(timeout)).queryText(connection);
     if (url.toLowerCase(Locale.ROOT).contains("journal_mode=")) {
@@ -59,7 +62,8 @@ final class Sqlite implements Dialect {
         Sql.of("PRAGMA journal_mode = WAL").queryText(connection);
         return;
       } catch (SQLException e) {
-        // If two clients switch a new file at once, one fails without waiting for busy_timeout.
+        // Retry on BUSY. If two clients switch a new file to WAL mode at the same time, one of them
+        // fails at once, without waiting for busy_timeout.
         if (code(e) != BUSY || System.nanoTime() - start > timeout.toNanos()) {
           throw e;
         }
@@ -109,7 +113,10 @@ final class Sqlite implements Dialect {
         .addEach(records.entrySet(), ",", record -> Dialect.row("(?,?,?)", record));
   }
 
-  /** An open connection keeps using a deleted file, while new clients create another file. */
+  /**
+   * Throws if the database file has been deleted or replaced. An open connection would keep using
+   * the old file while new clients use a new file, so their locks would not exclude each other.
+   */
   @Override
   public void beforeStatement(Connection connection) {
     if (!keyOf(file).equals(fileKey)) {
@@ -118,7 +125,11 @@ final class Sqlite implements Dialect {
     }
   }
 
-  /** Windows has no file keys, but it does not delete open files either. */
+  /**
+   * Returns the file's identity in the file system, such as its inode, or empty if the file does
+   * not exist. The result is also empty on Windows, which has no file keys. That is harmless,
+   * because Windows does not allow an open file to be deleted.
+   */
   private static Optional<Object> keyOf(Path file) {
     try {
       return Optional.ofNullable(Files.readAttributes(file, BasicFileAttributes.class).fileKey());

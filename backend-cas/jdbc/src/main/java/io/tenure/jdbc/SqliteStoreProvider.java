@@ -6,8 +6,9 @@ import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreProvider;
 
 /**
- * Reads {@code sqlite:tenure.db} and {@code sqlite:/var/lib/app/tenure.db}. {@link
- * io.tenure.spi.StoreAddress} finds this class, and programs use {@link JdbcBackend} instead.
+ * Creates a backend from an address such as {@code sqlite:tenure.db} or {@code
+ * sqlite:/var/lib/app/tenure.db}. {@link io.tenure.spi.StoreAddress} finds this provider through
+ * the service loader. Applications use {@link JdbcBackend} instead.
  */
 public final class SqliteStoreProvider implements StoreProvider {
   /** Called by the service loader. */

@@ -20,7 +20,9 @@ record Credentials(String user, Supplier<char[]> passwords) {
   }
 
   /**
-   * Returns credentials if either part is present. A user with {@code nopass} takes any password.
+   * Returns credentials if a user or a password is given. A missing user means Redis's default
+   * user. A missing password is sent as an empty password, which Redis accepts for a user with
+   * {@code nopass}.
    */
   static Optional<Credentials> of(Optional<String> user, Optional<String> password) {
     return user.isEmpty() && password.isEmpty()
@@ -28,12 +30,15 @@ record Credentials(String user, Supplier<char[]> passwords) {
         : Optional.of(of(user.orElse(DEFAULT_USER), password.orElse("").toCharArray()));
   }
 
-  /** Asks for the present password. */
+  /** Returns the current password from the supplier. */
   String password() {
     return new String(requireNonNull(passwords.get(), "the supplier returned no password"));
   }
 
-  /** Also hides the user, because some programs write a password in that place of an address. */
+  /**
+   * Hides the user as well as the password, because addresses such as {@code redis://secret@host}
+   * put a password where the user belongs.
+   */
   @Override
   public String toString() {
     return "Credentials[hidden]";

@@ -13,7 +13,10 @@ record Deadline(long nanos) {
     return nanos - System.nanoTime() <= 0;
   }
 
-  /** Returns a socket timeout. It is never zero, which would mean no limit. */
+  /**
+   * Returns the remaining time in milliseconds, for use as a socket timeout. It is at least 1,
+   * because a timeout of zero would mean no limit.
+   */
   int remainingMillis() {
     long millis = TimeUnit.NANOSECONDS.toMillis(nanos - System.nanoTime()) + 1;
     return (int) Math.max(1, Math.min(millis, Integer.MAX_VALUE));

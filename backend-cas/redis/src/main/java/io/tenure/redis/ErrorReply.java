@@ -8,7 +8,10 @@ import java.util.Set;
 final class ErrorReply extends StoreException {
   private static final long serialVersionUID = 1L;
 
-  /** Redis sends these errors before it starts a script. */
+  /**
+   * The codes of errors that may go away on a retry. Redis sends them before it starts a script, so
+   * the request has certainly not been applied.
+   */
   private static final Set<String> TEMPORARY =
       Set.of(
           "ASK",
@@ -59,7 +62,10 @@ final class ErrorReply extends StoreException {
         : Outcome.UNKNOWN;
   }
 
-  /** The first wording is that of Redis 7.0, and the second that of later versions. */
+  /**
+   * Returns whether an error says that the user's ACL forbids a command inside a script. Redis 7.0
+   * uses the first wording, and later versions use the second.
+   */
   private static boolean isDeniedInScript(String reply) {
     return reply.startsWith("ERR The user executing the script")
         || reply.startsWith("ERR ACL failure in script");

@@ -20,7 +20,10 @@ final class Primary implements AutoCloseable {
   private final String identity;
   private final Set<ServerConnection> open = ConcurrentHashMap.newKeySet();
 
-  /** Connections take turns, so that the server's idle timeout closes none of them. */
+  /**
+   * The idle connections. They are reused in first-in, first-out order, so that none stays unused
+   * long enough for the server's idle timeout to close it.
+   */
   private final Queue<ServerConnection> idle = new ConcurrentLinkedQueue<>();
 
   private volatile @Nullable ServerConnection subscription;
@@ -64,7 +67,8 @@ final class Primary implements AutoCloseable {
       return answer;
     } catch (RuntimeException e) {
       discard(connection);
-      // The other connections lead to the same server, which may have failed or been replaced.
+      // Close the idle connections and the subscription too. They lead to the same server, which
+      // may have failed or been replaced.
       discardUnused();
       if (e instanceof ErrorReply reply && reply.outcome() == Outcome.STORE_REGRESSED) {
         replacement = reply.lastWord();
@@ -82,7 +86,8 @@ final class Primary implements AutoCloseable {
     ServerConnection connection = connect(deadline);
     subscription = connection;
     try {
-      // Redis Cluster would send the messages of a plain channel to all of its nodes.
+      // Use a sharded channel (SSUBSCRIBE), because Redis Cluster would broadcast the messages of a
+      // plain channel to all of its nodes.
       connection.call(deadline, "SSUBSCRIBE", channel);
       return connection;
     } catch (RuntimeException e) {

@@ -16,7 +16,11 @@ import org.jspecify.annotations.Nullable;
 final class PrimaryFinder {
   private final Settings settings;
 
-  /** The server to ask first. A silent server can use up a whole timeout, so failures move on. */
+  /**
+   * The index of the server to try first. It advances to the next server after a failure, because
+   * an unresponsive server can use up the whole timeout, and would otherwise make every attempt
+   * fail.
+   */
   private final AtomicInteger preferred = new AtomicInteger();
 
   /** A new connection, and the identity of the server behind it. */
@@ -41,7 +45,8 @@ final class PrimaryFinder {
       } catch (StoreException e) {
         preferred.compareAndSet(index, (index + 1) % servers.size());
         if (tried == servers.size() || deadline.hasPassed()) {
-          // Nothing has been written, whatever became of the commands on the way.
+          // The commands for connecting write no data, so even if their outcome is unknown, the
+          // caller's request is certainly not done.
           throw e.outcome() == Outcome.UNKNOWN
               ? new StoreException(Outcome.NOT_DONE, String.valueOf(e.getMessage()), e)
               : e;
@@ -59,7 +64,8 @@ final class PrimaryFinder {
       if (!e.code().equals("MOVED")) {
         throw e;
       }
-      // A redirection without a host means the same host.
+      // Follow the cluster's MOVED redirection. If it names only a port, the host is the server
+      // that sent it.
       Endpoint owner = Endpoint.parse(e.lastWord());
       return connectTo(
           owner.host().isEmpty() ? new Endpoint(server.host(), owner.port()) : owner, deadline);

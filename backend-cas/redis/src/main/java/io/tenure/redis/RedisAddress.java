@@ -78,7 +78,9 @@ final class RedisAddress {
     for (String pair : query.split("&")) {
       String[] parts = pair.split("=", 2);
       if (!PARAMETERS.contains(parts[0])) {
-        // A name may be the end of a password that contains a question mark or an ampersand.
+        // Do not show the unknown parameter's name if it may be secret. If a password contains an
+        // unescaped question mark or ampersand, the rest of the password is parsed as a parameter
+        // name.
         boolean mayBeSecret = query.contains("@") || query.contains("Password=");
         throw new IllegalArgumentException(
             "the address has an unknown parameter%s (allowed: %s)"

@@ -55,7 +55,7 @@ public final class RedisBackend implements Backend {
   }
 
   /**
-   * Begins a backend with further settings, which override those of the address.
+   * Returns a builder for further settings, which override the settings in the address.
    *
    * @param address {@code redis://[[user]:password@]host[:port][/database][?name=value&…]}, or
    *     {@code rediss://…} for TLS. Separate several Sentinels or nodes of a Redis Cluster with
@@ -184,9 +184,9 @@ public final class RedisBackend implements Backend {
     }
 
     /**
-     * Sets the longest TTL that a client may use. A smaller limit shortens the quarantine. To use a
-     * longer TTL, first raise this limit in all replicas, and then raise the TTL in a second
-     * roll-out.
+     * Sets the longest TTL that a client may use. A smaller limit shortens the quarantine, the time
+     * after a restart or failover of Redis in which no lock is granted. To use a longer TTL, first
+     * raise this limit in all replicas, and then raise the TTL in a second roll-out.
      *
      * @param limit from a second to a day; 30 seconds by default
      * @return this builder
@@ -210,9 +210,10 @@ public final class RedisBackend implements Backend {
     }
 
     /**
-     * Turns the quarantine off, and with it the limit of {@link #maxTtl}. After a restart or a
-     * failover that has lost writes, two clients can then hold the same lock. This setting suits
-     * development, and a single server with {@code appendfsync always}.
+     * Turns off the quarantine, which is the wait after a restart or failover of Redis, and with it
+     * the limit of {@link #maxTtl}. If such an event has lost writes, two clients can then hold the
+     * same lock. This setting suits development, and a single server with {@code appendfsync
+     * always}.
      *
      * @return this builder
      */

@@ -95,7 +95,10 @@ final class RedisDriver implements CasDriver {
     return DONE.equals(primary.run(Script.DELETE, List.of(prefix + key), header));
   }
 
-  /** Also checks the server's settings, which an operator can change at any time. */
+  /**
+   * Returns the server's identity and time. The backend calls this method periodically, so it also
+   * rechecks the server's settings, which an operator can change at any time.
+   */
   @Override
   public Server server() {
     return primary.send(

@@ -7,8 +7,9 @@ import io.tenure.spi.StoreProvider;
 import io.tenure.spi.StoreProvider.Login;
 
 /**
- * Reads addresses such as {@code redis://host:6379}. {@link io.tenure.spi.StoreAddress} finds this
- * class, and programs use {@link RedisBackend} instead.
+ * Creates a backend from an address such as {@code redis://host:6379}. {@link
+ * io.tenure.spi.StoreAddress} finds this provider through the service loader. Applications use
+ * {@link RedisBackend} instead.
  */
 public class RedisStoreProvider implements StoreProvider {
   /** Called by the service loader. */
@@ -43,7 +44,7 @@ public class RedisStoreProvider implements StoreProvider {
     return builder.build();
   }
 
-  /** Reads {@code rediss://…}, which selects TLS. */
+  /** Creates a backend that uses TLS, from an address that begins with {@code rediss://}. */
   public static final class Tls extends RedisStoreProvider {
     /** Called by the service loader. */
     public Tls() {}

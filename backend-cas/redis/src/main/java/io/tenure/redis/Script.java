@@ -10,13 +10,13 @@ import java.util.HexFormat;
  * The Lua scripts, which Redis runs atomically. A record is a string that begins with its {@link
  * RecordFormat header}.
  *
- * <p>The first line declares that a script may write, even if it only reads. Redis therefore
- * rejects it on a replica, and on a primary that {@code min-replicas-to-write} has stopped. Both
- * would answer with stale data.
+ * <p>The first line of each script declares that it may write, even if it only reads. Redis
+ * therefore rejects the script on a replica, and on a primary that {@code min-replicas-to-write}
+ * has stopped. Such servers could answer with stale data.
  *
- * <p>Every script first compares the server's identity with its first argument. A check for each
- * connection would not be enough, because a connection can outlive a change of roles, and a proxy
- * can hide one.
+ * <p>Every script first compares the server's identity with its first argument. Checking once per
+ * connection would not be enough, because a connection can stay open while its server is demoted or
+ * promoted, and a proxy can switch servers behind an open connection.
  */
 enum Script {
   /** Returns the server's identity and time. The key only selects the node of a Redis Cluster. */
@@ -27,7 +27,11 @@ enum Script {
       return {identity, time[1], time[2]}
       """),
 
-  /** Takes a known header for each key. Returns each record, its header if known, or nothing. */
+  /**
+   * Reads records. The argument for each key is the header (version tag) that the caller already
+   * has, or an empty string. For each key, the script returns only the header if it is unchanged,
+   * the whole record if it differs, or nil if the key does not exist.
+   */
   READ(
       "#!lua flags=allow-oom",
       """
@@ -44,8 +48,10 @@ enum Script {
       """),
 
   /**
-   * Takes the expected header and the next record for each key, and then pairs of a channel and a
-   * message. A single MSET cannot fail halfway, and a failed notification must not fail the swap.
+   * Replaces records if all of them have their expected headers. The arguments are the expected
+   * header and the new record for each key, followed by pairs of a channel and a message to
+   * publish. The script writes with a single MSET, which cannot fail halfway. It publishes with
+   * pcall, so that a failed notification does not fail the swap.
    */
   SWAP(
       "#!lua",
@@ -63,7 +69,7 @@ enum Script {
       return 1
       """),
 
-  /** Takes a record for each key. */
+  /** Creates the records whose keys do not exist yet. The arguments are one record for each key. */
   CREATE(
       "#!lua",
       """
@@ -73,7 +79,7 @@ enum Script {
       return 1
       """),
 
-  /** Takes the expected header of the only key. */
+  /** Deletes one key if its record still has the header that is given as the argument. */
   DELETE(
       "#!lua flags=allow-oom",
       """
@@ -82,8 +88,10 @@ enum Script {
       """);
 
   /**
-   * The run id changes with each restart, and the second replication id with each promotion. The
-   * first replication id would also change when the first replica connects, which loses nothing.
+   * The start of every script, which fails if the server's identity is not the expected identity.
+   * The identity consists of {@code run_id}, which changes with each restart, and {@code
+   * master_replid2}, which changes with each promotion. {@code master_replid} is not used, because
+   * it also changes when the first replica connects, although no write is lost then.
    */
   private static final String PROLOGUE =
       """

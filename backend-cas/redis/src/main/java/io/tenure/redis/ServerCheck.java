@@ -14,7 +14,11 @@ import java.util.Optional;
 final class ServerCheck {
   private static final String REPLICATION = "replication";
 
-  /** Redis rounds a replica's lag down to seconds, and compares it with the limit once a second. */
+  /**
+   * How much longer than {@code min-replicas-max-lag} a primary without replicas may keep accepting
+   * writes. Redis rounds a replica's lag down to seconds, and compares it with the limit only once
+   * a second.
+   */
   private static final Duration LAG_DETECTION = Duration.ofSeconds(2);
 
   private final Optional<Duration> oldPrimaryTimeout;
@@ -32,7 +36,8 @@ final class ServerCheck {
    */
   void run(ServerConnection connection, Deadline deadline) {
     ServerInfo info = ServerInfo.of(connection, deadline);
-    // The "volatile" policies evict only keys with an expiry, and Tenure's keys have none.
+    // Only the "allkeys" eviction policies are refused. The "volatile" policies evict only keys
+    // with an expiry, and Tenure's keys have none.
     if (info.evictionPolicy().startsWith("allkeys")) {
       throw new StoreException(
           Outcome.REFUSED,
@@ -69,7 +74,10 @@ final class ServerCheck {
                     .formatted(lag.toSeconds(), lag.plus(LAG_DETECTION).toSeconds()));
   }
 
-  /** Returns nothing if CONFIG is forbidden, as it is in many hosted services. */
+  /**
+   * Returns the server's {@code min-replicas-max-lag}, or empty if the CONFIG command is forbidden,
+   * as it is in many hosted services.
+   */
   private static Optional<Duration> maxLag(ServerConnection connection, Deadline deadline) {
     try {
       List<?> setting = items(connection.call(deadline, "CONFIG", "GET", "min-replicas-max-lag"));

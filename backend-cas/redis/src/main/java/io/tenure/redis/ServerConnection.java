@@ -70,7 +70,11 @@ final class ServerConnection implements AutoCloseable {
     }
   }
 
-  /** Tries each address of the host, because "localhost" often has one on which nobody listens. */
+  /**
+   * Connects to the first IP address of the host that accepts the connection. A name such as
+   * "localhost" often resolves to an IPv4 and an IPv6 address, of which the server listens on only
+   * one.
+   */
   private static Socket connect(Endpoint server, Deadline deadline) throws IOException {
     InetAddress[] addresses = InetAddress.getAllByName(server.host());
     for (int i = 0; ; i++) {
@@ -136,7 +140,8 @@ final class ServerConnection implements AutoCloseable {
       if (!e.code().equals("NOSCRIPT")) {
         throw e;
       }
-      // The server has run nothing, so this command does not repeat a write.
+      // The server has not cached the script, so send its source. NOSCRIPT means that nothing has
+      // run, so this second command cannot apply a write twice.
       words.set(0, bytes(script.source()));
       return call(deadline, "EVAL", words);
     }

@@ -17,7 +17,10 @@ record ServerInfo(Map<String, String> fields) {
     return new ServerInfo(fields);
   }
 
-  /** Valkey reports the version of Redis with which it is compatible. */
+  /**
+   * Returns the server's Redis version. For Valkey, this is the version of Redis with which it is
+   * compatible.
+   */
   String version() {
     return field("redis_version");
   }
@@ -38,7 +41,11 @@ record ServerInfo(Map<String, String> fields) {
     return field("connected_slaves").matches("[1-9][0-9]*");
   }
 
-  /** The field exists only if neither min-replicas-to-write nor min-replicas-max-lag is zero. */
+  /**
+   * Returns whether the primary stops accepting writes when it loses its replicas. INFO has the
+   * field min_slaves_good_slaves only if both min-replicas-to-write and min-replicas-max-lag are
+   * greater than zero.
+   */
   boolean stopsWithoutReplicas() {
     return fields.containsKey("min_slaves_good_slaves");
   }

@@ -21,7 +21,10 @@ import java.util.function.Consumer;
 final class Subscription {
   private static final ClientLog log = ClientLog.of(RedisBackend.class);
 
-  /** A silent connection is replaced, because a firewall may have dropped it without notice. */
+  /**
+   * A connection that has received no message for this long is replaced, because a firewall may
+   * have dropped it without notice.
+   */
   private static final Duration MAX_SILENCE = Duration.ofMinutes(3);
 
   private static final long FIRST_PAUSE_MILLIS = 50;
@@ -65,7 +68,9 @@ final class Subscription {
     try {
       while (true) {
         List<?> message = items(connection.receive(Deadline.after(MAX_SILENCE)));
-        // A Redis Cluster sends "sunsubscribe" when the slot has moved.
+        // Any reply other than a published message ends this subscription, and the caller
+        // subscribes again. For example, Redis Cluster sends "sunsubscribe" when the channel's slot
+        // has moved to another node.
         if (message.size() != 3 || !text(message.get(0)).equals("smessage")) {
           return;
         }
@@ -76,7 +81,10 @@ final class Subscription {
     }
   }
 
-  /** Returns nothing if the server has been replaced, because a new driver then takes over. */
+  /**
+   * Subscribes again, retrying with growing pauses. Returns empty if the server has restarted or
+   * failed over, because the backend then opens a new driver with its own subscription.
+   */
   private Optional<ServerConnection> subscribeAgain() throws InterruptedException {
     for (long pauseMillis = FIRST_PAUSE_MILLIS;
         ;

@@ -23,7 +23,10 @@ import java.util.stream.Stream;
  * @param texts the text of each of Tenure's annotations, by name
  */
 record Annotations(Map<String, String> texts) {
-  /** The placeholder owner of data that does not end with a session. */
+  /**
+   * The value that is stored instead of a session id for data that belongs to no session, and so
+   * does not end with a session.
+   */
   static final String EVERYONE = "-";
 
   private static final int WORDS = 3;
@@ -75,8 +78,9 @@ record Annotations(Map<String, String> texts) {
   }
 
   /**
-   * Returns the annotations of empty queues and deleted cells, which are kept only to remember
-   * their last number.
+   * Returns the names of the annotations of empty queues and deleted cells. These annotations are
+   * kept only to remember the number of their last change, so that later tokens and versions are
+   * greater.
    */
   List<String> empty() {
     return Stream.concat(
@@ -88,7 +92,10 @@ record Annotations(Map<String, String> texts) {
         .toList();
   }
 
-  /** Returns an upper bound on all numbers that this Lease has ever given out. */
+  /**
+   * Returns an upper bound on all numbers (fencing tokens and versions) that this Lease has ever
+   * given out.
+   */
   long greatestNumber() {
     return Stream.of(
             all(Keys.FLOOR, Long::parseLong),
@@ -99,8 +106,9 @@ record Annotations(Map<String, String> texts) {
   }
 
   /**
-   * Returns the number of an annotation's last change. For a deleted annotation it returns the
-   * {@linkplain Keys#FLOOR floor}, which was raised above that number.
+   * Returns the sequence number of an annotation's last change. If the annotation has been deleted,
+   * it returns the Lease's {@linkplain Keys#FLOOR floor}, which is greater than the numbers of all
+   * deleted annotations.
    */
   long number(String annotation) {
     return Optional.ofNullable(texts.get(annotation))
@@ -109,7 +117,10 @@ record Annotations(Map<String, String> texts) {
         .orElse(0L);
   }
 
-  /** Returns the numbers of a queue's entries, including those of sessions that have ended. */
+  /**
+   * Returns the numbers (fencing tokens) of a queue's entries, including the entries of sessions
+   * that have ended.
+   */
   Set<Long> entryNumbers(String annotation) {
     return Optional.ofNullable(texts.get(annotation))
         .flatMap(text -> parse(text, StoredQueue::parse))
@@ -127,8 +138,8 @@ record Annotations(Map<String, String> texts) {
   }
 
   /**
-   * Parses the number of a queue or cell, which is the second word and ends at a space or a
-   * semicolon.
+   * Parses the sequence number of the last change from the annotation of a queue or cell. The
+   * number is the second word, and ends at a space or a semicolon.
    */
   private static long secondWord(String text) {
     return Long.parseLong(text.split("[ ;]", WORDS)[1]);

@@ -143,8 +143,8 @@ final class ApiServer {
   }
 
   /**
-   * Must run on the executor, because it reads the token and the CA certificates from files, and
-   * callers must not block.
+   * Sends an HTTP request. This method must run on the executor, because it reads the token and the
+   * CA certificates from files, which must not block the caller's thread.
    */
   private <T> CompletableFuture<HttpResponse<T>> request(
       String method, String path, String type, String body, BodyHandler<T> handler) {
@@ -187,7 +187,8 @@ final class ApiServer {
       reply.whenComplete(
           (done, error) -> {
             if (error instanceof TimeoutException) {
-              // Cancelling closes the connection, which may have died silently.
+              // The request has timed out, so its connection may have died silently. Cancelling the
+              // request closes that connection.
               sent.cancel(true);
             }
           });
@@ -224,7 +225,8 @@ final class ApiServer {
     try {
       return Json.parse(text);
     } catch (IllegalArgumentException e) {
-      // The answer probably comes from a proxy, so only its status is meaningful.
+      // The body is not a JSON object, so the answer probably comes from a proxy, and only its HTTP
+      // status is meaningful.
       return Map.of();
     }
   }

@@ -50,8 +50,8 @@ final class CellWrites {
   }
 
   /**
-   * Returns whether the guard's entry exists. The session is checked too, because entries end with
-   * their session.
+   * Returns whether the lock entry that guards a write still exists. The entry's session is checked
+   * too, because an entry is invalid once its session has ended, even if it is still stored.
    */
   private static boolean exists(Transaction transaction, Entry guard) {
     return transaction.hasSession(guard.locator())

@@ -22,7 +22,9 @@ final class Denials {
   private final Ticker ticker;
   private final Set<String> worked = ConcurrentHashMap.newKeySet();
 
-  /** The current series of denials for each verb. */
+  /**
+   * For each request verb, the current series of consecutive "unauthorized" or "forbidden" answers.
+   */
   private final Map<String, Series> denied = new ConcurrentHashMap<>();
 
   /** The times of the first and the last of several denials with no success in between. */
@@ -65,8 +67,9 @@ final class Denials {
   }
 
   /**
-   * Also matches "not yet ready", because a starting server's admission plugins answer 403 while
-   * they fill their caches.
+   * Returns whether an answer denies authentication or permission. A 403 with the message "not yet
+   * ready" counts too, because a starting server's admission plugins send that answer while they
+   * fill their caches.
    */
   private static boolean isDenial(Reply reply) {
     return reply.status() == UNAUTHORIZED

@@ -25,7 +25,8 @@ final class EntryWatch extends EntrySubscription {
   static EntryWatch start(
       WatchStream watchStream, Entry entry, long fromVersion, EntryListener listener) {
     EntryWatch watch = new EntryWatch(entry, fromVersion, listener);
-    // If the entry is already gone, the watch ends during this call.
+    // If the entry is already gone, follow() ends the watch before it returns the subscription. The
+    // subscription is therefore kept in a future, so that unregister() can still close it.
     watch.following.complete(watchStream.follow(watch::accept));
     return watch;
   }

@@ -21,9 +21,9 @@ final class ErrorMapper {
   private ErrorMapper() {}
 
   /**
-   * Returns the reply if it says something about the object, and throws otherwise. That applies to
-   * the statuses 200, 201, 404 and 409, and to 422 if a patch's test failed or the object has a
-   * different uid.
+   * Returns the reply if it tells the caller the state of the Lease, and throws for any other
+   * error. The statuses 200, 201, 404 and 409 are returned. The status 422 is returned if a patch's
+   * test failed or the Lease has a different uid.
    *
    * @param isRead whether the request changes nothing
    * @throws StoreException with the API server's reason
@@ -46,17 +46,19 @@ final class ErrorMapper {
     }
     if (answer.isMissing() && !Json.text(details, "kind").equals("namespaces")) {
       if (Json.text(details, "name").isEmpty()) {
-        // A 404 without a name comes from a proxy, or from a starting server that does not serve
-        // Leases yet.
+        // A 404 that does not name the missing object does not mean that the Lease is missing. It
+        // comes from a proxy, or from a starting server that does not serve Leases yet.
         throw new StoreException(Outcome.NOT_DONE, answer.text());
       }
       return answer;
     }
-    // A failed test of a patch has no details, whereas a validation error does.
+    // The status 422 means either a conflict or a validation error. It is a conflict, which the
+    // caller handles, if it has no details (a test in the JSON Patch failed) or concerns the uid.
     if (status == INVALID && (details.isEmpty() || concernsUid(details))) {
       return answer;
     }
-    // An exceeded quota is temporary, because the sessions of dead clients are about to be deleted.
+    // An exceeded resource quota is reported as a temporary failure, because deleting the session
+    // Leases of dead clients may soon free some of the quota.
     if (status == FORBIDDEN && answer.message().contains("exceeded quota")) {
       throw new StoreException(Outcome.NOT_DONE, answer.text());
     }

@@ -55,8 +55,9 @@ final class Expiry {
   private final Map<String, Observation> observed = new ConcurrentHashMap<>();
 
   /**
-   * The sessions that existed at the last call of {@link #requestCheck} and have not been seen
-   * renewed since.
+   * The sessions that are not yet known to be alive or dead: they existed at the last call of
+   * {@link #requestCheck}, and have not been seen renewed since. Polling continues while this set
+   * is not empty.
    */
   private final Set<String> undecided = ConcurrentHashMap.newKeySet();
 
@@ -69,7 +70,10 @@ final class Expiry {
   @GuardedBy("this")
   private boolean running;
 
-  /** The sessions of the last round. Their TTLs determined the pause after that round. */
+  /**
+   * The sessions that the last round of polling read. Their TTLs determined the pause before the
+   * next round.
+   */
   private volatile Set<String> known = Set.of();
 
   private volatile CompletableFuture<Boolean> pause = completedFuture(true);
@@ -330,8 +334,9 @@ final class Expiry {
   }
 
   /**
-   * Logs a failed check. Only a refusal is a warning: the renewals already report an outage, but a
-   * revoked permission shows up nowhere else.
+   * Logs a failure to check or end other clients' sessions. Only a refused request is logged as a
+   * warning, because a revoked permission shows up nowhere else. An outage is logged at debug
+   * level, because the failing renewals already report it.
    */
   private static boolean logFailure(Throwable error) {
     if (ErrorMapper.unwrap(error) instanceof StoreException e && e.outcome() == Outcome.REFUSED) {
@@ -343,9 +348,9 @@ final class Expiry {
   }
 
   /**
-   * Waits for the end of a session that seems to be dead. Without this wait, a single attempt to
-   * acquire the session's lock would fail at once, and if clients made only such attempts, nobody
-   * would ever end the session.
+   * Waits for the end of a session that seems to be dead. Without this wait, a non-blocking attempt
+   * to acquire a dead session's lock would give up before the session could be ended. If all
+   * clients made only such attempts, the lock would never become free.
    *
    * @return whether the session ended within the timeout. The future never fails
    */
@@ -370,7 +375,10 @@ final class Expiry {
         .completeOnTimeout(false, maxWaitNanos, TimeUnit.NANOSECONDS);
   }
 
-  /** Returns how long it may take to end a session that seems to be dead, and otherwise empty. */
+  /**
+   * Returns how long it may take to end a session that seems to be dead, which is the session's
+   * TTL. Returns empty if the session does not seem to be dead.
+   */
   Optional<Duration> pending(String session) {
     return Optional.ofNullable(observed.get(session))
         .filter(Observation::isOverdue)
@@ -393,8 +401,9 @@ final class Expiry {
   }
 
   /**
-   * The write is conditional on the Lease's version, so it fails if the session has been renewed
-   * since this observation.
+   * Writes into a session's Lease for how long this client has seen no renewal. The write is
+   * conditional on the Lease's version, so it fails if the session has been renewed since this
+   * observation.
    */
   private CompletableFuture<Reply> noteSilence(Observation seen) {
     SessionLease lease = seen.lease();

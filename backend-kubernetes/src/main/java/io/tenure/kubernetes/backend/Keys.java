@@ -17,8 +17,8 @@ final class Keys {
   static final String FORMAT = PREFIX + "format";
 
   /**
-   * The annotation that holds the floor, a number greater than the numbers of all deleted
-   * annotations.
+   * The annotation that holds the floor: a lower bound for new fencing tokens and versions. It is
+   * greater than every number that was stored in an annotation that has since been deleted.
    */
   static final String FLOOR = PREFIX + "floor";
 
@@ -71,8 +71,9 @@ final class Keys {
   }
 
   /**
-   * Encodes a path for an annotation's name, or hashes the path if the result would not be a valid
-   * name. The dots are unambiguous, because a path contains none.
+   * Encodes a path for an annotation's name by replacing slashes and percent signs with dots, which
+   * is unambiguous because a path contains no dots. If the result would not be a valid name, it
+   * returns a hash of the path instead.
    */
   private static String annotation(String path) {
     String name = "." + path.replace("%", "..").replace('/', '.');

@@ -96,8 +96,9 @@ final class KubernetesSession implements StoreSession {
 
   private CompletableFuture<?> renew() {
     long count = writes.incrementAndGet();
-    // Without a watch, only this periodic read can reveal that a restored copy of the Lease has
-    // brought back a released entry.
+    // Read the store's Lease on every second renewal if no watch is running. If the Lease was
+    // overwritten with an older copy, an entry that this session has released may be back, and
+    // without a watch only this read would notice.
     if (hasEnqueued && count % 2 == 0 && !store.watchStream().isRunning()) {
       store.cache().read().thenRun(this::endIfGone);
     }
@@ -187,8 +188,8 @@ final class KubernetesSession implements StoreSession {
   }
 
   /**
-   * Appends an entry. It replaces an entry with the same id from an earlier attempt, which happens
-   * when only some of the entries of one call still exist.
+   * Appends an entry to a queue, after removing any entry with the same id. Such an entry is left
+   * from an earlier attempt of the same enqueue, of whose entries only some still exist.
    */
   private void add(Transaction transaction, QueueName queue, EntrySpec spec, long number) {
     StoredEntry stored =
@@ -319,8 +320,9 @@ final class KubernetesSession implements StoreSession {
 
   /**
    * Ends this session if its annotation is gone from the store's Lease. Watches call this method
-   * before they report that an entry has left. If the whole Lease was deleted, the entry ahead is
-   * gone too, and a waiter must not mistake that for its turn to hold the lock.
+   * before they report that an entry has left. If the whole Lease was deleted, a waiter sees the
+   * entry ahead of it disappear. Ending its session first keeps the waiter from concluding that it
+   * now holds the lock.
    */
   private void endIfGone() {
     if (!store.cache().newest().annotations().hasSession(id)) {

@@ -12,7 +12,10 @@ import java.util.stream.Stream;
 final class OlderCopies {
   private OlderCopies() {}
 
-  /** Compares two states of the Lease, and returns the annotation that has gone back, if any. */
+  /**
+   * Compares two states of the Lease, and returns the name of an annotation whose content is older
+   * in the later state than in the earlier state, if there is such an annotation.
+   */
   static Optional<String> find(Annotations earlier, Annotations later) {
     return Stream.concat(earlier.texts().keySet().stream(), later.texts().keySet().stream())
         .filter(name -> !Objects.equals(earlier.texts().get(name), later.texts().get(name)))
@@ -22,9 +25,11 @@ final class OlderCopies {
   }
 
   /**
-   * Returns whether a removed entry has reappeared. Another client may have changed the restored
-   * queue since, which hides the queue's old number. But a new entry always has a greater number
-   * than its queue had before, so an unknown entry with a lower number must be a restored entry.
+   * Returns whether an entry that had been removed from a queue has reappeared, which shows that an
+   * older copy of the Lease was restored. Comparing the queue's own change number is not enough,
+   * because another client may have raised it again since the restore. But a new entry always has a
+   * greater number than its queue had before, so an unknown entry with a number that is not greater
+   * must be a restored entry.
    */
   private static boolean cameBack(String name, Annotations earlier, Annotations later) {
     if (!name.startsWith(Keys.QUEUE_PREFIX)) {

@@ -12,8 +12,9 @@ import java.util.concurrent.CompletableFuture;
  */
 final class Permissions {
   /**
-   * An invalid selector. The server checks the permission first, and then rejects the selector
-   * without reading anything.
+   * A query with a deliberately invalid field selector, used to test the permissions to list and
+   * watch. The server checks the permission first, and then rejects the selector without reading
+   * anything.
    */
   private static final String INVALID_SELECTOR =
       "?timeoutSeconds=1&fieldSelector=tenure.check%3Drights";
@@ -25,7 +26,8 @@ final class Permissions {
     if (granted) {
       return completedFuture(true);
     }
-    // This request cannot delete anything, because no Lease can have an underscore in its name.
+    // This DELETE only tests the permission. It cannot delete anything, because no Lease can have
+    // an underscore in its name.
     return check(server.probe("DELETE", "/tenure_check"))
         .thenCompose(allowed -> check(server.probe("GET", INVALID_SELECTOR)))
         .thenCompose(allowed -> check(server.probe("GET", INVALID_SELECTOR + "&watch=1")))

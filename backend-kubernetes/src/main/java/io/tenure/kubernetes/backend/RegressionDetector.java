@@ -5,8 +5,9 @@ import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 
 /**
- * Detects that the cluster has lost history, from the resource versions in the API server's
- * answers.
+ * Detects that the cluster has lost committed writes, for example because its etcd was restored
+ * from a backup. The evidence is an answer of the API server whose resource version is lower than a
+ * version seen before.
  */
 final class RegressionDetector {
   private final Runnable onLoss;
@@ -28,7 +29,8 @@ final class RegressionDetector {
   /**
    * Creates a detector that has not seen any version yet.
    *
-   * @param onLoss called when history is lost, before the end of the epoch is reported
+   * @param onLoss called when the cluster turns out to have lost writes, before the end of the
+   *     current {@link Epoch} is reported
    */
   RegressionDetector(Runnable onLoss) {
     this.onLoss = onLoss;
@@ -39,11 +41,12 @@ final class RegressionDetector {
   }
 
   /**
-   * Checks and records the version of an answer.
+   * Checks that the resource version of an answer has not gone backwards, and records it.
    *
-   * @param minVersion the lowest version that the answer can have if no history was lost
-   * @throws StoreException if this answer or another answer shows that history was lost since the
-   *     mark
+   * @param mark what the client knew when it sent the request
+   * @param minVersion the lowest version that the answer can have if the cluster has lost no writes
+   * @throws StoreException if this answer, or another answer since the request was sent, shows that
+   *     the cluster has lost writes
    */
   void check(Mark mark, long minVersion, long version) {
     boolean isFirstToNotice;
@@ -87,7 +90,8 @@ final class RegressionDetector {
   }
 
   /**
-   * Returns whether the given epoch is still current, which means that no history was lost in it.
+   * Returns whether the given epoch is still current, which means that no loss of writes has been
+   * detected since the epoch began.
    */
   synchronized boolean isCurrent(Epoch other) {
     return epoch == other;

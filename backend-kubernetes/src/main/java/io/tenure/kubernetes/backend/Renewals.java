@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Two concurrent writes of one Lease conflict in the API server, which then repeats the later
  * write, including its admission webhooks. A heartbeat that finds a write in flight therefore waits
- * for that write. A slow write is not a failure: its heartbeat guarantees no validity, and a later
- * heartbeat reports the result. This class is thread-safe.
+ * for that write. A slow write is not a failure: its heartbeat succeeds without extending the
+ * session's validity, and a later heartbeat reports the write's result. This class is thread-safe.
  */
 final class Renewals {
   private static final int RENEWALS_PER_TTL = 4;
@@ -25,7 +25,10 @@ final class Renewals {
   private final Duration ttl;
   private final long skipNanos;
 
-  /** A write that has taken this long may be lost, and the next write does not wait for it. */
+  /**
+   * A renewal that has been unanswered for this long may be lost, so the next heartbeat sends a new
+   * renewal instead of waiting for the answer.
+   */
   private final long overdueNanos;
 
   /**
@@ -43,24 +46,27 @@ final class Renewals {
     this.send = send;
     this.ticker = ticker;
     this.ttl = spec.ttl();
-    // A heartbeat that comes soon after a successful write is answered without a new write. That
-    // must leave enough of the TTL for one write that is lost, and for the answer to the write
-    // after it.
+    // A heartbeat that comes within skipNanos of a successful write is answered without a new
+    // write. skipNanos is limited so that enough of the TTL remains for one write to be lost, and
+    // for the write after it to be answered.
     Duration spare = ttl.minus(spec.safetyMargin()).minus(spec.renewEvery().multipliedBy(3));
     this.skipNanos = Math.min(ttl.toNanos() / RENEWALS_PER_TTL, spare.toNanos());
     this.overdueNanos = ttl.toNanos() / 3;
     this.answerNanos = spec.renewEvery().toNanos() / 2;
   }
 
-  /** Returns for how long from now the session is guaranteed, or zero while a write is slow. */
+  /**
+   * Renews the session if necessary, and returns for how long from now the session is guaranteed to
+   * stay valid. The result is zero if the renewal is slow and has not been answered yet.
+   */
   CompletableFuture<Duration> heartbeat() {
     long nowNanos = ticker.read();
     Write write = currentWrite(nowNanos);
     Duration validity = ttl.minusNanos(Math.max(0, nowNanos - write.sentNanos()));
     CompletableFuture<Duration> answer = write.done().thenApply(done -> validity);
-    // A slow write is normally answered with zero validity instead of a failure. If the previous
-    // write has failed or is overdue, the heartbeat waits for the real result instead, because such
-    // early answers would make the client look healthy during an outage.
+    // If a write is slow, the heartbeat normally succeeds early with a validity of zero, instead of
+    // failing. If the previous write has failed or is overdue, the heartbeat waits for the real
+    // result, because early successes would make the client look healthy during an outage.
     return write.afterFailure()
         ? answer
         : answer.completeOnTimeout(Duration.ZERO, answerNanos, TimeUnit.NANOSECONDS);

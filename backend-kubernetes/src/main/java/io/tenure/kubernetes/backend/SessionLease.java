@@ -19,9 +19,10 @@ import java.util.regex.Pattern;
  * @param id the Lease's name
  * @param uid distinguishes the Lease from a later Lease with the same name
  * @param version the Lease's resource version
- * @param renewal the resource version of the last renewal, before other clients recorded any
- *     silence
- * @param silence how long other clients have seen no later renewal
+ * @param renewal the resource version that the last renewal created. It differs from {@code
+ *     version} if other clients have since written {@code silence} into the Lease
+ * @param silence for how long other clients have observed the Lease without seeing a further
+ *     renewal
  * @param ttl the Lease's duration
  * @param renewTime the time of the last renewal. It comes from the owner's wall clock, so it is
  *     only a hint
@@ -53,7 +54,8 @@ record SessionLease(
         Reply.version(lease),
         isSilent ? Long.parseLong(silence.group(1)) : Reply.version(lease),
         Duration.ofMillis(isSilent ? Long.parseLong(silence.group(2)) : 0),
-        // If someone deleted the field, the maximum TTL is the only safe assumption.
+        // If leaseDurationSeconds was deleted from the Lease, assume the maximum TTL, because a
+        // shorter guess could end a live session too early.
         seconds.isEmpty() ? KubernetesBackend.MAX_TTL : Duration.ofSeconds(Long.parseLong(seconds)),
         time.isEmpty() ? Instant.EPOCH : Instant.parse(time));
   }
@@ -74,7 +76,10 @@ record SessionLease(
     return Map.of("uid", uid, "resourceVersion", Long.toString(version));
   }
 
-  /** Returns a merge patch that records the silence, and that fails if the Lease has changed. */
+  /**
+   * Returns a merge patch that records for how long clients have seen no renewal of this session.
+   * The patch fails if the Lease has changed since it was read.
+   */
   Map<String, Object> noteSilence(Duration total) {
     Map<String, Object> metadata = new HashMap<>(preconditions());
     metadata.put("annotations", Map.of(Keys.SILENT, renewal + " " + total.toMillis()));

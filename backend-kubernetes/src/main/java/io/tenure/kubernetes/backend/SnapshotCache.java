@@ -13,8 +13,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the newest known state of the store's Lease, taken from all answers and watch events. The
- * state never goes backwards, unless the cluster loses history.
+ * Keeps the newest known state of the store's Lease, taken from all answers and watch events. An
+ * older state never replaces a newer state, unless the cluster has lost writes, for example in a
+ * restore of its etcd.
  */
 final class SnapshotCache {
   private static final Snapshot UNKNOWN = Snapshot.missing(-1);
@@ -27,7 +28,10 @@ final class SnapshotCache {
   @GuardedBy("this")
   private Snapshot newest = UNKNOWN;
 
-  /** The greatest number in any snapshot, including snapshots from before a loss of history. */
+  /**
+   * The greatest fencing token or version in any snapshot that this client has seen, even if the
+   * cluster has since lost that snapshot in a restore.
+   */
   @GuardedBy("this")
   private long greatestNumber;
 
@@ -132,8 +136,9 @@ final class SnapshotCache {
   }
 
   /**
-   * Reads the Lease from etcd, and returns the version from which to watch it. The Lease's own
-   * version is unsuitable, because it may be older than all changes that the API server remembers.
+   * Reads the Lease from etcd with a list request, and returns the list's resource version, from
+   * which a watch can start. A watch cannot start from the Lease's own version, because that
+   * version may be older than all changes that the API server remembers.
    */
   CompletableFuture<Long> list() {
     Mark mark = regressions.mark();

@@ -53,8 +53,8 @@ final class Store implements StoreConnection {
     this.server = new ApiServer(settings, spec.requestTimeout());
     this.budget = new WriteBudget(Ticker.system(), settings.namespace() + "/" + name);
     this.cache = new SnapshotCache(server, name, budget);
-    // The writer retries for at most a TTL. After that, other clients have ended any session that
-    // this client could not close.
+    // The writer retries a change for at most a TTL. Even the change that closes a session needs no
+    // longer, because other clients end a session that has not been renewed for a TTL.
     this.writer = new Writer(server, name, cache, settings.client().executor(), spec.ttl());
     this.watchStream = new WatchStream(server, name, cache);
     this.expiry = new Expiry(server, writer, cache, spec.ttl());
@@ -94,7 +94,8 @@ final class Store implements StoreConnection {
     Mark mark = cache.regressions().mark();
     return server
         .create(SessionLease.create(id, name, spec))
-        // The failure may come from a quota that the sessions of dead clients have filled.
+        // If the session's Lease cannot be created, look for dead sessions, because their Leases
+        // may have filled the namespace's resource quota.
         .whenComplete((answer, error) -> checkSessionsIf(error != null))
         .thenCompose(
             answer -> {
@@ -115,7 +116,8 @@ final class Store implements StoreConnection {
                         } else {
                           server.delete(id, Map.of("uid", uid));
                         }
-                        // Other clients may have died while nobody was waiting for them.
+                        // Look for dead sessions now, because other clients may have died while no
+                        // client was checking them.
                         expiry.requestCheck();
                       })
                   .<StoreSession>thenApply(session -> session);

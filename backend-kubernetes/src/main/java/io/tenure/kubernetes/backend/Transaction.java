@@ -29,8 +29,8 @@ final class Transaction {
   /**
    * Begins an empty transaction.
    *
-   * @param lowerBound all numbers that this transaction gives out are greater than this bound, and
-   *     greater than the numbers in the snapshot
+   * @param lowerBound all numbers (fencing tokens and versions) that this transaction gives out are
+   *     greater than this bound, and greater than the numbers in the snapshot
    */
   Transaction(Snapshot before, long lowerBound) {
     this.before = before;
@@ -39,8 +39,8 @@ final class Transaction {
   }
 
   /**
-   * Returns a new number. Each change takes its own number, even if other changes in this
-   * transaction affect the same queue.
+   * Returns the next number for use as a fencing token or version. Each change takes its own
+   * number, even if other changes in this transaction affect the same queue.
    */
   long nextNumber() {
     return ++number;
@@ -111,9 +111,10 @@ final class Transaction {
   private void set(String name, String text) {
     tested.add(name);
     if (!before.annotations().texts().containsKey(name)) {
-      // An annotation with this name may have been created and deleted again since the snapshot.
-      // Deleting an annotation raises the floor above its number, so testing the floor makes the
-      // patch fail instead of giving out a number that is too small.
+      // The annotation is missing from the snapshot, but another client may have created and
+      // deleted it since, with a greater number than this transaction will use. Every such deletion
+      // changes the annotation FLOOR, so the patch also tests FLOOR, and fails instead of giving
+      // out a token that is too small.
       tested.add(Keys.FLOOR);
     }
     now.texts().put(name, text);
@@ -122,7 +123,8 @@ final class Transaction {
 
   /**
    * Deletes the annotations of empty queues and deleted cells if there are more than {@code max} of
-   * them, and raises the floor above their numbers.
+   * them. It also raises the {@linkplain Keys#FLOOR lower bound for new numbers}, so that later
+   * tokens and versions still exceed the numbers in the deleted annotations.
    */
   void deleteEmpty(int max) {
     List<String> empty = now.empty();
@@ -138,7 +140,8 @@ final class Transaction {
   }
 
   /**
-   * Ensures that all later numbers, from any client, are greater than the numbers given out here.
+   * Stores a new lower bound in the Lease, so that all later fencing tokens and versions, from any
+   * client, are greater than the numbers that this transaction has given out.
    */
   void raiseFloor() {
     set(Keys.FLOOR, Long.toString(nextNumber()));

@@ -13,10 +13,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's only watch. It watches the store's Lease for as long as it has followers.
+ * A client's only Kubernetes watch. It watches the store's Lease for as long as it has subscribers.
  *
- * <p>The watch restarts with a read every minute, for two reasons. The API server stays silent if
- * it is asked for changes after a version that it has lost, and a connection may die silently.
+ * <p>The watch restarts with a read every minute, because it can stop delivering events without any
+ * error. That happens if the connection dies silently, or if the API server is asked for changes
+ * after a version that it has lost in a restore.
  */
 final class WatchStream {
   private static final ClientLog log = ClientLog.of(WatchStream.class);
@@ -25,7 +26,8 @@ final class WatchStream {
   private static final long AFTER_FAILURE_MILLIS = 500;
 
   /**
-   * How long the watch stays open without followers, because locks are often acquired repeatedly.
+   * How long the watch stays open after its last subscriber has left. Locks are often acquired
+   * repeatedly, and the next acquire can then reuse the watch.
    */
   private static final long UNUSED_MILLIS = 1_000;
 
@@ -59,8 +61,9 @@ final class WatchStream {
   }
 
   /**
-   * Restarts the watch after each loss of history, because the running watch would wait for a
-   * version that the cluster will not reach for a long time.
+   * Restarts the watch each time the cluster turns out to have lost writes. Resource versions go
+   * backwards in a restore, so the running watch would wait for a version that the cluster will not
+   * reach again for a long time.
    */
   private void restartAfterRegression() {
     cache
@@ -144,7 +147,8 @@ final class WatchStream {
         .whenComplete(
             (version, error) -> {
               if (error != null) {
-                // A server that is still filling its cache refuses lists, but answers a plain read.
+                // The list request has failed. Try a plain GET of the Lease, because a starting
+                // server that is still filling its cache refuses lists but answers GETs.
                 cache.read();
                 after(AFTER_FAILURE_MILLIS, () -> restartIfCurrent(thisRound));
                 return;
@@ -182,7 +186,8 @@ final class WatchStream {
         case "ADDED", "MODIFIED" -> cache.publish(Snapshot.of(lease));
         case "DELETED" -> cache.publish(Snapshot.missing(Reply.version(lease)));
         default -> {
-          // The version is too old, or the watch was refused.
+          // Any other event is an error: the version from which the watch started is too old, or
+          // the watch was refused.
           log.debug("the watch on the Lease {} restarts: {}", name, event);
           after(AFTER_FAILURE_MILLIS, () -> restartIfCurrent(thisRound));
         }

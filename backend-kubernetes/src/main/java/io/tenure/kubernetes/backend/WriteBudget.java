@@ -56,7 +56,10 @@ final class WriteBudget {
     return TimeUnit.NANOSECONDS.toSeconds(ticker.read() - originNanos);
   }
 
-  /** The warning stays until the rate is well below the budget, so that it is not logged often. */
+  /**
+   * Reports a warning if the last minute's writes exceed the budget. The warning is cleared only
+   * below half of the budget, so that a rate near the budget does not log it again and again.
+   */
   @GuardedBy("this")
   private void update() {
     long now = second();

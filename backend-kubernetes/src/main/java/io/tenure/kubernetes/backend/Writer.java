@@ -45,8 +45,8 @@ final class Writer {
   private final Deque<Change<?>> waiting = new ArrayDeque<>();
 
   /**
-   * The changes of a refused batch, which are retried one by one. A single change that is too
-   * large, for example, must not fail the rest.
+   * The changes of a batch that the server has refused. They are retried one by one, so that a
+   * single bad change, such as a change that is too large, does not fail the other changes.
    */
   @GuardedBy("this")
   private final Deque<Change<?>> alone = new ArrayDeque<>();
@@ -58,7 +58,8 @@ final class Writer {
   private volatile long writeMillis = 1;
 
   /**
-   * The greatest number of any snapshot or transaction. Only the write in progress uses this field.
+   * An upper bound on the fencing tokens and versions in the last patch that this writer built, and
+   * in the snapshot for that patch. Only the write in progress uses this field.
    */
   private volatile long greatestNumber;
 
@@ -117,9 +118,10 @@ final class Writer {
   }
 
   /**
-   * Submits an empty change after each loss of history. Writing any change, even an empty one, then
-   * raises the {@linkplain Keys#FLOOR floor} above the greatest number that this client has seen,
-   * which keeps other clients from giving out the lost numbers again.
+   * Submits an empty change each time the cluster turns out to have lost writes. Processing that
+   * change raises the Lease's {@linkplain Keys#FLOOR lower bound for new tokens} above the greatest
+   * token that this client has seen, which keeps other clients from giving out the lost tokens
+   * again.
    */
   private void raiseFloorAfterRegression() {
     cache
@@ -273,9 +275,9 @@ final class Writer {
   }
 
   /**
-   * Corrects the list of leaders in the Lease's holder field. A patch lists the leaders that its
-   * client knew, but other elections may have changed since. If the correction fails, the next
-   * writer makes it.
+   * Corrects the list of leaders that {@code kubectl get leases} shows in the Lease's holder field.
+   * A patch writes the list as its client knew it, so the list is outdated if another election
+   * changed concurrently. If this correction fails, the next write of any client corrects the list.
    */
   private CompletableFuture<Boolean> correctHolder(Snapshot now) {
     String leaders = Snapshot.leaders(now.annotations());

@@ -19,9 +19,9 @@ import org.postgresql.ssl.WrappedFactory;
 import org.postgresql.util.PSQLException;
 
 /**
- * Gives PostgreSQL's driver the PEM files that libpq and Tenure's other backends accept. The driver
- * creates a factory for each connection, so replaced files take effect. The driver itself verifies
- * the host name.
+ * An SSL socket factory that lets PostgreSQL's JDBC driver use the PEM files that libpq and
+ * Tenure's other backends accept. The driver creates a factory for each connection, so each new
+ * connection reads the files again. The driver itself verifies the host name.
  */
 public final class PemSocketFactory extends WrappedFactory {
   private static final String FACTORY = "sslfactory";
@@ -82,7 +82,10 @@ public final class PemSocketFactory extends WrappedFactory {
     return PemFiles.keyManagers(certificate, Path.of(key)).getKeyManagers();
   }
 
-  /** Returns null for the JVM's CA certificates. */
+  /**
+   * Returns the trust managers for the connection's SSL mode, or null to trust the JVM's default CA
+   * certificates.
+   */
   private static TrustManager @Nullable [] trustManagers(Properties properties)
       throws PSQLException {
     if (!SslMode.of(properties).verifyCertificate()) {

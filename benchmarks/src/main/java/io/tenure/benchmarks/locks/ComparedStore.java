@@ -50,7 +50,10 @@ record ComparedStore(StoreServer server, Library tenure, List<Library> peers, Ru
     };
   }
 
-  /** The server saves nothing, as most installations of Redis do not sync each write. */
+  /**
+   * Starts Redis without persistence. That is close to real use, because most installations of
+   * Redis do not sync each write to disk.
+   */
   private static ComparedStore redis() {
     StoreServer server = Servers.redis().unsafeNoFsync().start();
     Backend backend = RedisBackend.builder(server.url()).allowTwoHoldersAfterDataLoss().build();
@@ -99,12 +102,16 @@ record ComparedStore(StoreServer server, Library tenure, List<Library> peers, Ru
     };
   }
 
-  /** The server syncs each commit, and both libraries use the same pool. */
+  /**
+   * Starts MariaDB, which syncs each commit to disk. Tenure and ShedLock use the same connection
+   * pool.
+   */
   private static ComparedStore mariaDb() {
     StoreServer server = Servers.mariadb().start();
     HikariDataSource pool = new HikariDataSource();
     pool.setJdbcUrl(server.url());
-    // Each of Tenure's three clients may use two connections.
+    // The pool has a connection for each benchmark thread, and two for each of Tenure's three
+    // clients.
     pool.setMaximumPoolSize(CasComparison.THREADS + 6);
     new JdbcTemplate(pool)
         .execute(

@@ -50,7 +50,8 @@ public final class DatabaseComparison {
     try (StoreServer server = Servers.postgresql().start();
         HikariDataSource pool = new HikariDataSource()) {
       pool.setJdbcUrl(server.url());
-      // Each of Tenure's two clients keeps one connection for itself.
+      // The pool has a connection for each benchmark thread, and one more for each of Tenure's two
+      // clients, which keep a connection for renewals.
       pool.setMaximumPoolSize(THREADS + 2);
       JdbcTemplate jdbc = new JdbcTemplate(pool);
       jdbc.execute(DatabaseLock.TABLES);
@@ -143,8 +144,9 @@ public final class DatabaseComparison {
   }
 
   /**
-   * Returns the median and the quartiles of the ratios within each round, because the machine's
-   * speed varies between rounds.
+   * Divides a lock's figure by the best rival's figure in each round, and returns the median and
+   * the quartiles of those ratios. Comparing within a round cancels out changes in the machine's
+   * speed between rounds.
    */
   private static String ratio(
       Measured own,

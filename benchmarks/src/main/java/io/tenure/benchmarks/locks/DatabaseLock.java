@@ -76,7 +76,10 @@ enum DatabaseLock {
 
   /** The thread-safe client of one replica. */
   interface Client extends AutoCloseable {
-    /** Waits for the lock. The calling thread must also close the result. */
+    /**
+     * Waits for the lock and acquires it. Closing the result releases the lock, which must happen
+     * on the same thread.
+     */
     AutoCloseable acquire(String name) throws Exception;
 
     @Override
@@ -139,7 +142,8 @@ enum DatabaseLock {
                 .withJdbcTemplate(new JdbcTemplate(pool))
                 .usingDbTime()
                 .build());
-    // ShedLock does not renew a lock, and some locks are held for a whole run.
+    // Use a very long lockAtMostFor, because ShedLock does not renew a lock, and some locks must
+    // stay held for the whole benchmark run.
     Duration atMost = Duration.ofDays(1);
     return name ->
         poll(() -> provider.lock(new LockConfiguration(Instant.now(), name, atMost, Duration.ZERO)))

@@ -21,7 +21,8 @@ final class ImplementationRun implements AutoCloseable {
   private final ExecutorService threads = Executors.newCachedThreadPool();
 
   /**
-   * Makes the threads take turns if the measured implementation has no mutual exclusion of its own.
+   * A local lock that makes contending threads take turns. It is present only for the baseline, a
+   * plain create and delete, which has no mutual exclusion of its own.
    */
   private final Optional<Lock> turns;
 

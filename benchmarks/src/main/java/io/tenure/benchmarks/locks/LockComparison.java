@@ -23,8 +23,8 @@ import java.util.concurrent.TimeUnit;
  */
 public final class LockComparison {
   /**
-   * The scenarios of the warm-up. They run the code that any scenario uses often enough for the JIT
-   * to compile it.
+   * The scenarios that run during the warm-up. Together they execute the code of all scenarios
+   * often enough for the JIT to compile it.
    */
   private static final List<Scenario> WARM_UP = List.of(Scenario.MANY_NAMES, Scenario.MANY_CLIENTS);
 
@@ -57,7 +57,8 @@ public final class LockComparison {
     if (options.page().isPresent()) {
       FiguresPage.update(options.page().get(), figures.toString());
     }
-    // The clients of some stores leave threads behind that are not daemons.
+    // Exit explicitly, because the clients of some stores leave non-daemon threads behind, which
+    // would keep the JVM alive.
     System.exit(0);
   }
 

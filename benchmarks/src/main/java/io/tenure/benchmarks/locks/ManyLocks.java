@@ -13,8 +13,9 @@ import java.util.stream.IntStream;
 /** Measures the cost of holding many locks in one client. */
 final class ManyLocks {
   /**
-   * How long to wait until the client watches its held entries, which it starts to do after the
-   * next heartbeats.
+   * How long to wait after acquiring the locks before memory and idle requests are measured. The
+   * client starts watching its held locks only after the next heartbeats, and the measurement must
+   * include those watches.
    */
   private static final long SETTLING_SECONDS = 15;
 

@@ -33,7 +33,8 @@ interface ServerCounts {
 
   static ServerCounts consul(StoreServer server) {
     URI metrics = URI.create(server.url() + "/v1/agent/metrics?format=prometheus");
-    // Since Consul 1.9, the method and the path are labels instead of parts of the metric's name.
+    // The pattern matches both the old and the new metric names. Since Consul 1.9, the HTTP method
+    // and the path are labels instead of parts of the name.
     Pattern requests =
         Pattern.compile("(?m)^consul_(?:http_\\S+|api_http)_count(?:\\{.*})? (\\S+)$");
     Pattern writes = Pattern.compile("(?m)^consul_raft_apply (\\S+)$");

@@ -61,7 +61,8 @@ final class Turns {
   }
 
   /**
-   * Compares two series of figures within each round, because the machine's speed varies.
+   * Divides each round's figure by the other library's figure from the same round, which cancels
+   * out changes in the machine's speed between rounds.
    *
    * @return the median of the ratios, and their quartiles
    */

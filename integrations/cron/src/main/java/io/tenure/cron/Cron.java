@@ -81,7 +81,9 @@ public final class Cron {
           IntStream.range(0, FIELDS.size())
               .mapToObj(i -> CronField.parse(i, FIELDS.get(i), explicit.get(i)))
               .toList();
-      // Unix cron looks only at the first character, so "*/2" does not count as a restriction.
+      // In Unix cron, a day is due if either day field matches, but only if both fields are
+      // restricted. Unix cron decides that by the first character alone, so a field such as "*/2"
+      // counts as unrestricted.
       boolean eitherDay =
           isUnix
               && !fields.get(DAY_OF_MONTH).matches("[*?].*")

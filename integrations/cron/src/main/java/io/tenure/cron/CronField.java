@@ -30,7 +30,9 @@ final class CronField {
   private static final List<String> ALLOWED =
       List.of("0-59", "0-59", "0-23", "1-31, L or W", "1-12 or JAN-DEC", "0-7, SUN-SAT, L or #");
 
-  /** A list matches if any of its parts matches. */
+  /**
+   * The comma-separated parts of this field. The field matches a time if any of its parts matches.
+   */
   private final List<Predicate<ZonedDateTime>> parts;
 
   private CronField(List<Predicate<ZonedDateTime>> parts) {
@@ -57,12 +59,16 @@ final class CronField {
     }
     fields.set(position, text.equals("?") && position >= 3 ? "*" : text.toUpperCase(Locale.ROOT));
     ExecutionTime times = ExecutionTime.forCron(PARSER.parse(String.join(" ", fields)).validate());
-    // At the end of a month, cron-utils may match a Sunday although W asks for a weekday.
+    // W means the nearest weekday, but at the end of a month cron-utils may wrongly match a Sunday,
+    // so Sundays are excluded here.
     boolean needsWeekday = text.toUpperCase(Locale.ROOT).endsWith("W");
     return at -> matches(times, at) && !(needsWeekday && at.getDayOfWeek() == DayOfWeek.SUNDAY);
   }
 
-  /** Tells whether this field matches a time whose smaller units are 0. */
+  /**
+   * Returns whether this field matches a time. The caller must set the time units that are smaller
+   * than this field's unit to 0, for example the seconds for the minute field.
+   */
   boolean matches(LocalDateTime time) {
     ZonedDateTime at = time.atZone(ZoneOffset.UTC);
     return parts.stream().anyMatch(part -> part.test(at));
@@ -72,7 +78,9 @@ final class CronField {
     try {
       return part.nextExecution(at.minusSeconds(1)).filter(at::isEqual).isPresent();
     } catch (DateTimeException e) {
-      // With 31W, cron-utils throws when its search reaches a shorter month. That is not a match.
+      // For "31W" (the weekday nearest to the 31st), cron-utils throws when its search reaches a
+      // month without a 31st. The search has then passed the given time, so that time does not
+      // match.
       return false;
     }
   }

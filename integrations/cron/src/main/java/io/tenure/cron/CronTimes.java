@@ -17,7 +17,10 @@ import java.util.stream.IntStream;
 
 /** Finds the next local time that matches the six fields of a cron expression. Thread-safe. */
 final class CronTimes implements UnaryOperator<LocalDateTime> {
-  /** February 29 falls on every day of the week within this many years. */
+  /**
+   * How many years ahead to search for the next due date. That is enough for the rarest date,
+   * because February 29 falls on every day of the week within this many years.
+   */
   private static final int YEARS_SEARCHED = 40;
 
   private static final LocalDateTime ANY_DAY = LocalDateTime.of(2024, 1, 1, 0, 0);

@@ -9,8 +9,9 @@ import io.tenure.fencing.AdmittedRequest;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A gRPC call that a newer token can abort. It ends its admitted request when the service has
- * answered. A {@link ServerCall} is not thread-safe, so if the service is sending during an abort,
+ * A gRPC call that can be aborted when a request with a newer fencing token arrives. When the
+ * service has answered, the call closes its {@link AdmittedRequest}, which lets newer requests
+ * proceed. A {@link ServerCall} is not thread-safe, so if the service is sending during an abort,
  * the service's thread closes the call.
  */
 final class AbortableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
@@ -61,8 +62,9 @@ final class AbortableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
   }
 
   /**
-   * Aborts the call. If the service is already working on its only response, the call stays open so
-   * that the client learns the result.
+   * Aborts the call because a request with a newer fencing token has arrived. If the service has
+   * the whole request and is working on a single response, the call stays open so that the client
+   * learns the result.
    */
   void abort() {
     boolean closes;
@@ -81,8 +83,9 @@ final class AbortableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
   }
 
   /**
-   * Ends the admitted request. If the service may still be working on its own threads, the request
-   * ends after a delay.
+   * Closes the {@link AdmittedRequest} of a cancelled call, which lets requests with newer fencing
+   * tokens proceed. If the service may still be working on its own threads, the request is closed
+   * only after a grace period.
    */
   void cancelled() {
     boolean mayBeWorking;

@@ -5,9 +5,9 @@ import io.grpc.ServerCall;
 import io.tenure.fencing.AdmittedRequest;
 
 /**
- * Forwards callbacks to the service as long as its request is admitted. Newer tokens wait for a
- * running callback. Once the request has ended, only the callbacks for the end of the call are
- * forwarded.
+ * Forwards gRPC's callbacks to the service as long as the call's {@link AdmittedRequest} is open. A
+ * request with a newer fencing token waits until a running callback has returned. Once the admitted
+ * request has ended, only {@code onCancel} and {@code onComplete} are forwarded.
  */
 final class ServiceListener<Q> extends SimpleForwardingServerCallListener<Q> {
   private final AbortableCall<Q, ?> call;
@@ -51,7 +51,10 @@ final class ServiceListener<Q> extends SimpleForwardingServerCallListener<Q> {
     whileAdmitted(super::onReady);
   }
 
-  /* gRPC also calls this method after a newer token has aborted the call. */
+  /*
+   * gRPC also calls this method for a call that was aborted because of a newer fencing token. The
+   * service is then notified of a cancellation instead of a completion.
+   */
   @Override
   public void onComplete() {
     if (call.isAborted()) {
@@ -78,9 +81,9 @@ final class ServiceListener<Q> extends SimpleForwardingServerCallListener<Q> {
   }
 
   /*
-   * Runs a callback of the service, unless the request has ended or the call was aborted. If the
-   * callback throws, gRPC closes the call without going through AbortableCall, which
-   * normally ends the admitted request, so this method ends the request itself.
+   * Runs a callback of the service, unless the request has ended or the call was aborted. Normally
+   * {@link AbortableCall#close} ends the {@link AdmittedRequest}. If the callback throws, gRPC
+   * closes the call without calling that method, so this method ends the request itself.
    */
   private void whileAdmitted(Runnable callback) {
     boolean returned = false;

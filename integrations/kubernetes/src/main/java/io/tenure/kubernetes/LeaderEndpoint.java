@@ -40,7 +40,8 @@ public final class LeaderEndpoint implements SingletonTask.Work {
   private static final Duration CHECK_EVERY = Duration.ofSeconds(10);
 
   /**
-   * The time limit for removing the address, which is shorter than a latch's default drain time.
+   * The time limit for removing this replica's address at the end of its term. It is shorter than a
+   * latch's default drain time, so that the removal finishes before the leadership is released.
    */
   private static final Duration WITHDRAW_WITHIN = Duration.ofSeconds(8);
 
@@ -145,8 +146,9 @@ public final class LeaderEndpoint implements SingletonTask.Work {
   }
 
   /**
-   * Replaces a slice that has the other IP address type, which cannot be updated. The slice is
-   * deleted only if it is unchanged since it was read.
+   * Deletes and recreates an EndpointSlice whose address type (IPv4 or IPv6) differs from this
+   * replica's, because Kubernetes does not allow that type to be updated. The slice is deleted only
+   * if it is unchanged since it was read.
    */
   private HttpResponse<String> replace(Lease lease, Slice found)
       throws IOException, InterruptedException {
@@ -163,8 +165,9 @@ public final class LeaderEndpoint implements SingletonTask.Work {
   }
 
   /**
-   * Removes this replica's address. The slice is written even if it lacks the address, because an
-   * interrupted write may still arrive and must then be rejected as outdated.
+   * Removes this replica's address from the EndpointSlice. The slice is written even if it lacks
+   * the address, because an interrupted write of the address may still reach the server. Changing
+   * the slice's version makes the server reject that late write.
    */
   private void withdraw(Lease lease) {
     long end = System.nanoTime() + WITHDRAW_WITHIN.toNanos();

@@ -59,8 +59,9 @@ final class SliceTemplate {
   }
 
   /**
-   * Returns the Kubernetes name in a variable. The result is empty if the variable is not set or is
-   * not a valid name, since the application may use it for something else.
+   * Returns the name of a Kubernetes object from an environment variable. The result is empty if
+   * the variable is not set. It is also empty, instead of an error, if the value is not a valid
+   * name, because the application may use the variable for something else.
    */
   private static String nameIn(Map<String, String> environment, String variable) {
     String value = environment.getOrDefault(variable, "");
@@ -99,8 +100,9 @@ final class SliceTemplate {
   }
 
   /**
-   * Returns the JSON of the slice without an address. It keeps the token, so that no earlier leader
-   * can write.
+   * Returns the JSON of the EndpointSlice without an address. The slice still carries the fencing
+   * token, so that an earlier leader sees that it has been replaced and does not write its own
+   * address.
    */
   String empty(FencingToken token, Slice found) {
     return json(token, found, found.exists() ? found.addressType() : addressType(), "");

@@ -23,14 +23,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gauges with the same tags in one registry. They show one client at a time, because a registry
- * keeps only the first gauge of a name, while an application may close its client and create a new
- * client. This class is thread-safe.
+ * Tenure's gauges for one registry and one set of tags. They show one client at a time, and can be
+ * switched to another client. That is needed because an application may close its client and create
+ * a new client, whereas a registry keeps only the first gauge with a given name and tags. This
+ * class is thread-safe.
  */
 final class ClientGauges {
   /**
-   * The values are weak because they refer to their registry, which could otherwise never be
-   * collected. The gauges keep the values alive.
+   * All instances, by registry and tags. The references to the instances are weak because each
+   * instance refers to its registry, which could otherwise never be garbage collected. The gauges
+   * in the registry keep the instances alive.
    */
   private static final Map<MeterRegistry, Map<Tags, WeakReference<ClientGauges>>> ALL =
       new WeakHashMap<>();
@@ -84,8 +86,9 @@ final class ClientGauges {
   }
 
   /**
-   * Adds a gauge for each election of the client, including elections whose events were not
-   * delivered.
+   * Adds a gauge for each election that the client takes part in. It asks the client for its
+   * latches, so it also finds elections whose events were dropped or came before the metrics were
+   * bound.
    */
   void addAll() {
     CoordinationClient shown = client;
@@ -133,8 +136,9 @@ final class ClientGauges {
   }
 
   /**
-   * Returns whether to look for elections that the client has left, whose gauges must be removed.
-   * Closing a latch that is not leading emits no event, so each renewal triggers the check too.
+   * Returns whether an event should trigger a search for elections that the client has left, whose
+   * gauges must be removed. Closing a latch that is not leading emits no event, so the periodic
+   * renewal event triggers the search too.
    */
   private static boolean mayEndAnElection(CoordinationEvent event) {
     return event instanceof CoordinationEvent.Renewed

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** A lock whose acquisitions and leases are observed. */
+/** A lock that reports its acquisitions and leases as Micrometer observations. */
 final class ObservedLock implements DistributedLock {
   private final DistributedLock lock;
   private final TenureObservations observations;

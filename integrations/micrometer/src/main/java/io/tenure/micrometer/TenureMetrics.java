@@ -69,7 +69,8 @@ public final class TenureMetrics {
             .tags(tags)
             .serviceLevelObjectives(REMAINING)
             .register(registry);
-    // Register all meters now, because monitoring misses the first increase of a new counter.
+    // Register all meters now, with the value 0. Monitoring systems compute increases between
+    // samples, so they would miss the first event of a counter that appears only with that event.
     Stream.of(LossReason.values()).forEach(this::losses);
     PROBLEMS.forEach(this::problems);
     Stream.of(Kind.values()).forEach(kind -> List.of(waited(kind), held(kind)));
@@ -157,7 +158,10 @@ public final class TenureMetrics {
     return Timer.builder(name).tags(tags.and("kind", lowerCase(kind))).register(registry);
   }
 
-  /** The tag is not called "job", because Prometheus uses that label for the application. */
+  /**
+   * Returns the counter of a job's runs with an outcome. The job's name is in the tag "election"
+   * rather than "job", because Prometheus uses the label "job" for the application.
+   */
   private Counter runs(String job, JobRun.Outcome outcome) {
     return counter(
         "tenure.job.runs",

@@ -105,14 +105,15 @@ public final class TenureObservations {
   }
 
   /**
-   * Observes the lease that an acquire has returned, under the same parent as the acquire. Call
-   * this method outside the scope of the acquire's observation.
+   * Starts the observation of how long a lease is held, with the same parent as the observation of
+   * its acquire. Call this method outside the scope of the acquire's observation.
    */
   void held(Lease lease, Observation acquisition) {
     ObservationView caller = acquisition.getContextView().getParentObservation();
     begin(new Key(HOLD, Kind.LOCK, lease.name(), lease.token()), caller);
     if (!lease.isHeld()) {
-      // The lease's end may have been reported before this observation began.
+      // The lease has already ended. The event for its end may have come before this observation
+      // began, so stop the observation here, or it might never stop.
       end(Kind.LOCK, lease.name(), lease.token(), "unknown");
     }
   }
@@ -136,8 +137,8 @@ public final class TenureObservations {
   }
 
   private Observation create(String observation, Kind kind, String name) {
-    // All keys are set from the start, because timers with the same name need the same tags. That
-    // includes the timers of observations in progress.
+    // All keys are set from the start, with a placeholder for the outcome. Timers with the same
+    // name need the same tag keys, and that also applies to the timers of observations in progress.
     return Observation.createNotStarted(observation, registry)
         .lowCardinalityKeyValue("kind", kind.name().toLowerCase(Locale.ROOT))
         .lowCardinalityKeyValue(OUTCOME, IN_PROGRESS)

@@ -8,9 +8,10 @@ import java.io.IOException;
 import java.util.function.Consumer;
 
 /**
- * Ends an admitted request when the application has processed it. A newer token interrupts the
- * threads that read or write for the request. Other work on the application's own threads cannot be
- * tracked, so it gets a grace period to end.
+ * Closes the {@link AdmittedRequest} of a servlet request when the application has processed it,
+ * which lets requests with newer fencing tokens proceed. When such a request arrives, the threads
+ * that read or write for this request are interrupted. Other work on the application's own threads
+ * cannot be tracked, so it gets a grace period to end.
  */
 final class RequestProcessing implements AsyncListener {
   private final AdmittedRequest request;
@@ -48,7 +49,10 @@ final class RequestProcessing implements AsyncListener {
     return asynchronous;
   }
 
-  /** Runs a read on the calling thread, so that a newer token can interrupt it. */
+  /**
+   * Runs a read of the request's body, and registers the calling thread meanwhile, so that the
+   * thread is interrupted if a request with a newer fencing token arrives.
+   */
   int read(Read read) throws IOException {
     try {
       if (!request.enter()) {
@@ -60,7 +64,10 @@ final class RequestProcessing implements AsyncListener {
     }
   }
 
-  /** Runs application code or a write, which a newer token can interrupt as in {@link #read}. */
+  /**
+   * Runs application code or a write to the response. As in {@link #read}, the calling thread is
+   * interrupted if a request with a newer fencing token arrives.
+   */
   void run(Task task) throws IOException {
     read(
         () -> {
@@ -134,7 +141,10 @@ final class RequestProcessing implements AsyncListener {
     }
   }
 
-  /* The container now completes the request, although the application may still be working. */
+  /*
+   * Records the timeout. The container completes the request next, but the application may still be
+   * working on it, so {@link #onComplete} then allows a grace period.
+   */
   @Override
   public void onTimeout(AsyncEvent event) {
     failed = true;

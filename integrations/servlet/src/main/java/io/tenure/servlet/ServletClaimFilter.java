@@ -50,7 +50,10 @@ public final class ServletClaimFilter extends HttpFilter {
   private static final Logger LOG = LoggerFactory.getLogger(ServletClaimFilter.class);
   private static final String CLAIM = FencingClaim.class.getName();
 
-  /* The attribute's name is unique, because a chain may have several filters of this class. */
+  /*
+   * The name of the request attribute in which this filter keeps a request's state. The name is
+   * unique to this instance, because a chain may have several filters of this class.
+   */
   private final String processingAttribute = CLAIM + "/" + UUID.randomUUID();
 
   private final transient FencingVerifier verifier;
@@ -121,7 +124,8 @@ public final class ServletClaimFilter extends HttpFilter {
       chain.doFilter(
           new ProcessedRequest(request, processing), new ProcessedResponse(response, processing));
       if (request.isAsyncStarted() && !processing.isAsynchronous()) {
-        // The application called startAsync on the unwrapped request.
+        // The application called startAsync on the container's original request, bypassing this
+        // filter's wrapper, so start tracking the asynchronous processing now.
         processing.start(request.getAsyncContext());
       }
     } finally {

@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a job's lease in a thread-local stack, so that the job can find it. Another thread may
- * unlock the lock, so holds that have ended are removed only when a lookup meets them.
+ * unlock the job's lock, but cannot change this thread's stack. An element is therefore only marked
+ * as ended, and the owning thread removes it at its next lookup.
  */
 final class Hold {
   private static final ThreadLocal<@Nullable Hold> INNERMOST = new ThreadLocal<>();

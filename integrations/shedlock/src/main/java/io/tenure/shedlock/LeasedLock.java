@@ -64,7 +64,8 @@ final class LeasedLock extends AbstractSimpleLock {
 
   @Override
   protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
-    // The age is checked directly, because the timer for lockAtMostFor may fire late.
+    // Compare the lock's age with lockAtMostFor here instead of relying on the timer, which may
+    // fire late and would then let an expired lock be extended.
     boolean inTime = age().compareTo(lockConfiguration.getLockAtMostFor()) < 0;
     if (inTime && hold.lease().isHeld() && end.complete(End.EXTENDED)) {
       return Optional.of(new LeasedLock(extended, hold));

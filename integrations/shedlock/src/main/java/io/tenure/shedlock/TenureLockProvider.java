@@ -79,15 +79,17 @@ public final class TenureLockProvider implements ExtensibleLockProvider {
    */
   @Override
   public Optional<SimpleLock> lock(LockConfiguration wanted) {
-    // With LossPolicy.interruptScope(), a blocking acquire would make this thread the one to
-    // interrupt when the lease is lost. The lease outlives the job until lockAtLeastFor has passed,
-    // so the interrupt could come after the job has ended. An asynchronous acquire avoids that.
+    // Acquire asynchronously and wait for the future. With LossPolicy.interruptScope(), a blocking
+    // acquire would register this thread to be interrupted when the lease is lost. The lease is
+    // kept after the job until lockAtLeastFor has passed, so that interrupt could hit the thread
+    // when it is running other work.
     CompletableFuture<Optional<Lease>> answer = client.lock(wanted.getName()).tryAcquireAsync();
     try {
       return answer.get().map(lease -> new LeasedLock(wanted, new Hold(lease)));
     } catch (InterruptedException e) {
       answer.cancel(false);
-      // The lock may have been granted just before the cancellation.
+      // The lock may have been granted just before the cancellation, in which case it must be
+      // released.
       answer.thenAccept(granted -> granted.ifPresent(Lease::releaseAsync));
       Thread.currentThread().interrupt();
       throw new LockException("interrupted while locking '" + wanted.getName() + "'", e);

@@ -18,8 +18,9 @@ final class AnnotatedMethods {
   private AnnotatedMethods() {}
 
   /**
-   * Returns the annotated methods. Reflection fails if the signature of any method refers to a
-   * missing library. That failure must stop the application only if the class uses the annotation.
+   * Returns the methods of a class that have the annotation. Reflection fails if the signature of
+   * any method refers to a missing library. In that case this method reads the class files: it
+   * throws if the class uses the annotation, and otherwise returns an empty map.
    */
   static <A extends Annotation> Map<Method, A> of(Class<?> type, Class<A> annotation) {
     try {

@@ -13,8 +13,8 @@ import org.springframework.context.SmartLifecycle;
  */
 final class Candidacies implements SmartLifecycle {
   /**
-   * This phase lies between that of the web server (2,048 below the default) and that of
-   * connections (0).
+   * Spring stops higher phases first. With this phase, the latches are closed after the web server
+   * (2,048 below the default phase) has stopped, and before connections (phase 0) are closed.
    */
   private static final int PHASE = DEFAULT_PHASE - 4_096;
 
@@ -38,7 +38,8 @@ final class Candidacies implements SmartLifecycle {
   @Override
   public void stop() {
     running = false;
-    // A context that is only paused can start again, but a closed latch cannot.
+    // Close the latches only if the context is closing. Spring also calls stop() to pause a context
+    // that may start again, and a closed latch cannot be restarted.
     if (context.isClosed()) {
       List<LeaderLatch> latches =
           context.getBeansOfType(CoordinationClient.class, true, false).values().stream()

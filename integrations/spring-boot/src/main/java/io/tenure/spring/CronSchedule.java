@@ -24,8 +24,9 @@ final class CronSchedule {
     CronExpression expression = CronExpression.parse(cron);
     ZoneId place = ZoneId.of(zone);
     try {
-      // The expression is evaluated in local time. Given a time zone, Spring would run a nightly
-      // job twice when daylight saving time ends, and skip it when daylight saving time begins.
+      // Spring evaluates the expression without a time zone, and Schedule.inZone applies the zone.
+      // If Spring applied the zone, it would run a nightly job twice when daylight saving time
+      // ends, and skip the job when daylight saving time begins.
       return Schedule.inZone(
           place, after -> Optional.ofNullable(expression.next(after)).orElse(LocalDateTime.MAX));
     } catch (IllegalArgumentException e) {

@@ -17,11 +17,11 @@ public final class CurrentLease {
   private CurrentLease() {}
 
   /**
-   * Returns the lease of the innermost method with {@link WithLock} in the calling thread.
-   * Asynchronous methods call this before they return their future or {@code Mono}.
+   * Returns the lease of the innermost method with {@link WithLock} in the calling thread. An
+   * asynchronous method must get its lease before it returns its future or {@code Mono}.
    *
-   * @return the lease, which the method must not close. If some of the method's names were already
-   *     held by an outer method, this is the lease of the other names
+   * @return the lease, which the method must not close. If an outer method already holds some of
+   *     this method's lock names, the result is the lease that was acquired for the remaining names
    * @throws IllegalStateException if no such method is on the stack
    */
   public static Lease get() {

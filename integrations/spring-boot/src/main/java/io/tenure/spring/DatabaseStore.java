@@ -20,7 +20,10 @@ final class DatabaseStore {
 
   /** A kind of database whose backend is on the class path. */
   interface Kind {
-    /** Returns whether this is the kind for a product name that a JDBC driver reports. */
+    /**
+     * Returns whether this backend supports the database with the given product name, as a JDBC
+     * driver reports it.
+     */
     boolean serves(String product);
 
     Backend backend(DataSource source, StoreUri.Database settings, Optional<Duration> leaseTtl);
@@ -73,12 +76,18 @@ final class DatabaseStore {
     };
   }
 
-  /** Returns whether the leases are in this database, and its transactions can require them. */
+  /**
+   * Returns whether the application's database is PostgreSQL and keeps the leases, so that {@link
+   * SpringLeaseGuard} can tie the application's transactions to them.
+   */
   boolean isPostgres() {
     return isPostgres;
   }
 
-  /** Loaded only with {@code tenure-backend-postgresql}. */
+  /**
+   * Creates the backend for PostgreSQL. This class is loaded only if {@code
+   * tenure-backend-postgresql} is on the class path.
+   */
   static final class Postgres implements Kind {
     @Override
     public boolean serves(String product) {
@@ -95,7 +104,10 @@ final class DatabaseStore {
     }
   }
 
-  /** Loaded only with {@code tenure-backend-jdbc}. */
+  /**
+   * Creates the backend for MySQL and MariaDB. This class is loaded only if {@code
+   * tenure-backend-jdbc} is on the class path.
+   */
   static final class MySql implements Kind {
     @Override
     public boolean serves(String product) {

@@ -74,7 +74,9 @@ final class FencedRun {
    */
   static Runnable guard(ConfigurableListableBeanFactory beans, Map<String, Lease> leases) {
     SpringLeaseGuard leaseGuard = leaseGuard(beans);
-    // The DatabaseStore bean is created only if the application's database is the store.
+    // Find out whether the leases are stored in the application's PostgreSQL database. If the
+    // DatabaseStore bean exists, the application's database is the store. If it does not, the
+    // client may still have been configured with that database, so look for the leases there.
     boolean sameDatabase =
         (beans.getSingleton(DatabaseStore.BEAN) instanceof DatabaseStore store
                 && store.isPostgres())
@@ -82,9 +84,10 @@ final class FencedRun {
     if (leaseGuard == null || !sameDatabase) {
       return admit(beans, leases);
     }
-    // Replicas with older versions of Tenure do not call require. They only check their token
-    // against the fencing table with admit. Such a replica is refused only if its successor has
-    // raised the token in that table, so admit is called too if the table exists.
+    // The lease guard alone does not stop a former leader that runs an older version of Tenure,
+    // because that version only checks its token against the fencing table (admit). The former
+    // leader is refused only if its successor has raised the token in that table, so also call
+    // admit if the table exists.
     Runnable admit =
         fenceTables(beans).anyMatch(leaseGuard::hasTable) ? admit(beans, leases) : () -> {};
     return () -> {
@@ -99,8 +102,9 @@ final class FencedRun {
   }
 
   /**
-   * Returns the lease guard, or null. With several data sources, Spring Boot cannot create this
-   * guard for the application.
+   * Returns the {@link SpringLeaseGuard} bean, or null if there is no unique usable bean. The
+   * auto-configured guard is unusable if the application has several data sources and none is
+   * primary.
    */
   private static @Nullable SpringLeaseGuard leaseGuard(ConfigurableListableBeanFactory beans) {
     boolean isOurs = isAutoConfigured(beans, "springLeaseGuard");
@@ -110,8 +114,9 @@ final class FencedRun {
   }
 
   /**
-   * Returns the name of the fencing table, if any. It avoids creating the auto-configured guard,
-   * because that would create the table.
+   * Returns the name of the {@link SpringFencingGuard}'s table, if there is such a guard. For the
+   * auto-configured guard it returns the default name without creating the bean, because creating
+   * the bean would create the table.
    */
   private static Stream<String> fenceTables(ConfigurableListableBeanFactory beans) {
     return isAutoConfigured(beans, "springFencingGuard")

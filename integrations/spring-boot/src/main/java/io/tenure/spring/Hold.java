@@ -30,8 +30,8 @@ final class Hold {
   }
 
   /**
-   * Drops one reference. The last release blocks until the store has answered, so that the next
-   * call finds the lock free.
+   * Drops one reference, and releases the lease if that was the last reference. The release blocks
+   * until the store has answered, so that the next call of a locked method finds the lock free.
    */
   void release() {
     if (users.decrementAndGet() == 0) {

@@ -24,7 +24,8 @@ final class IdleTransactions {
   }
 
   /**
-   * Sets the limit until the present transaction ends. Does nothing on other databases.
+   * Sets the connection's idle timeout until the current transaction ends. Does nothing on
+   * databases other than MySQL and MariaDB.
    *
    * @param outlivesCommit whether the connection can still be used after the commit
    */
@@ -50,12 +51,15 @@ final class IdleTransactions {
 
   /**
    * Restores the connection's original idle timeout at the end of the transaction. It does so as
-   * late as possible, because a leader that freezes after the restoration would keep its
-   * transaction open.
+   * late as possible: if a leader froze between the restoration and the commit, the short timeout
+   * would no longer end its transaction.
    */
   private record Restoration(Connection connection, IdleTimeout timeout, boolean outlivesCommit)
       implements TransactionSynchronization {
-    /** Runs before Spring releases the connection. */
+    /**
+     * Orders this synchronization so that it restores the timeout before Spring releases the
+     * connection.
+     */
     @Override
     public int getOrder() {
       return DataSourceUtils.CONNECTION_SYNCHRONIZATION_ORDER - 500;

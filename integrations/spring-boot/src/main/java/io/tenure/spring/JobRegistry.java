@@ -44,8 +44,8 @@ final class JobRegistry {
     if (isIdle()) {
       return;
     }
-    // The client is fetched outside the lock, because its bean may still have to be created while
-    // another thread that creates beans waits for this lock.
+    // Fetch the client outside the lock, to avoid a deadlock. Fetching it may create its bean, and
+    // so wait for another thread that is creating beans and needs this lock.
     CoordinationClient found = client.get();
     synchronized (this) {
       while (!isIdle()) {
@@ -90,10 +90,10 @@ final class JobRegistry {
   }
 
   /**
-   * Closes tasks or latches in parallel. The caller waits for each part as that part's own {@code
-   * close} does: for at most its drain time, and not at all if the caller is that part's own work.
-   * The closing threads keep the JVM alive until the work has ended, unless {@link System#exit} is
-   * called.
+   * Closes tasks or latches in parallel, each on a new thread. The calling thread then calls {@code
+   * close} on each of them too, in order to wait for it. That call waits for at most the drain
+   * time, and does not wait if it comes from the work that is being stopped. The closing threads
+   * keep the JVM alive until the work has ended, unless {@link System#exit} is called.
    */
   static <T> void closeAll(List<T> parts, Consumer<T> close) {
     for (T part : parts) {

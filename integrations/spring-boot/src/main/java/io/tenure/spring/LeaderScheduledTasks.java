@@ -44,8 +44,8 @@ final class LeaderScheduledTasks
   private static final ClientLog log = ClientLog.of(LeaderScheduledTasks.class);
 
   /**
-   * If this bean exists, a SpringApplication started the context and will announce when it is
-   * ready.
+   * The name of a bean that exists only if a {@code SpringApplication} started the context. In that
+   * case an {@code ApplicationReadyEvent} will announce when the application is ready.
    */
   private static final String STARTED_BY_BOOT = "springApplicationArguments";
 
@@ -99,7 +99,8 @@ final class LeaderScheduledTasks
 
   @Override
   public Object postProcessAfterInitialization(Object bean, String beanName) {
-    // A scoped proxy is skipped, because the beans behind it also pass through this method.
+    // Skip scoped proxies. The actual beans behind such a proxy also pass through this method, and
+    // their jobs are registered then.
     if (!(bean instanceof AopInfrastructureBean)) {
       AnnotatedMethods.of(AopProxyUtils.ultimateTargetClass(bean), LeaderScheduled.class)
           .forEach((method, annotation) -> add(bean, beanName, method, annotation));

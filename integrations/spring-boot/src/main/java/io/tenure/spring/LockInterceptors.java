@@ -15,8 +15,9 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.ClassUtils;
 
 /**
- * The two halves of {@link WithLock}. The outer half runs before the method's transaction begins,
- * and the inner half runs inside that transaction.
+ * The two method interceptors that implement {@link WithLock}. The outer interceptor acquires the
+ * lock before the method's transaction begins. The inner interceptor runs inside that transaction,
+ * where it performs the fencing check and keeps the lease until the transaction ends.
  */
 final class LockInterceptors {
   static final boolean HAS_TRANSACTIONS =

@@ -46,7 +46,7 @@ final class LockTransactions {
         && TransactionSynchronizationManager.isActualTransactionActive();
   }
 
-  /** Returns the leases that the current transaction keeps. */
+  /** Returns the leases whose release is deferred until the current transaction ends. */
   static List<Hold> kept() {
     return isOpen()
         ? TransactionSynchronizationManager.getSynchronizations().stream()
@@ -69,7 +69,11 @@ final class LockTransactions {
     }
   }
 
-  /** Refuses a new lock in a transaction that may not see the previous holder's writes. */
+  /**
+   * Throws if a new lock is requested inside a transaction with an isolation level above READ
+   * COMMITTED. Such a transaction's snapshot is older than the lock, and so may lack the previous
+   * holder's writes.
+   */
   static void requireFreshSnapshots(List<String> names) throws SQLException {
     if (isOpen() && isolation() > Connection.TRANSACTION_READ_COMMITTED) {
       throw new IllegalStateException(

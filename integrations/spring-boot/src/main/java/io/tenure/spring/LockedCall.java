@@ -21,13 +21,19 @@ final class LockedCall {
 
   final LockedMethod method;
 
-  /** The names that no outer call or transaction holds. */
+  /**
+   * The lock names that this call must acquire, because no outer call or open transaction already
+   * holds them.
+   */
   final List<String> missing = new ArrayList<>();
 
   private final SortedMap<String, Hold> holds = new TreeMap<>();
   private @Nullable LockedCall outer;
 
-  /** The action that guards the call's transaction. It is set before the method runs. */
+  /**
+   * The action that performs the fencing check in the call's transaction. It does nothing unless
+   * the method is fenced, and is set before the method runs.
+   */
   Runnable fence = () -> {};
 
   /** The invocation of the method. */
@@ -68,7 +74,7 @@ final class LockedCall {
     return Optional.ofNullable(INNERMOST.get());
   }
 
-  /** Records the lease that was acquired for the missing names. */
+  /** Records the lease that was acquired for the lock names that no outer call already held. */
   void acquired(Lease lease) {
     Hold hold = new Hold(lease, List.copyOf(missing), method.holders());
     missing.forEach(name -> holds.put(name, hold));
@@ -78,7 +84,10 @@ final class LockedCall {
     return holds.values().stream().distinct().toList();
   }
 
-  /** Returns the lease of each name, sorted by name, so that guards cannot deadlock. */
+  /**
+   * Returns the lease of each lock name, sorted by name. The fencing checks lock database rows in
+   * this order, so that two transactions cannot deadlock.
+   */
   SortedMap<String, Lease> leases() {
     SortedMap<String, Lease> leases = new TreeMap<>();
     holds.forEach((name, hold) -> leases.put(name, hold.lease));

@@ -18,7 +18,11 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /** Gives access to a data source's connection in the calling thread's transaction. */
 final class PresentTransaction {
-  /** This definition joins the current transaction or fails. It never begins a transaction. */
+  /**
+   * A transaction definition with which {@code getTransaction} joins the current transaction, or
+   * throws if there is none. It never begins a transaction, so it can test whether a manager has a
+   * transaction open.
+   */
   private static final TransactionDefinition PRESENT =
       new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_MANDATORY);
 
@@ -29,8 +33,8 @@ final class PresentTransaction {
 
   PresentTransaction(DataSource dataSource) {
     manager = new DataSourceTransactionManager(dataSource);
-    // The manager unwraps a TransactionAwareDataSourceProxy, and transactions are bound to the
-    // unwrapped data source.
+    // Take the data source from the manager, which unwraps a TransactionAwareDataSourceProxy.
+    // Spring binds transactions to the unwrapped data source.
     this.dataSource = Objects.requireNonNull(manager.getDataSource());
     jdbc = new JdbcTemplate(this.dataSource);
   }
@@ -63,9 +67,9 @@ final class PresentTransaction {
   }
 
   /**
-   * Returns whether the data source's connection is part of the current transaction. In a
-   * transaction of another data source, Spring would open a separate connection and keep it until
-   * that transaction ends.
+   * Returns whether this data source's connection is part of the current transaction. The check is
+   * needed because, inside a transaction of another data source, Spring would silently hand out a
+   * separate connection that is not part of that transaction.
    */
   private boolean isOurs() {
     return isLocal()
@@ -78,8 +82,8 @@ final class PresentTransaction {
   boolean isLocal() {
     ConnectionHolder bound =
         (ConnectionHolder) TransactionSynchronizationManager.getResource(dataSource);
-    // Only the transaction managers of JPA and Hibernate bind a connection without marking it as
-    // synchronized.
+    // A connection that is bound to the thread but not marked as synchronized shows a JPA or
+    // Hibernate transaction, because only their transaction managers bind a connection that way.
     boolean boundByJpa = bound != null && !bound.isSynchronizedWithTransaction();
     return boundByJpa || hasTransaction(manager);
   }

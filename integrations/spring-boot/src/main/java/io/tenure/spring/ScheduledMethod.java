@@ -143,8 +143,8 @@ record ScheduledMethod(
   }
 
   /**
-   * Returns whether this method belongs to the given bean. Any proxies around {@code bean} are
-   * unwrapped first.
+   * Returns whether this method belongs to the given object, which must be the bean itself and not
+   * a proxy. The bean that this record holds may be a proxy, and is unwrapped for the comparison.
    */
   boolean isOf(Object target) {
     Object found = bean;
@@ -155,8 +155,9 @@ record ScheduledMethod(
   }
 
   /**
-   * Rejects another method with the same job name, because one of the two would wait for the other
-   * forever. A new instance of the same bean may take over from the former instance.
+   * Throws if another method has the same job name. Both methods would compete in the same
+   * election, so one of them would never run. The same method of a new instance of the same bean is
+   * allowed, because it takes over from the former instance.
    */
   void requireOtherName(ScheduledMethod other) {
     if (name.equals(other.name)

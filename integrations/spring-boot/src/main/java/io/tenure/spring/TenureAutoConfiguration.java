@@ -74,7 +74,9 @@ public class TenureAutoConfiguration {
           CoordinationClient.builder(
               backend.getIfAvailable(() -> backend(properties, source, database, warnings::add)));
       properties.applyTo(builder, warnings::add);
-      // The client's threads inherit this class loader, which differs from Tenure's with devtools.
+      // The client's threads inherit the context class loader, so set it to the application's class
+      // loader. With Spring Boot's devtools, that loader differs from the loader of Tenure's
+      // classes.
       thread.setContextClassLoader(context.getClassLoader());
       CoordinationClient client = builder.build();
       warnings.forEach(((SetupWarnings) client)::warnAboutSetup);
@@ -241,7 +243,10 @@ public class TenureAutoConfiguration {
     }
   }
 
-  /** The guard is created only when something uses it, because it creates a table. */
+  /**
+   * Adds the {@link SpringFencingGuard}. The bean is lazy, because creating it creates a database
+   * table, which only applications that use the guard should get.
+   */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(JdbcTemplate.class)
   static class FencingConfiguration {

@@ -120,7 +120,8 @@ final class TenureEndpoint {
           try {
             jobs.complete(client.jobs().list());
           } catch (InterruptedException | RuntimeException e) {
-            // The endpoint already shows the cause among the client's problems.
+            // Show no jobs if they cannot be read. The error can be dropped, because the endpoint
+            // already shows its cause among the client's problems.
             jobs.complete(List.of());
           }
         };
@@ -187,13 +188,14 @@ final class TenureEndpoint {
     if (lease.isPresent() || standing.leader().isPresent()) {
       return CompletableFuture.completedFuture(election(client, lease, standing));
     }
-    // A latch starts watching its queue only at the first call of standing(), so it may not know
-    // the leader yet.
+    // The latch knows no leader, possibly because it starts watching the election only at the first
+    // call of standing(). Ask the store for the leader instead.
     return client
         .election(latch.name())
         .leaderAsync()
         .completeOnTimeout(Optional.empty(), READ_MILLIS, TimeUnit.MILLISECONDS)
-        // The endpoint lists this failure among the problems.
+        // Show no leader if the read fails. The endpoint already lists the cause among the client's
+        // problems.
         .exceptionally(unavailable -> Optional.empty())
         .thenApply(leader -> election(client, lease, withLeader(leader, standing)));
   }

@@ -111,7 +111,9 @@ record TenureProperties(
         duration("poll-every", pollEvery, warnings));
   }
 
-  /** Leaves out the store, whose address may contain a password. */
+  /**
+   * Shows only the namespace. The store's address is left out because it may contain a password.
+   */
   @Override
   public String toString() {
     return "TenureProperties[" + namespace + "]";

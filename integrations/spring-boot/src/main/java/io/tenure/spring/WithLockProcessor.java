@@ -28,8 +28,9 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Validates the methods with {@link WithLock}, and adds the two {@link LockInterceptors} to their
- * beans. Spring's transaction advisor has the lowest precedence, so no order value can place an
- * advisor inside the transaction. This class therefore edits the proxy directly.
+ * beans. The inner interceptor must run inside the method's transaction. No order value can achieve
+ * that, because Spring's transaction advisor already has the lowest precedence, so this class edits
+ * the proxy's list of advisors directly.
  */
 final class WithLockProcessor implements BeanPostProcessor, Ordered {
   private final ConfigurableListableBeanFactory beans;
@@ -46,8 +47,9 @@ final class WithLockProcessor implements BeanPostProcessor, Ordered {
   }
 
   /**
-   * Runs this processor after proxies are created, and before that of {@code @Async}, whose advice
-   * has to be outermost.
+   * Runs this processor after Spring has created the bean's proxy, and before the processor for
+   * {@code @Async}. The advice for {@code @Async} has to be outermost, so that the lock is taken on
+   * the thread that runs the method.
    */
   @Override
   public int getOrder() {

@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The immutable content of a record that holds rows. The stored form is a header line, and then two
- * lines for each row:
+ * The immutable content of a <i>bucket</i>: a record of the store that holds the {@linkplain Row
+ * rows} (queue entries, cells and session registrations) whose names hash to it. The stored form is
+ * a header line, and then two lines for each row:
  *
  * <pre>
  * tenure 1 NUMBER
@@ -41,7 +42,10 @@ public record Bucket(long number, List<Row> rows) {
     return found;
   }
 
-  /** Finds exactly this entry, and not a later entry with the same id. */
+  /**
+   * Finds the row of an entry. It compares the entry's revision as well as its id, so it does not
+   * match a later entry that reuses the id.
+   */
   Optional<Row> find(Entry entry) {
     int low = 0;
     int high = rows.size();
@@ -53,7 +57,8 @@ public record Bucket(long number, List<Row> rows) {
         high = middle;
       }
     }
-    // Entries that were created together share their number, and may share a bucket.
+    // Scan all rows with this number. Entries that were created together in different queues have
+    // the same number, and may be in the same bucket.
     for (int i = low; i < rows.size() && rows.get(i).number() == entry.order(); i++) {
       Row row = rows.get(i);
       if (row.hasId(entry.id()) && row.name().equals(Row.nameOf(entry.queue()))) {
@@ -81,11 +86,12 @@ public record Bucket(long number, List<Row> rows) {
   }
 
   /**
-   * Tells whether this bucket can be a later state of an earlier copy. Every new row gets a greater
-   * number than the bucket had before. So if a row's number is not above the earlier copy's number,
-   * but that copy lacks the row, the row had been removed and the store has lost the removal. Such
-   * a row reveals the loss even after other clients have raised the bucket's number above the
-   * earlier copy's number again.
+   * Returns whether this bucket can be a later state of an earlier copy, or false if it shows that
+   * the store has lost writes. The bucket's number must have grown, but that check is not enough,
+   * because other clients may have raised the number again since the loss. So the rows are checked
+   * too. Every new row gets a greater number than the bucket had before. A row that the earlier
+   * copy lacks, and whose number is not above that copy's number, must therefore be a removed row
+   * that has come back.
    */
   boolean canFollow(Bucket earlier) {
     Set<Long> known = new HashSet<>();
@@ -108,7 +114,10 @@ public record Bucket(long number, List<Row> rows) {
     return text.toString().getBytes(ISO_8859_1);
   }
 
-  /** Reads a bucket, and refuses content that it could not write back unchanged. */
+  /**
+   * Parses a stored bucket. It throws if the content is not exactly in the known format, because
+   * rewriting such a record could destroy data.
+   */
   public static Bucket decode(String key, byte[] value) {
     String text = new String(value, ISO_8859_1);
     try {

@@ -33,12 +33,15 @@ final class BucketCache {
   private final Map<String, CasSession> sessions;
 
   /**
-   * The copy of each bucket, by its key. The map is concurrent, because {@link #content} is also
-   * called outside the {@link Lane}, which serializes all other access.
+   * The cached copy of each bucket, by its key. The map is concurrent, because any thread may call
+   * {@link #content}. All other access happens in tasks that the {@link Lane} runs one at a time.
    */
   private final Map<String, Copy> copies = new ConcurrentHashMap<>();
 
-  /** The buckets whose last swap has failed or has not been answered. */
+  /**
+   * The buckets whose cached copy may be outdated, because this client's last compare-and-swap of
+   * them has failed or has not been answered.
+   */
   private final Set<String> outdated = new HashSet<>();
 
   /**
@@ -51,10 +54,15 @@ final class BucketCache {
   private Listener listener = (key, bucket, changed, requestNumber) -> {};
   private long lastRequest;
 
-  /** A bucket as a request has shown it, with the number and the sending time of that request. */
+  /**
+   * A cached copy of a bucket, with the sequence number and the sending time of the request that
+   * read or wrote it.
+   */
   record Copy(long tag, Bucket bucket, long requestNumber, long sentNanos) {}
 
-  /** Receives each copy that a read or a swap has confirmed. */
+  /**
+   * Receives each copy of a bucket that was just read from the store or successfully written to it.
+   */
   @FunctionalInterface
   interface Listener {
     void confirmed(String key, Bucket bucket, boolean changed, long requestNumber);
@@ -86,7 +94,11 @@ final class BucketCache {
     return sessions.containsKey(session);
   }
 
-  /** Returns the copy of a bucket, unless there is no copy that a swap could be based on. */
+  /**
+   * Returns the cached copy of a bucket, or null if the bucket must be read before it can be
+   * written. That is the case if there is no copy, or if the last compare-and-swap of the bucket
+   * has not succeeded.
+   */
   @Nullable Copy usable(String key) {
     return outdated.contains(key) ? null : copies.get(key);
   }
@@ -131,8 +143,8 @@ final class BucketCache {
                     new Copy(stored.tag(), decode(key, stored, known.get(key)), number, sentNanos));
               }
               // End this client's sessions whose records are gone before the watches see the new
-              // copies. Otherwise a waiter of an ended session could see its predecessor leave, and
-              // take that as its turn.
+              // copies. Otherwise a waiter whose session has ended could see the entry ahead of it
+              // leave, and wrongly conclude that it now holds the lock.
               own.stream()
                   .filter(it -> !found.containsKey(Keys.session(it.id())))
                   .forEach(CasSession::recordIsGone);
@@ -163,7 +175,10 @@ final class BucketCache {
     return bucket;
   }
 
-  /** Replaces buckets, all or none, if the store still has the copies that they were made from. */
+  /**
+   * Atomically replaces buckets in the store. It replaces none, and returns false, if any of them
+   * has changed since this client cached it.
+   */
   CompletableFuture<Boolean> swap(NavigableMap<String, Bucket> changed) {
     long number = ++lastRequest;
     long sentNanos = context.ticker.read();
@@ -180,9 +195,10 @@ final class BucketCache {
         .swap(false, swaps)
         .whenComplete(
             (swapped, failure) -> {
-              // A heartbeat that was sent while this swap was in flight may have reached the store
-              // before the swap, so it cannot be used to verify the swap. The write therefore gets
-              // a new request number, which only later heartbeats cover.
+              // A write counts as verified once it is found in the store after a heartbeat that
+              // followed it. A heartbeat that was sent while this swap was in flight may have
+              // reached the store first, and so must not count. The write therefore gets a new
+              // request number, which only later heartbeats cover.
               lastRequest++;
               changed.keySet().forEach(key -> unverified.put(key, lastRequest));
             })
@@ -237,8 +253,9 @@ final class BucketCache {
   }
 
   /**
-   * Drops the copies that were not used since a request, so that a client does not keep the whole
-   * store.
+   * Drops the cached buckets that have not been read or written since the given request, so that a
+   * client does not keep the whole store in memory. A bucket stays if it is watched, has rows of
+   * this client, or has a write that is not verified yet.
    */
   void evictUnusedSince(long requestNumber, Predicate<String> isWatched) {
     copies

@@ -115,7 +115,10 @@ public final class CasConnection implements StoreConnection {
     return Stream.concat(engine.layout.problems().stream(), driver.problems().stream()).toList();
   }
 
-  /** Reads all buckets of queues, so the list is no snapshot. */
+  /**
+   * Lists the queues in a directory. It reads all buckets that hold queues, and not at one instant,
+   * so the result is not a consistent snapshot.
+   */
   @Override
   public CompletionStage<List<String>> queues(String directory) {
     String prefix = Row.QUEUE + (directory.isEmpty() ? "" : directory + "/");
@@ -139,7 +142,10 @@ public final class CasConnection implements StoreConnection {
         change -> Operations.changeEntry(change, entry, payload));
   }
 
-  /** Returns the number of open watches, for the contract's check that none is left. */
+  /**
+   * Returns the number of open watches, so that the backend contract tests can check that no watch
+   * is leaked.
+   */
   public int openWatches() {
     return engine.watches.count();
   }

@@ -22,8 +22,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session of this client. A swap of buckets does not check that the session's record still
- * exists. That is safe, because other clients delete the record only after this client's own
+ * A session of this client. The session's writes do not check that its record still exists in the
+ * store. That is safe, because other clients delete the record only after this client's own
  * deadline for the session has passed.
  */
 final class CasSession implements StoreSession {
@@ -33,7 +33,10 @@ final class CasSession implements StoreSession {
   private final Heartbeats heartbeats;
   private final CompletableFuture<StoreException> ended = new CompletableFuture<>();
 
-  /** Why the session cannot be used any more, which includes that it was closed. */
+  /**
+   * Why the session can no longer be used, or null while it is usable. It is also set when the
+   * session is closed normally.
+   */
   private @Nullable StoreException endReason;
 
   CasSession(Engine engine) {
@@ -44,8 +47,9 @@ final class CasSession implements StoreSession {
   }
 
   /**
-   * Creates the session's record, and then the {@link Row} that registers the session in a bucket,
-   * through which other clients can find the record after a crash. Runs in the {@link Lane}.
+   * Creates the session's record, and then a {@link Row} that registers the session in a bucket.
+   * Through that row, other clients can find and delete the record if this client crashes. It runs
+   * as a task of the connection's {@link Lane}.
    */
   void open(CompletableFuture<StoreSession> answer) {
     context.limit(answer, () -> Outcome.UNKNOWN);
@@ -223,8 +227,8 @@ final class CasSession implements StoreSession {
   }
 
   /**
-   * Deletes the session's record, and then its rows. Once the record is gone, any client may remove
-   * the rows, including rows that a delayed swap adds later.
+   * Deletes the session's record, and then its rows. In this order, a row that a delayed write adds
+   * later is not left behind, because any client may remove rows whose session has no record.
    */
   @Override
   public CompletableFuture<@Nullable Void> close() {

@@ -24,7 +24,10 @@ final class Change {
   private long storeMicros;
   private final NavigableMap<String, Bucket> changed = new TreeMap<>();
 
-  /** The sessions on whose rows the answers depend. */
+  /**
+   * The sessions that own rows on which the results of this change depend, for example entries
+   * ahead in a queue. {@link Committer} checks whether they are still alive before it answers.
+   */
   private final Set<String> sessionsToCheck = new LinkedHashSet<>();
 
   Change(Context context, BucketCache cache, Peers peers, long storeMicros) {
@@ -50,8 +53,9 @@ final class Change {
 
   /**
    * Removes the rows of dead sessions from a bucket, and returns the bucket. It would be unsafe to
-   * merely ignore such rows. Their owner may already have sent a write that one of these entries
-   * guards, and that write fails only if the bucket has been rewritten and so has a new tag.
+   * merely ignore such rows. The dead session's client may already have sent a write that is
+   * conditional on its lock entry. That write fails only if the entry's bucket has been rewritten
+   * in the meantime.
    */
   Bucket sweep(String key) {
     Bucket bucket = peek(key);
@@ -93,7 +97,8 @@ final class Change {
   }
 
   /**
-   * Gives the buckets of some names the same new number, so that all of them are swapped.
+   * Marks the buckets that hold the given names as changed, by giving all of them the same new
+   * sequence number. They are then written together in one atomic compare-and-swap.
    *
    * @return the number
    */
@@ -111,7 +116,8 @@ final class Change {
    * keeps the fencing tokens growing.
    */
   private long nextNumber(List<String> keys) {
-    // The increment gives unrelated locks of one batch different tokens, which helps to read logs.
+    // Incrementing the time gives different tokens to unrelated locks that are acquired in one
+    // batch. That is not needed for safety, but makes logs easier to read.
     long number = storeMicros++;
     for (String key : keys) {
       number = Math.max(number, peek(key).number() + 1);
@@ -119,7 +125,10 @@ final class Change {
     return number;
   }
 
-  /** Appends a row whose number {@link #touch} has just returned. */
+  /**
+   * Appends a row to its bucket. The caller must first give that bucket a new number with {@link
+   * #touch}, and use the returned number as the row's number.
+   */
   void add(Row row) {
     edit(row.name(), rows -> rows.add(row));
   }

@@ -29,14 +29,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class Committer {
   /**
-   * A copy of a bucket that is older than this limit is read again before it is swapped, because
-   * another client has probably changed the bucket.
+   * A cached bucket that is older than this limit is read again before a compare-and-swap, because
+   * another client has probably changed the bucket, and the swap would then fail.
    */
   private static final long TRUST_NANOS = Duration.ofMillis(50).toNanos();
 
   private static final long MAX_BACKOFF_NANOS = Duration.ofMillis(50).toNanos();
 
-  /** How long the next batch waits for the threads that a large batch has just answered. */
+  /**
+   * How long to delay the next batch after a large batch, so that the callers that were just
+   * answered can submit their next requests and join it.
+   */
   private static final long LINGER_NANOS = 300_000;
 
   static final int MAX_BUCKETS = 32;
@@ -53,7 +56,10 @@ final class Committer {
   private int conflicts;
   private boolean busy;
 
-  /** While the next batch waits for more steps, the timer that ends the waiting. */
+  /**
+   * The timer that starts the next batch, while that batch is being delayed to collect more
+   * requests. It is null at other times.
+   */
   private Scheduler.@Nullable Cancellable linger;
 
   private int expectedSteps;
@@ -63,10 +69,16 @@ final class Committer {
     final Function<Change, T> work;
     final CompletableFuture<T> answer = new CompletableFuture<>();
 
-    /** The number of the last request that was sent before this step was submitted. */
+    /**
+     * The sequence number of the last request to the store that was sent before this operation was
+     * submitted. Only data from later requests is fresh enough to answer the operation.
+     */
     long afterRequest;
 
-    /** Whether a swap with this step may have been applied. */
+    /**
+     * Whether a compare-and-swap that includes this operation may have been applied, so that a
+     * failure must be reported with an unknown outcome.
+     */
     boolean inDoubt;
 
     Step(Collection<String> keys, Function<Change, T> work) {
@@ -74,7 +86,10 @@ final class Committer {
       this.work = work;
     }
 
-    /** Returns the action that gives the answer once the change is in the store. */
+    /**
+     * Applies this operation to the pending change. Returns an action that completes the caller's
+     * future, to be run once the change is in the store.
+     */
     Runnable apply(Change change) {
       try {
         T result = change.atomically(keys, work);
@@ -96,7 +111,10 @@ final class Committer {
     this.peers = peers;
   }
 
-  /** Like {@link #onBuckets}, for the buckets of some {@linkplain Row#name() names}. */
+  /**
+   * Like {@link #onBuckets}, but selects the buckets by the {@linkplain Row#name() names} of the
+   * queues, cells or sessions that they hold.
+   */
   <T> CompletableFuture<T> onNames(Collection<String> names, Function<Change, T> work) {
     List<String> keys = new ArrayList<>(names.size());
     names.forEach(name -> keys.add(context.keys.bucketOf(name)));
@@ -114,7 +132,8 @@ final class Committer {
         () -> {
           step.afterRequest = cache.lastRequest();
           context.limit(step.answer, step::outcome);
-          // While a driver hangs, the steps that have timed out must not pile up.
+          // Drop the queued operations that have already timed out, so that they do not pile up
+          // while the driver hangs.
           while (!waiting.isEmpty() && waiting.element().answer.isDone()) {
             waiting.remove();
           }
@@ -124,8 +143,8 @@ final class Committer {
             startBatch();
           } else if (!busy) {
             busy = true;
-            // The batch starts behind the tasks that are already queued in the lane, so that the
-            // steps that those tasks submit can join the batch.
+            // Queue the start of the batch instead of starting it now. The tasks that are already
+            // queued then run first, and the operations that they submit join the batch.
             context.lane.execute(this::startBatch);
           }
         });
@@ -159,7 +178,11 @@ final class Committer {
     Stages.whenDone(layout.prepare().thenCompose(prepared -> advance()), Runnable::run, this::fail);
   }
 
-  /** Sends the batch's next request, and returns what is to be done after its answer. */
+  /**
+   * Sends the next request that the current batch needs: a read if cached data is missing or too
+   * old, and otherwise the compare-and-swap. The future yields the action to run next, which
+   * answers the batch or tries again.
+   */
   private CompletableFuture<Runnable> advance() {
     if (batch.stream()
         .anyMatch(step -> step.keys.stream().anyMatch(key -> cache.usable(key) == null))) {
@@ -189,7 +212,8 @@ final class Committer {
   }
 
   /**
-   * Applies as many steps as fit into one request, and leaves the other steps to the next batch.
+   * Applies as many of the batch's operations as fit into the size limit of one request, and leaves
+   * the other operations to the next batch.
    */
   private List<Runnable> applySteps(Change change) {
     List<Runnable> answers = new ArrayList<>(batch.size());
@@ -209,7 +233,11 @@ final class Committer {
     return answers;
   }
 
-  /** Returns the buckets that must be read before the batch can be swapped or answered. */
+  /**
+   * Returns the buckets whose cached copies are not known to be current, and so must be read before
+   * the batch can be written or answered. A recent copy of a bucket that is about to be swapped
+   * needs no read, because the swap fails if the copy is outdated.
+   */
   private Set<String> unproved(Set<String> toBeSwapped) {
     long nowNanos = context.ticker.read();
     Set<String> keys = new LinkedHashSet<>();
@@ -238,8 +266,9 @@ final class Committer {
       attempt();
       return;
     }
-    // Halve the batch after repeated conflicts. A swap fails as a whole, so one contended bucket
-    // would otherwise keep failing the unrelated steps in its batch.
+    // Halve the batch after repeated conflicts. A compare-and-swap of several buckets fails as a
+    // whole, so one contended bucket would otherwise keep failing the unrelated operations in its
+    // batch.
     shrinkBatchTo((batch.size() + 1) / 2);
     long roundTripNanos = context.ticker.read() - sentNanos;
     long maxNanos = Math.min(roundTripNanos << Math.min(conflicts, 5), MAX_BACKOFF_NANOS);
@@ -253,9 +282,10 @@ final class Committer {
   }
 
   /**
-   * Answers a batch. Threads that acquire and release in a loop come back at once. If the next
-   * batch did not wait for them, they would split into two groups that take turns and pay for two
-   * commits.
+   * Completes the futures of a batch, and schedules the next batch. After a large batch, the next
+   * batch waits briefly, because threads that acquire and release in a loop submit their next
+   * request at once. Without that wait, those threads would split into two alternating batches, and
+   * need two commits where one is enough.
    */
   private void finish(List<Runnable> answers) {
     expectedSteps = Math.min(answers.size() + waiting.size(), MAX_BUCKETS);
@@ -270,9 +300,9 @@ final class Committer {
   private void fail(Throwable thrown) {
     StoreException failure = context.failure(thrown, Outcome.UNKNOWN);
     for (Step<?> step : batch) {
-      // Only the swap of the buckets can have applied a step. If the request with the unknown
-      // outcome was another write, of the layout record or of a session's record, the step is
-      // certainly not done.
+      // An operation takes effect only through the compare-and-swap of its buckets. If that swap
+      // was not in flight, the unknown outcome belongs to another write (of the layout record or of
+      // a session's record), and the operation is reported as not done.
       boolean isNotDone = failure.outcome() == Outcome.UNKNOWN && !step.inDoubt;
       step.answer.completeExceptionally(
           isNotDone

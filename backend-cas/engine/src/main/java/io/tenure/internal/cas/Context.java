@@ -51,7 +51,10 @@ final class Context {
     this.channel = Wakeups.channelOf(scheduler.uniqueId());
   }
 
-  /** Gives a value a new random tag, which is positive. */
+  /**
+   * Pairs a value with a new tag: a positive random number that identifies this write in a later
+   * compare-and-swap.
+   */
   Stored tagged(byte[] value) {
     long high = (long) (scheduler.random() * Integer.MAX_VALUE);
     long low = (long) (scheduler.random() * Integer.MAX_VALUE);
@@ -62,7 +65,9 @@ final class Context {
     return new Swap(key, expectedTag, tagged(value), Set.of());
   }
 
-  /** Runs a task in the lane after a delay. */
+  /**
+   * Runs a task after a delay, on the {@link Lane} that runs this connection's tasks one at a time.
+   */
   Scheduler.Cancellable after(long delayNanos, Runnable task) {
     if (closed) {
       return () -> {};
@@ -96,8 +101,9 @@ final class Context {
   }
 
   /**
-   * Fails an answer that is not complete within the request timeout. All requests share one timer,
-   * because a timer for each request would wake another thread twice.
+   * Fails a future if it is not complete within the request timeout. All requests share one timer,
+   * because scheduling and cancelling a timer for each request would wake the timer's thread twice
+   * per request.
    */
   void limit(CompletableFuture<?> answer, Supplier<Outcome> outcome) {
     if (closed) {

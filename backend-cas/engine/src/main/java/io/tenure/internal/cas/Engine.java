@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Connects the parts of one connection, and does the work that concerns all of them. */
+/**
+ * Creates and wires together the components of one client's connection. It also does the work that
+ * involves all of them: the periodic cleanup, and the reaction to a loss of data.
+ */
 final class Engine {
   private static final long CLEANUP_NANOS = Duration.ofSeconds(15).toNanos();
 
@@ -63,9 +66,9 @@ final class Engine {
   }
 
   /**
-   * Frees memory, and calls {@link #visit} for the next few buckets, so that all buckets get their
-   * turn over time. That removes the rows that crashed clients have left under names that no client
-   * asks for again.
+   * The periodic cleanup. It frees cached data, and removes the rows of dead sessions from the next
+   * few buckets, so that all buckets are cleaned over time. Without it, the rows that crashed
+   * clients have left would stay forever if no client used their names again.
    */
   private void cleanUp() {
     context.after(CLEANUP_NANOS, this::cleanUp);

@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Reads the small records, which are the line {@code tenure 1} and lines of {@code name=value}. */
+/**
+ * Parses the text format of session records and the layout record: the header line {@code tenure
+ * 1}, followed by lines of {@code name=value}.
+ */
 final class Fields {
   static final String HEADER = "tenure 1\n";
 
@@ -18,7 +21,10 @@ final class Fields {
   private final byte[] value;
   private final Map<String, String> fields = new HashMap<>();
 
-  /** Ignores unknown fields, so that a later version can add hints. */
+  /**
+   * Parses a record. Unknown fields are ignored, so that a later version of Tenure can add optional
+   * fields without breaking this version.
+   */
   Fields(String key, byte[] value) {
     this.key = key;
     this.value = value;

@@ -8,7 +8,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
-/** The keys of the records, and the bucket in which each name is kept. Both are stored format. */
+/**
+ * The keys of the records, and the hashing of each name to the bucket that holds it. Both are part
+ * of the storage format, so changing them would break existing stores.
+ */
 public final class Keys {
   public static final String LAYOUT = "layout";
   public static final String SESSIONS = "sessions/";

@@ -8,8 +8,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Runs tasks one at a time and in order, on the threads that submit them. A task that is submitted
- * while another task runs is left to the thread that is already at work.
+ * An executor that runs tasks one at a time and in order, and has no thread of its own. The thread
+ * that submits a task runs it, unless another thread is already running tasks. In that case the
+ * call returns at once, and that other thread runs the new task too.
  */
 final class Lane implements Executor {
   private static final ClientLog log = ClientLog.of(CasBackend.class);

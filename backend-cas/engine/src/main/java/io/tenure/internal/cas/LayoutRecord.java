@@ -6,7 +6,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The record that describes a store as a whole.
+ * The record that describes a store as a whole. A <i>quarantine</i> is the time for which clients
+ * grant no lock after the store may have lost writes.
  *
  * @param buckets the numbers of buckets for queues and for cells
  * @param server the identity of the server on which this record was written
@@ -15,7 +16,8 @@ import java.util.Optional;
  */
 record LayoutRecord(String buckets, String server, Duration quarantine, Optional<Pause> pause) {
   /**
-   * A period in which no client uses the store.
+   * A period in which no client may use the store, because the store is being set up or may have
+   * lost writes.
    *
    * @param id tells this pause apart from earlier pauses
    * @param length how long the pause lasts, which is zero for a first use without a quarantine

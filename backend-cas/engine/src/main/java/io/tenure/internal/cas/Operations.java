@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The requests of the SPI as steps on a {@link Change}. This class does no I/O. */
+/**
+ * Implements the backend's operations, such as enqueue and write, as functions that read and edit
+ * the buckets in a {@link Change}. This class does no I/O.
+ */
 final class Operations {
   private Operations() {}
 
@@ -71,7 +74,8 @@ final class Operations {
 
   /**
    * Removes an entry of the session if it exists. The bucket is rewritten even if the entry does
-   * not exist, so that a delayed swap that would add the entry finds another tag and fails.
+   * not exist, so that a delayed compare-and-swap that would add the entry finds the bucket
+   * changed, and fails.
    */
   static boolean withdraw(Change change, String session, QueueName queue, String entryId) {
     String name = Row.nameOf(queue);
@@ -105,8 +109,8 @@ final class Operations {
   }
 
   /**
-   * Returns the row names of the guard's queue and of the written cells, which select the buckets
-   * to swap.
+   * Returns the names whose buckets a write of cells must swap: the names of the cells, and of the
+   * queue with the lock entry that guards the write, if any.
    */
   static List<String> names(Optional<Entry> guard, List<Mutation> writes) {
     List<String> names = new ArrayList<>();

@@ -30,8 +30,9 @@ final class Peers {
   private final ExpiryRule<String> rule;
 
   /**
-   * The last sighting of each session that is not known to be dead. The map is concurrent, because
-   * {@link #pendingExpiry} is called outside the {@link Lane}, which serializes all other access.
+   * The last observation of each session that is not known to be dead. The map is concurrent,
+   * because any thread may call {@link #pendingExpiry}. All other access happens in tasks that the
+   * {@link Lane} runs one at a time.
    */
   private final Map<String, Peer> living = new ConcurrentHashMap<>();
 
@@ -39,10 +40,10 @@ final class Peers {
   private final Map<String, Long> dead = new HashMap<>();
 
   /**
-   * The last sighting of a session.
+   * What this client saw when it last read another client's session.
    *
-   * @param readNumber the number of the request that has read the record
-   * @param ageNanos an estimate of the last renewal's age at the time of the sighting
+   * @param readNumber the sequence number of the request that read the session's record
+   * @param ageNanos an estimate of how long before that read the session was last renewed
    */
   private record Peer(
       long tag, SessionRecord stored, long seenNanos, long readNumber, long ageNanos) {
@@ -62,7 +63,10 @@ final class Peers {
     return !dead.isEmpty() && dead.containsKey(row.session());
   }
 
-  /** Notes that the record of a session is gone, which is final. */
+  /**
+   * Notes that a session is dead because its record is gone. A deleted record never comes back, so
+   * the session's rows may now be removed.
+   */
   void markDead(String session) {
     living.remove(session);
     rule.forget(session);
@@ -100,7 +104,10 @@ final class Peers {
     return peer == null ? ownNanos : Math.min(ownNanos, peer.ttlNanos());
   }
 
-  /** Returns how long it takes at most to end a session that seems dead, and otherwise zero. */
+  /**
+   * Returns the maximum time that it takes to end a session that seems to be dead. Returns zero if
+   * the session does not seem to be dead.
+   */
   Duration pendingExpiry(String session) {
     Peer peer = living.get(session);
     return peer != null
@@ -109,7 +116,10 @@ final class Peers {
         : Duration.ZERO;
   }
 
-  /** Takes the record of a session after it has been read, and ends the session if it is dead. */
+  /**
+   * Processes the result of reading another client's session record, and ends that session if it is
+   * dead.
+   */
   CompletableFuture<Boolean> observe(String session, @Nullable Stored found, long readNumber) {
     if (found == null) {
       markDead(session);
@@ -135,9 +145,10 @@ final class Peers {
   }
 
   /**
-   * Estimates how long ago a session was last renewed. It uses the store's clock only if this
-   * client reads the session for the first time, or finds it renewed after not reading it for a
-   * third of its TTL.
+   * Estimates how long ago a session was last renewed. The estimate normally comes from this
+   * client's own observations. The renewal time in the record, which depends on the store's clock,
+   * is used in two cases only: on the first read of the session, and if the session was renewed
+   * during a gap of at least a third of its TTL between two reads.
    */
   private long estimateAge(
       @Nullable Peer previous, SessionRecord stored, Verdict verdict, long nowNanos) {
@@ -175,7 +186,10 @@ final class Peers {
     return Stages.all(notes);
   }
 
-  /** Forgets the sessions that have not been seen for an hour. Forgetting is always safe. */
+  /**
+   * Frees memory by forgetting the sessions that have not been seen for an hour. That is always
+   * safe, because a forgotten session is simply read again when it matters.
+   */
   void forgetOld() {
     long oldestNanos = context.ticker.read() - MEMORY_NANOS;
     living.values().removeIf(peer -> peer.seenNanos() + peer.ttlNanos() - oldestNanos < 0);

@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Sends requests through the driver, and completes their stages in the lane. Every stage fails with
- * a {@link StoreException}.
+ * Sends requests through the driver, and completes their futures on the {@link Lane} that runs the
+ * connection's tasks one at a time. Any failure is reported as a {@link StoreException}.
  */
 final class Requests {
   private final Context context;

@@ -52,7 +52,10 @@ public record Row(String name, long number, String session, String entry, String
     return entry.endsWith(entryId) && entry.indexOf('.') == entry.length() - entryId.length() - 1;
   }
 
-  /** Returns this row as an entry of its queue, or empty if Tenure would not have written it. */
+  /**
+   * Returns this row as an entry of its queue, or empty if the row's kind and id are not in
+   * Tenure's format.
+   */
   Optional<Entry> toEntry(QueueName queue, Detail detail) {
     Optional<byte[]> payload = detail == Detail.PAYLOADS ? Optional.of(bytes()) : Optional.empty();
     return EntryName.parse(entry)

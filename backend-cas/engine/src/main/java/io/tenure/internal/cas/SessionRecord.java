@@ -25,7 +25,10 @@ record SessionRecord(Duration ttl, long heartbeats, long renewedMicros, Duration
         fields.millis("silenceMillis"));
   }
 
-  /** Rounds the TTL up and the silence down, so that no session is ended early. */
+  /**
+   * Serializes the record with durations in whole milliseconds. The TTL is rounded up, and the
+   * observed time without renewal is rounded down, so that rounding never ends a session early.
+   */
   byte[] encode() {
     return (Fields.HEADER
             + ("ttlMillis=" + ttl.plusNanos(999_999).toMillis() + "\n")

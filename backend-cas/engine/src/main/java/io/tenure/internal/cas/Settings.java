@@ -19,10 +19,10 @@ public record Settings(
   private static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
 
   /**
-   * Ending a dead session takes up to this many TTLs, apart from a fixed slack. The factor exceeds
-   * 1 because waiters poll: a waiter reads its predecessor's session at least eight times per TTL,
-   * and reads the sessions further ahead only once the predecessor has not been renewed for a third
-   * of the TTL.
+   * Ending a dead session takes up to this many TTLs, plus a fixed extra time. The factor exceeds 1
+   * because waiters notice a missing renewal only by polling. A waiter reads its predecessor's
+   * session at least eight times per TTL. It starts reading the sessions further ahead only once
+   * the predecessor has not been renewed for a third of the TTL.
    */
   private static final double EXPIRY_FACTOR = 1.75;
 

@@ -53,14 +53,17 @@ final class StoreLayout {
   private long clockReadNanos;
   private boolean notifies;
 
-  /** The layout record as this client last saw it, if the store was usable then. */
+  /**
+   * The layout record as this client last read it, or null if the store is not known to be set up
+   * and out of quarantine.
+   */
   private @Nullable Tagged usable;
 
   private boolean wasEverUsable;
 
   /**
-   * The bucket that is read together with the layout record when the store is next checked, as a
-   * sample that shows whether the buckets exist.
+   * The key of one bucket that is read together with the layout record when the store is next
+   * checked. If this bucket is missing, the store has lost records or has not been set up.
    */
   private String sampleBucket;
 
@@ -91,7 +94,10 @@ final class StoreLayout {
     return warnings.sentences();
   }
 
-  /** Completes when the buckets may be used, and fails as not done during a quarantine. */
+  /**
+   * Completes when the store is set up and may be used. During a quarantine (the wait after a
+   * possible loss of data), it fails with the outcome {@code NOT_DONE}.
+   */
   CompletableFuture<Boolean> prepare() {
     boolean knowsServer =
         server != null && context.ticker.read() - clockReadNanos < CLOCK_REFRESH_NANOS;
@@ -184,8 +190,9 @@ final class StoreLayout {
     Duration length = isFirstUse ? Duration.ZERO : max(pause.length(), settings.quarantine());
     if (pauses.observe(QUARANTINE, new Sighting(pause.id(), length, pause.elapsed()))
         == Verdict.DEAD) {
-      // The pause is over, so no session from before it is still alive. The longer quarantine that
-      // those sessions may have recorded is therefore replaced by this client's own setting.
+      // The pause is over, so no session from before it is still alive. Those sessions may have
+      // recorded a longer quarantine in the layout record. That value is no longer needed, and is
+      // replaced by this client's own setting.
       return createBuckets()
           .thenCompose(
               created -> replace(tag, layout.with(settings.quarantine(), Optional.empty())))
@@ -219,8 +226,9 @@ final class StoreLayout {
   }
 
   /**
-   * Records this client's quarantine before its session is opened, so that clients with a shorter
-   * setting also wait for its leases after a failover.
+   * Writes this client's quarantine duration into the layout record before its session is opened,
+   * unless a duration at least as long is recorded. After a failover, clients with a shorter
+   * setting then also wait until this client's leases have ended.
    */
   CompletableFuture<Boolean> recordQuarantine() {
     Duration own = context.settings.quarantine();
@@ -272,7 +280,10 @@ final class StoreLayout {
     return usable;
   }
 
-  /** Makes the next check look for a bucket that a read has not found. */
+  /**
+   * Remembers a bucket that a read did not find, so that the next check of the store reads this
+   * bucket, and recreates the missing buckets if it is still absent.
+   */
   void suspectMissing(String bucket) {
     sampleBucket = bucket;
   }

@@ -52,7 +52,9 @@ final class ThreadedDriver implements AsyncDriver {
 
   @Override
   public <T> CompletableFuture<T> call(boolean urgent, Call<T> call) {
-    // A call that was meant for one server must never reach the driver of the next server.
+    // Choose the driver now, not when the call runs. If the driver is replaced in the meantime
+    // because the server has changed, this call was prepared for the old server and must not reach
+    // the new server.
     Handle present = handle;
     CompletableFuture<T> answer = new CompletableFuture<>();
     try {
@@ -89,7 +91,8 @@ final class ThreadedDriver implements AsyncDriver {
   }
 
   /**
-   * Does not interrupt the threads, because an interrupt closes the files of embedded databases.
+   * Shuts the threads down and closes the driver. It does not interrupt the threads, because an
+   * interrupt during I/O closes the files of an embedded database.
    */
   @Override
   public void close() {
@@ -102,7 +105,7 @@ final class ThreadedDriver implements AsyncDriver {
     return new StoreException(Outcome.NOT_DONE, "the connection is closed");
   }
 
-  /** One driver, which the first call opens. */
+  /** Holds one driver, which is opened lazily by the first call that needs it. */
   private final class Handle {
     private final AtomicReference<@Nullable CasDriver> driver = new AtomicReference<>();
     private volatile boolean closed;

@@ -6,7 +6,10 @@ import java.util.IdentityHashMap;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Chooses the clients that a change of a queue concerns, for stores that can notify them. */
+/**
+ * Decides which clients to notify about a change of a queue, for stores that support publish and
+ * subscribe.
+ */
 final class Wakeups {
   private static final int CHANNEL_LENGTH = 16;
 
@@ -18,8 +21,9 @@ final class Wakeups {
   }
 
   /**
-   * Returns the channels of the owners of changed entries, and of the waiters that may be watching
-   * a removed entry. A waiter that is missed here still polls.
+   * Returns the notification channels of the clients to wake after a bucket has changed: the owners
+   * of changed or removed entries, and the waiters that may be watching such an entry. A waiter
+   * that is not notified still finds the change by polling.
    */
   static Set<String> channels(Bucket before, Bucket after, String ownChannel) {
     if (before.rows().stream().allMatch(row -> row.session().startsWith(ownChannel))) {

@@ -9,7 +9,10 @@ import java.util.Set;
 
 /** The watches on one bucket, and how often they need the bucket to be polled. */
 final class WatchedBucket {
-  /** With this pause, an idle client sends fewer than four requests a second. */
+  /**
+   * The usual upper limit of the pause between two polls. With this pause, an idle client sends
+   * fewer than four requests a second.
+   */
   static final long MAX_PAUSE_NANOS = Duration.ofMillis(400).toNanos();
 
   private static final long MIN_WAITER_PAUSE_NANOS = Duration.ofMillis(1).toNanos();
@@ -77,7 +80,11 @@ final class WatchedBucket {
     return sessions;
   }
 
-  /** Polls less often the longer a queue has stood still, and the further back a waiter is. */
+  /**
+   * Computes the pause until the next poll of the bucket. The pause grows with the time for which
+   * the watched queues have not changed, and with the number of entries ahead of this client's
+   * first waiter.
+   */
   void planPause(Bucket bucket, Peers peers, boolean storeNotifies) {
     long adaptiveNanos = Math.min((polledNanos - movedNanos) / PAUSES_PER_WAIT, MAX_PAUSE_NANOS);
     long pause = peers.shorterTtlNanos(Row.NONE) / MIN_POLLS_PER_TTL;

@@ -26,7 +26,10 @@ final class Watches {
   private final Committer committer;
   private final Map<String, WatchedBucket> buckets = new LinkedHashMap<>();
 
-  /** The buckets for which the pause between two polls has to be computed again. */
+  /**
+   * The buckets whose polling interval must be recomputed, because they have a new watch or new
+   * content.
+   */
   private final Set<String> unplanned = new LinkedHashSet<>();
 
   private final Set<String> notified = new HashSet<>();
@@ -132,8 +135,8 @@ final class Watches {
   }
 
   /**
-   * Computes a bucket's next poll time after the tasks that are already queued in the {@link Lane},
-   * so that a thousand new watches cause only one computation.
+   * Schedules the computation of a bucket's next poll time. It runs after the tasks that are
+   * already queued, so that a thousand new watches cause only one computation.
    */
   private void planSoon(String key) {
     if (unplanned.add(key) && unplanned.size() == 1) {
@@ -194,8 +197,9 @@ final class Watches {
     due.forEach(
         (key, watched) -> {
           if (!watched.waiters.isEmpty() || !watched.observers.isEmpty()) {
-            // One swap replaces a limited number of buckets. If this swap is full, the rows of dead
-            // sessions stay in this bucket until the next poll removes them.
+            // One compare-and-swap can replace only a limited number of buckets. If this change has
+            // reached that limit, the rows of dead sessions stay in this bucket until a later poll
+            // removes them.
             boolean fits = change.changed().size() < Committer.MAX_BUCKETS;
             watched
                 .sessionsToCheck(fits ? change.sweep(key) : change.peek(key), peers)
@@ -214,7 +218,10 @@ final class Watches {
     pollAgain();
   }
 
-  /** Ends the observers' watches, because the core must report that their views may be outdated. */
+  /**
+   * Handles a failed poll. It ends the watches on whole queues, so that their observers learn that
+   * their views may be outdated. The watches of waiters end only if the store refused the request.
+   */
   private void pollFailed(Map<String, WatchedBucket> due, StoreException failure) {
     long nowNanos = context.ticker.read();
     for (WatchedBucket watched : due.values()) {
@@ -238,15 +245,16 @@ final class Watches {
   }
 
   /**
-   * Reads a bucket that another client has changed. The bucket need not be watched yet, because the
-   * message may have overtaken the start of the watch.
+   * Reads a bucket after a notification that another client has changed it. The bucket is read even
+   * if it is not watched yet, because the notification may arrive just before the watch is
+   * registered.
    */
   void notified(String key) {
     if (!context.keys.isBucket(key) || !notified.add(key)) {
       return;
     }
-    // The read starts behind the tasks that are queued in the lane, so that queued notifications
-    // for the same bucket share it. If the read fails, the next poll finds the change.
+    // Queue the read behind the pending tasks, so that pending notifications for the same bucket
+    // share one read. If the read fails, the next poll finds the change.
     context.lane.execute(
         () -> {
           notified.remove(key);

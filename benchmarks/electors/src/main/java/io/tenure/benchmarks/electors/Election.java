@@ -44,7 +44,10 @@ final class Election implements AutoCloseable {
     return disturb(leader -> leader.process().pause(), leader -> leader.process().resume());
   }
 
-  /** Cuts the leader's connection. The leader's requests are delivered after the failover. */
+  /**
+   * Cuts the leader's network connection and measures the failover. The requests that the leader
+   * sends meanwhile are held back, and reach the server after the failover.
+   */
   Takeover cutOff() throws InterruptedException {
     return disturb(leader -> leader.link().cut(), leader -> leader.link().heal());
   }
@@ -59,7 +62,8 @@ final class Election implements AutoCloseable {
     long electedNanos =
         leader(replicas.stream().filter(other -> other != former).toList()).send("ask");
     // Ask the former leader whether it still leads. The question is sent before the fault is
-    // repaired, like a request that waits for a frozen process.
+    // repaired, so that it is answered as soon as the process resumes, like a user's request that
+    // arrived during a freeze.
     former.process().writeLine("ask");
     repair.accept(former);
     boolean twoLeaders = Long.parseLong(former.process().line()) != 0;

@@ -25,8 +25,8 @@ record Replica(ChildProgram process, TcpProxy link) implements AutoCloseable {
   }
 
   /**
-   * Sends a command, and returns when the replica was elected, on this machine's monotonic clock.
-   * Returns 0 if the replica does not lead.
+   * Sends a command to the replica's process. If the replica then leads, the result is the {@code
+   * System.nanoTime()} at which it was elected. Otherwise the result is 0.
    */
   long send(String command) {
     process.writeLine(command);

@@ -128,7 +128,8 @@ public final class ApiClient {
                 method, body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
     String secret = token.get();
     if (!secret.matches("[ -~]*")) {
-      // The JDK would reject this header too, but its message would reveal the token.
+      // Reject an invalid token here. The JDK would reject the Authorization header too, but its
+      // error message would reveal the token.
       throw new IOException("the token must be one line of ASCII");
     }
     if (!secret.isEmpty()) {
@@ -154,9 +155,10 @@ public final class ApiClient {
   }
 
   /**
-   * Replaces a pool that has stopped answering. A firewall may drop all connections at once, and
-   * each dead idle connection would then swallow one renewal. The old pool ends with its last
-   * request.
+   * Replaces a connection pool after a request has failed and no other request got a response in
+   * the meantime. A firewall may have dropped all connections at once, and each dead idle
+   * connection in the pool would then make one more renewal time out. The old pool ends with its
+   * last request.
    */
   private synchronized void discard(Pool silent) {
     if (pool == silent) {
@@ -179,7 +181,8 @@ public final class ApiClient {
   private Pool open(SSLContext tls, String content) {
     HttpClient.Builder http =
         HttpClient.newBuilder()
-            // With HTTP/2 all requests would share one connection, even if it is dead.
+            // Use HTTP/1.1, because with HTTP/2 all requests would share one connection, and all
+            // would fail if that connection died silently.
             .version(HttpClient.Version.HTTP_1_1)
             .executor(executor)
             .sslContext(tls);
@@ -190,8 +193,8 @@ public final class ApiClient {
   }
 
   /**
-   * Returns the pause that a busy server asks for. A proxy may send a date instead, which is
-   * ignored.
+   * Returns the pause that a busy server asks for in its {@code Retry-After} header. The result is
+   * empty if the header is missing, or contains a date instead of seconds, as a proxy may send.
    */
   public static Optional<Duration> retryAfter(HttpResponse<?> response) {
     return response
