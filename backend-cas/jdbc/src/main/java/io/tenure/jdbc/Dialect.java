@@ -39,6 +39,14 @@ interface Dialect {
   /** Returns the statement that inserts the absent records. */
   Sql insertAbsent(SortedMap<String, Stored> records);
 
+  /** Returns an expression for a record's new content, in a statement that checks its tag. */
+  default Sql nextContent(Swap swap) {
+    return Sql.of("?", (Object) swap.next().value());
+  }
+
+  /** Is called after swaps have succeeded. */
+  default void afterSwap(List<Swap> swaps) {}
+
   /**
    * Appends a subquery that counts the records of a multi-record compare-and-swap. The UPDATE
    * applies only if the count equals the number of swaps. By default the subquery counts the

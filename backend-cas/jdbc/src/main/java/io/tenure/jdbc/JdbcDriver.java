@@ -95,13 +95,23 @@ final class JdbcDriver implements CasDriver {
 
   @Override
   public boolean swap(List<Swap> swaps) throws SQLException {
-    if (swaps.size() == 1) {
-      Swap swap = swaps.get(0);
-      Sql sql = dialect.begin();
-      sql.add(
-          "UPDATE " + table + " SET tag = ?, content = ?", swap.next().tag(), swap.next().value());
-      return changeOne(sql, swap.key(), swap.expectedTag());
+    boolean isSwapped = swaps.size() == 1 ? swapOne(swaps.get(0)) : swapSeveral(swaps);
+    if (isSwapped) {
+      dialect.afterSwap(swaps);
     }
+    return isSwapped;
+  }
+
+  private boolean swapOne(Swap swap) throws SQLException {
+    Sql sql =
+        dialect
+            .begin()
+            .add("UPDATE " + table + " SET tag = ?, content = ", swap.next().tag())
+            .add(dialect.nextContent(swap));
+    return changeOne(sql, swap.key(), swap.expectedTag());
+  }
+
+  private boolean swapSeveral(List<Swap> swaps) throws SQLException {
     int changed = updateUnlessConflict(swapAll(swaps));
     if (changed > 0 && changed < swaps.size()) {
       throw regressed(
@@ -118,7 +128,8 @@ final class JdbcDriver implements CasDriver {
   private Sql swapAll(List<Swap> swaps) {
     Sql sql = dialect.begin();
     sql.add("UPDATE " + table + " SET content = CASE name")
-        .addEach(swaps, "", swap -> Sql.of(" WHEN ? THEN ?", swap.key(), swap.next().value()))
+        .addEach(
+            swaps, "", swap -> Sql.of(" WHEN ? THEN ", swap.key()).add(dialect.nextContent(swap)))
         .add(" ELSE content END, tag = CASE")
         .addEach(swaps, "", JdbcDriver::nextTagIfExpected)
         .add(" ELSE NULLIF(tag, tag) END WHERE " + dialect.serverCondition() + " AND name IN (")

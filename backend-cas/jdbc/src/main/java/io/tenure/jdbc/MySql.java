@@ -34,6 +34,7 @@ final class MySql implements Dialect {
   private final String table;
   private final AbandonedStatements abandoned;
   private final MySqlSetup setup;
+  private final PartialWrites partialWrites;
   private final String identity;
   private volatile String condition;
 
@@ -41,6 +42,7 @@ final class MySql implements Dialect {
     this.table = table;
     this.abandoned = abandoned;
     this.setup = setup;
+    this.partialWrites = new PartialWrites(setup.maxAllowedPacket());
     this.identity = server.identity();
     this.condition = server.condition();
   }
@@ -147,6 +149,16 @@ final class MySql implements Dialect {
         .add(")) AS n FROM " + table + " WHERE name IN (")
         .addEach(swaps, ",", swap -> Sql.of("?", swap.key()))
         .add(") FOR UPDATE) AS expected");
+  }
+
+  @Override
+  public Sql nextContent(Swap swap) {
+    return partialWrites.nextContent(swap);
+  }
+
+  @Override
+  public void afterSwap(List<Swap> swaps) {
+    swaps.forEach(partialWrites::remember);
   }
 
   @Override

@@ -32,13 +32,17 @@ final class Sql {
     return this;
   }
 
+  Sql add(Sql part) {
+    text.append(part.text);
+    values.addAll(part.values);
+    return this;
+  }
+
   /** Adds a part for each item, with a separator between the parts. */
   <T> Sql addEach(Collection<T> items, String separator, Function<T, Sql> part) {
     String before = "";
     for (T item : items) {
-      Sql next = part.apply(item);
-      text.append(before).append(next.text);
-      values.addAll(next.values);
+      add(before).add(part.apply(item));
       before = separator;
     }
     return this;

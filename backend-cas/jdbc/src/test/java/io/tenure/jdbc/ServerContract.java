@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.tenure.FencingToken;
 import io.tenure.cas.CasDriver;
 import io.tenure.cas.CasDriver.Stored;
+import io.tenure.cas.CasDriver.Swap;
 import io.tenure.fencing.JdbcFencingGuard;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
@@ -23,14 +24,22 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the driver must do in the surroundings of a single server of MariaDB or MySQL. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -149,7 +158,7 @@ abstract class ServerContract extends DriverContract {
   void eachCallIsOneStatement() throws Exception {
     CasDriver driver = driver(JdbcBackend.connect(url));
     Statement counter = closing(DriverManager.getConnection(url)).createStatement();
-    long before = questions(counter);
+    long before = status(counter, "Questions");
 
     driver.create(Map.of("a", stored(1), "b", stored(1)));
     driver.read(Map.of("a", 1L, "b", 0L));
@@ -158,11 +167,69 @@ abstract class ServerContract extends DriverContract {
     driver.swap(List.of(swap("a", 2, 3), swap("b", 1, 3)));
     driver.delete("a", 3);
 
-    assertThat(questions(counter) - before).as("with the counter's own statement").isEqualTo(7);
+    assertThat(status(counter, "Questions") - before)
+        .as("with the counter's own statement")
+        .isEqualTo(7);
   }
 
-  private static long questions(Statement statement) throws SQLException {
-    try (ResultSet row = statement.executeQuery("SHOW GLOBAL STATUS LIKE 'Questions'")) {
+  @Test
+  void aSwapSendsOnlyTheChangedPartOfAValueThatTheDriverHasWritten() throws Exception {
+    CasDriver driver = driver(JdbcBackend.connect(url));
+    Statement counter = closing(DriverManager.getConnection(url)).createStatement();
+    driver.create(Map.of("a", stored(1)));
+    driver.swap(List.of(new Swap("a", 1, new Stored(2, new byte[20_000]), Set.of())));
+    long before = status(counter, "Bytes_received");
+
+    driver.swap(List.of(new Swap("a", 2, new Stored(3, new byte[20_100]), Set.of())));
+
+    assertThat(status(counter, "Bytes_received") - before).isLessThan(2_000);
+    assertThat(driver.read(Map.of("a", 0L)).get("a").value()).isEqualTo(new byte[20_100]);
+  }
+
+  /** A second driver sometimes writes in between, which outdates what the first one remembers. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "useServerPrepStmts=false",
+        "useServerPrepStmts=true",
+        "sessionVariables=sql_mode='ANSI'"
+      })
+  void partialWritesStoreExactlyTheNewValue(String option) throws Exception {
+    JdbcBackend backend = JdbcBackend.connect(url + "&" + option);
+    List<CasDriver> drivers = List.of(driver(backend), driver(backend));
+    Random random = new Random(1);
+    Map<String, Stored> expected = new TreeMap<>(Map.of("a", stored(1), "b", stored(1)));
+    drivers.get(0).create(expected);
+
+    for (long tag = 2; tag < 200; tag++) {
+      List<Swap> swaps = new ArrayList<>();
+      for (String key : random.nextBoolean() ? List.of("a") : List.of("a", "b")) {
+        Stored present = expected.get(key);
+        Stored next = new Stored(tag, edit(present.value(), random));
+        swaps.add(new Swap(key, present.tag(), next, Set.of()));
+        expected.put(key, next);
+      }
+      assertThat(drivers.get(random.nextInt(5) == 0 ? 1 : 0).swap(swaps)).isTrue();
+
+      assertThat(drivers.get(0).read(Map.of("a", 0L, "b", 0L)))
+          .usingRecursiveComparison()
+          .isEqualTo(new HashMap<>(expected));
+    }
+  }
+
+  /** Changes the first byte, and replaces a random part of the value's end with random bytes. */
+  private static byte[] edit(byte[] value, Random random) {
+    int kept = Math.max(1, value.length - random.nextInt(3) * random.nextInt(150));
+    byte[] edited = Arrays.copyOf(value, kept + random.nextInt(3) * random.nextInt(200));
+    for (int i = kept; i < edited.length; i++) {
+      edited[i] = (byte) random.nextInt();
+    }
+    edited[0]++;
+    return edited;
+  }
+
+  private static long status(Statement statement, String variable) throws SQLException {
+    try (ResultSet row = statement.executeQuery("SHOW GLOBAL STATUS LIKE '" + variable + "'")) {
       row.next();
       return row.getLong(2);
     }
