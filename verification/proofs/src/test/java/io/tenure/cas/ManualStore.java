@@ -41,6 +41,8 @@ final class ManualStore {
   boolean notifies;
   int server;
   Runnable beforeDelete = () -> {};
+  Runnable duringNextSwap = () -> {};
+  Duration swapTime = Duration.ZERO;
   boolean delaysNextSwap;
   List<Swap> delayedSwap;
 
@@ -64,7 +66,7 @@ final class ManualStore {
       nowNanos = Math.max(nowNanos, task.dueNanos());
       task.work().run();
     }
-    nowNanos = endNanos;
+    nowNanos = Math.max(nowNanos, endNanos);
   }
 
   String text(String key) {
@@ -180,6 +182,10 @@ final class ManualStore {
         delayedSwap = swaps;
         throw new TimeoutException("the swap is still on its way");
       }
+      Runnable meanwhile = duringNextSwap;
+      duringNextSwap = () -> {};
+      meanwhile.run();
+      nowNanos += swapTime.toNanos();
       boolean swapped = records.swap(swaps);
       for (Swap swap : swapped ? swaps : List.<Swap>of()) {
         swap.channels()

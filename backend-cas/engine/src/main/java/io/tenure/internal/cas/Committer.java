@@ -37,10 +37,10 @@ final class Committer {
   private static final long MAX_BACKOFF_NANOS = Duration.ofMillis(50).toNanos();
 
   /**
-   * How long to delay the next batch after a large batch, so that the callers that were just
-   * answered can submit their next requests and join it.
+   * How long to delay the next batch after a large and slow batch, so that the callers that were
+   * just answered can submit their next requests and join it.
    */
-  private static final long LINGER_NANOS = 300_000;
+  private static final long LINGER_NANOS = 400_000;
 
   static final int MAX_BUCKETS = 32;
   private static final int MAX_STEPS = 256;
@@ -202,13 +202,19 @@ final class Committer {
       return readThenRetry(unproved, sessions);
     }
     if (change.changed().isEmpty()) {
-      return completedFuture(() -> finish(answers));
+      return completedFuture(() -> finish(answers, 0));
     }
     batch.forEach(step -> step.inDoubt = true);
     long sentNanos = context.ticker.read();
     return cache
         .swap(change.changed())
-        .thenApply(swapped -> swapped ? () -> finish(answers) : () -> backOff(sentNanos));
+        .thenApply(
+            swapped -> {
+              long roundTripNanos = context.ticker.read() - sentNanos;
+              return swapped
+                  ? () -> finish(answers, roundTripNanos)
+                  : () -> backOff(roundTripNanos);
+            });
   }
 
   /**
@@ -260,7 +266,7 @@ final class Committer {
     return cache.read(keys, sessions).thenApply(read -> this::attempt);
   }
 
-  private void backOff(long sentNanos) {
+  private void backOff(long roundTripNanos) {
     batch.forEach(step -> step.inDoubt = false);
     if (++conflicts == 1) {
       attempt();
@@ -270,7 +276,6 @@ final class Committer {
     // whole, so one contended bucket would otherwise keep failing the unrelated operations in its
     // batch.
     shrinkBatchTo((batch.size() + 1) / 2);
-    long roundTripNanos = context.ticker.read() - sentNanos;
     long maxNanos = Math.min(roundTripNanos << Math.min(conflicts, 5), MAX_BACKOFF_NANOS);
     context.after((long) (context.scheduler.random() * (double) maxNanos), this::attempt);
   }
@@ -282,15 +287,18 @@ final class Committer {
   }
 
   /**
-   * Completes the futures of a batch, and schedules the next batch. After a large batch, the next
-   * batch waits briefly, because threads that acquire and release in a loop submit their next
-   * request at once. Without that wait, those threads would split into two alternating batches, and
-   * need two commits where one is enough.
+   * Answers a batch, and starts the next batch. Threads that acquire and release in a loop submit
+   * their next request at once. If the next batch did not wait for those requests, the threads
+   * would split into two groups that take turns, and each group would pay for its own commit. The
+   * next batch therefore waits briefly, unless the store answers so fast that the wait could take
+   * longer than the commit that it saves.
    */
-  private void finish(List<Runnable> answers) {
+  private void finish(List<Runnable> answers, long roundTripNanos) {
     expectedSteps = Math.min(answers.size() + waiting.size(), MAX_BUCKETS);
     answers.forEach(Runnable::run);
-    if (expectedSteps >= MIN_STEPS_TO_LINGER && waiting.size() < expectedSteps) {
+    if (roundTripNanos > LINGER_NANOS
+        && expectedSteps >= MIN_STEPS_TO_LINGER
+        && waiting.size() < expectedSteps) {
       linger = context.after(LINGER_NANOS, this::startBatch);
     } else {
       context.lane.execute(this::startBatch);
