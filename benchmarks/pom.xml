@@ -291,7 +291,7 @@
                 </goals>
                 <configuration>
                   <executable>${java.home}/bin/java</executable>
-                  <commandlineArgs>-cp %classpath io.tenure.benchmarks.GuardCosts ${benchmarks.args}</commandlineArgs>
+                  <commandlineArgs>-Dtenure.servers.version=${servers.version} -cp %classpath io.tenure.benchmarks.GuardCosts ${benchmarks.args}</commandlineArgs>
                 </configuration>
               </execution>
             </executions>

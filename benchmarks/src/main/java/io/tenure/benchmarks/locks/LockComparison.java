@@ -68,7 +68,8 @@ public final class LockComparison {
     section.append(
         String.format(
             Locale.ROOT,
-            "%n### %s%n%n%d processors, Java %s. Rounds differ by %.0f %% at most.%n%n%s",
+            "%n### %s%n%nThe benchmark ran on %d processors with Java %s. The throughput of a single"
+                + " round differed from the median by at most %.0f %%.%n%n%s",
             target.store(),
             Runtime.getRuntime().availableProcessors(),
             Runtime.version().feature(),

@@ -44,7 +44,7 @@ final class ManyLocks {
     } catch (CompletionException e) {
       client.close();
       return String.format(
-          Locale.ROOT, "%,d locks at once in one client: %s", count, e.getMessage());
+          Locale.ROOT, "One client failed to acquire %,d locks at once: %s", count, e.getMessage());
     }
     double acquireSeconds = secondsSince(begunNanos);
     int threads = Thread.activeCount() - threadsBefore;
@@ -57,8 +57,9 @@ final class ManyLocks {
     client.close();
     return String.format(
         Locale.ROOT,
-        "%,d locks at once in one client: acquired in %.1f s, %,d bytes of heap for each, %d more"
-            + " threads, %.1f requests a second while they are held, closed in %.1f s.",
+        "One client acquired %,d locks in %.1f s. Each held lock took %,d bytes of heap, and the"
+            + " client ran %d threads. While the client held the locks, it sent %.1f requests per"
+            + " second. Closing the client took %.1f s.",
         leases.size(),
         acquireSeconds,
         heapPerLock,

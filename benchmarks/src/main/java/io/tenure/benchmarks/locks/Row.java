@@ -30,7 +30,7 @@ record Row(Scenario scenario, Map<LockImplementation, List<Figures>> rounds) {
       return "–";
     }
     Figures median = Figures.median(rounds);
-    return String.format(Locale.ROOT, "%,.0f, %,.0f µs", median.perSecond(), median.cpuMicros());
+    return String.format(Locale.ROOT, "%,.0f (%,.0f µs)", median.perSecond(), median.cpuMicros());
   }
 
   /**

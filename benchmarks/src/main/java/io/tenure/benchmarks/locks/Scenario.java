@@ -3,7 +3,7 @@ package io.tenure.benchmarks.locks;
 /** The workloads, which differ in their number of clients, threads and lock names. */
 enum Scenario {
   ONE_THREAD("1 thread, 1 name", 1, 1, false),
-  MANY_NAMES("32 threads, a name each", 1, 32, false),
+  MANY_NAMES("32 threads, 32 names", 1, 32, false),
   MANY_CLIENTS("16 clients, 1 name", 16, 1, true),
   ONE_CLIENT("16 threads of 1 client, 1 name", 1, 16, true);
 

@@ -25,7 +25,8 @@ final class UsedName {
     int sample = Math.min(SAMPLE, uses);
     return String.format(
         Locale.ROOT,
-        "%,d uses of one name: %.2f ms for a cycle at first (median of %,d), %.2f ms at last.",
+        "When one lock name was used %,d times, the median cycle took %.2f ms in the first %,d uses"
+            + " and %.2f ms at the end.",
         uses,
         medianMillis(Arrays.copyOf(nanos, sample)),
         sample,

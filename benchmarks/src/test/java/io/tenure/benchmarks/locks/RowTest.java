@@ -28,7 +28,7 @@ class RowTest {
     assertThat(Row.header(List.of(LIMIT, TENURE)))
         .isEqualTo("| | create + delete | Tenure |\n|---|--:|--:|\n");
     assertThat(row.line(List.of(LIMIT, TENURE)))
-        .isEqualTo("| 1 thread, 1 name | – | 1,000, 270 µs |\n");
+        .isEqualTo("| 1 thread, 1 name | – | 1,000 (270 µs) |\n");
     assertThat(row.spread()).isCloseTo(0.2, Offset.offset(1e-9));
   }
 
