@@ -80,7 +80,7 @@ public final class Availability {
     new Ledger(server.url(), server.password(), false).create();
     List<MeasuredStore> stores = new ArrayList<>();
     for (Stores kind : arguments.stores) {
-      for (ReplicatedStore store : kind.startReplicated()) {
+      for (RunningStore store : kind.startMeasured()) {
         cleanup.add(store);
         for (Duration ttl : ttls(store.uri())) {
           stores.add(new MeasuredStore(store, ttl, arguments.runs, server, cleanup, out));

@@ -21,7 +21,7 @@ final class MeasuredStore {
 
   private static final int RUNS_PER_LONG_RUN = 4;
 
-  private final ReplicatedStore store;
+  private final RunningStore store;
   private final String name;
   private final Duration ttl;
   private final Duration patience;
@@ -33,7 +33,7 @@ final class MeasuredStore {
   private Optional<String> failure = Optional.empty();
 
   MeasuredStore(
-      ReplicatedStore store,
+      RunningStore store,
       Duration ttl,
       int runs,
       LedgerServer ledger,
@@ -84,7 +84,11 @@ final class MeasuredStore {
               Path directory = cleanup.add(CrashDirectory.create()).path();
               disturb(series, runs, ReplicaPair::kill, Optional.of(directory));
             }
-            case STORE_LEADER -> killStoreLeaders(series.title());
+            case STORE_LEADER -> {
+              if (store instanceof ReplicatedStore replicated && replicated.hasSeveralServers()) {
+                killStoreLeaders(replicated, series.title());
+              }
+            }
           }
         });
   }
@@ -110,18 +114,19 @@ final class MeasuredStore {
    * cluster for each run. A second kill in the same cluster would leave no majority, because Consul
    * permanently removes a killed server, and a server that rejoins cannot vote at first.
    */
-  private void killStoreLeaders(String title) throws IOException, InterruptedException {
+  private void killStoreLeaders(ReplicatedStore model, String title)
+      throws IOException, InterruptedException {
     List<AcquireProbe.Answer> answers = new ArrayList<>();
-    repeat(title + ": no leader", longRuns(), () -> killLeader(answers));
+    repeat(title + ": no leader", longRuns(), () -> killLeader(model, answers));
     add(title + ": nothing is acquired", answers.stream().map(AcquireProbe.Answer::toAny).toList());
     add(
         title + ": a pending acquire waits",
         answers.stream().map(AcquireProbe.Answer::toFirst).toList());
   }
 
-  private Duration killLeader(List<AcquireProbe.Answer> answers)
+  private Duration killLeader(ReplicatedStore model, List<AcquireProbe.Answer> answers)
       throws IOException, InterruptedException {
-    try (ReplicatedStore own = cleanup.add(store.another());
+    try (ReplicatedStore own = cleanup.add(model.another());
         ReplicaPair replicas = startPair(own.uri(), Optional.empty());
         CoordinationClient another = client(own.uri())) {
       another.lock("before").acquire().close();

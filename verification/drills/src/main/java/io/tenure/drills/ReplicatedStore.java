@@ -8,11 +8,8 @@ interface ReplicatedStore extends RunningStore {
   /** Finds the leading server, and returns the action that kills it and starts the failover. */
   Runnable leaderKiller();
 
-  /**
-   * Returns a suffix for the store's name in the table of results, which tells apart several setups
-   * of the same store. It is empty by default.
-   */
-  default String variant() {
-    return "";
+  /** Returns false if this store was started as a single server, which has no failover. */
+  default boolean hasSeveralServers() {
+    return true;
   }
 }

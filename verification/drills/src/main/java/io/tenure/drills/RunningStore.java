@@ -8,6 +8,14 @@ interface RunningStore extends AutoCloseable {
   /** Returns the store's version and origin, for display to the user. */
   String description();
 
+  /**
+   * Returns a suffix for the store's name in the table of results, which tells apart several setups
+   * of the same store. It is empty by default.
+   */
+  default String variant() {
+    return "";
+  }
+
   @Override
   void close();
 }

@@ -49,6 +49,11 @@ final class StartedStore implements ReplicatedStore {
   }
 
   @Override
+  public boolean hasSeveralServers() {
+    return cluster.nodes().size() > 1;
+  }
+
+  @Override
   public Runnable leaderKiller() {
     return cluster.leader()::kill;
   }

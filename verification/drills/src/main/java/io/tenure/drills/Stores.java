@@ -75,7 +75,7 @@ enum Stores {
 
   /** Returns the stores whose availability can be measured. */
   static List<Stores> measured() {
-    return List.of(ETCD, CONSUL, ZOOKEEPER, POSTGRESQL, KUBERNETES);
+    return List.of(ETCD, CONSUL, ZOOKEEPER, POSTGRESQL, KUBERNETES, REDIS, MARIADB, SQLITE);
   }
 
   /**
@@ -112,11 +112,12 @@ enum Stores {
   }
 
   /**
-   * Starts this store with replication, once for each setup whose availability is measured.
-   * PostgreSQL has two setups, with and without PgBouncer.
+   * Starts this store once for each setup whose availability is measured. PostgreSQL has two
+   * setups, with and without PgBouncer.
    */
-  List<ReplicatedStore> startReplicated() {
+  List<RunningStore> startMeasured() {
     return switch (this) {
+      case REDIS, MARIADB, SQLITE -> List.of(startOne());
       case POSTGRESQL -> List.of(StartedDatabase.start(false), StartedDatabase.start(true));
       case KUBERNETES -> List.of(StartedControlPlane.start(QUORUM_SIZE));
       default -> List.of(start(QUORUM_SIZE));
