@@ -26,7 +26,7 @@ public class NightlyReports {
   public void rebuild(Lease lease, Instant due) {
     guard.admit(lease); // fails if another replica has taken over
     OffsetDateTime day = due.atOffset(ZoneOffset.UTC);
-    // A run can be started twice, and then replaces its report.
+    // After a failover, the same run may start again, so the report may already exist.
     if (jdbc.update("UPDATE report SET runs = runs + 1 WHERE due = ?", day) == 0) {
       jdbc.update("INSERT INTO report (due, token) VALUES (?, ?)", day, lease.token().value());
     }
