@@ -174,7 +174,7 @@ public interface LeaderLatch extends AutoCloseable {
    * Returns an unstarted latch for the same election whose candidate leads only while it is fit,
    * and gives way to fitter candidates. Fitness is a preference, not a guarantee: a fitter
    * candidate may wait for several TTLs, and candidates without a fitness function keep their
-   * places. While no candidate is fit, nobody leads.
+   * places. While no candidate is fit, the election has no leader.
    *
    * <p>The function is called in its own thread, as often as the session is renewed. It returns a
    * positive number, where greater means fitter, or 0 if this candidate must not lead. If the

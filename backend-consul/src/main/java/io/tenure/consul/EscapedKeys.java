@@ -125,7 +125,7 @@ final class EscapedKeys {
    * Sends a request that includes {@linkplain Keys old keys}, the keys in the form that Tenure's
    * first version uses. If the agent refuses such keys, the request is sent without them.
    *
-   * @param request sends the request, and is told whether to include old keys
+   * @param request sends the request. Its argument says whether to include old keys
    */
   <T> CompletableFuture<T> withOldKeys(Function<Boolean, CompletableFuture<T>> request) {
     if (refusingOldKeys.contains(agent.address())) {

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Checks, before a backend's first session, the permissions that only background work needs. A Role
- * without them would appear to work until the leader crashes and nobody takes over.
+ * without them would appear to work until the leader crashes and no replica takes over.
  */
 final class Permissions {
   /**

@@ -33,7 +33,7 @@ final class Election implements AutoCloseable {
         }
       }
     }
-    throw new IllegalStateException("nobody has led for two minutes");
+    throw new IllegalStateException("no replica has been the leader for two minutes");
   }
 
   Takeover resign() throws InterruptedException {
