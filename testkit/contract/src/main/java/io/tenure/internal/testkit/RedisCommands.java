@@ -2,7 +2,6 @@ package io.tenure.internal.testkit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.tenure.testkit.Eventually;
 import io.tenure.testkit.server.StoreServer;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
@@ -23,7 +22,7 @@ public final class RedisCommands {
   /** Sends a command to a server that is expected to answer, as {@link #send} does. */
   public static String run(StoreServer server, String... words) {
     try {
-      return send(server.statusAddress(), Eventually.BOUND, words);
+      return send(server.statusAddress(), Poll.BOUND, words);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,12 +1,10 @@
 package io.tenure.internal.testkit;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.tenure.testkit.Eventually;
 import io.tenure.testkit.server.ServerSetup;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreCluster;
 import io.tenure.testkit.server.StoreServer;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -89,17 +87,27 @@ public record SentinelGroup(StoreCluster servers, StoreCluster sentinels) implem
 
   /** Waits until the primary has two replicas, and every Sentinel knows all other processes. */
   public void awaitSettled() {
-    Eventually.eventually(
+    Poll.holds(
         SETTLING,
-        () -> {
-          StoreServer primary = servers.leader();
-          assertThat(RedisCommands.run(primary, "INFO", "replication"))
-              .contains("min_slaves_good_slaves:2");
-          for (StoreServer sentinel : sentinels.nodes()) {
-            assertThat(RedisCommands.run(sentinel, "INFO", "sentinel"))
-                .contains("status=ok,address=" + primary.address() + ",slaves=2,sentinels=3");
-          }
-        });
+        () ->
+            "the Sentinels %s have not agreed on a primary with two replicas"
+                .formatted(sentinels.nodes()),
+        this::isSettled);
+  }
+
+  private boolean isSettled() throws IOException {
+    StoreServer primary = servers.leader();
+    String expected = "status=ok,address=" + primary.address() + ",slaves=2,sentinels=3";
+    for (StoreServer sentinel : sentinels.nodes()) {
+      if (!info(sentinel, "sentinel").contains(expected)) {
+        return false;
+      }
+    }
+    return info(primary, "replication").contains("min_slaves_good_slaves:2");
+  }
+
+  private static String info(StoreServer server, String section) throws IOException {
+    return RedisCommands.send(server.statusAddress(), Poll.BOUND, "INFO", section);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.tenure.testkit.server;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.InspectContainerResponse.ContainerState;
 import com.github.dockerjava.api.exception.DockerException;
+import io.tenure.internal.testkit.Poll;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -2,6 +2,7 @@ package io.tenure.testkit.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tenure.internal.testkit.Poll;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;

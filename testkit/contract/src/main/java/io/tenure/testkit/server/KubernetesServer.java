@@ -1,5 +1,6 @@
 package io.tenure.testkit.server;
 
+import io.tenure.internal.testkit.Poll;
 import io.tenure.spi.PemFiles;
 import io.tenure.spi.StoreAccess;
 import java.io.IOException;

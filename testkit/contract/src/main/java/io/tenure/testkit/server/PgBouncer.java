@@ -2,6 +2,7 @@ package io.tenure.testkit.server;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tenure.internal.testkit.Poll;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

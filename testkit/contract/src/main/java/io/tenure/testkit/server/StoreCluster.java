@@ -1,5 +1,6 @@
 package io.tenure.testkit.server;
 
+import io.tenure.internal.testkit.Poll;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,5 +1,6 @@
 package io.tenure.testkit.server;
 
+import io.tenure.internal.testkit.Poll;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

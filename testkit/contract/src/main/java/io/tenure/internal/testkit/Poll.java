@@ -1,4 +1,4 @@
-package io.tenure.testkit.server;
+package io.tenure.internal.testkit;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -6,17 +6,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Polls a server until a condition holds. */
-final class Poll {
+/**
+ * Polls a server until a condition holds. Unlike {@code Eventually}, this class needs no AssertJ,
+ * which the drills and the chaos test do not have on their class path.
+ */
+public final class Poll {
   /** A timeout that is longer than a server needs, even on a heavily loaded machine. */
-  static final Duration BOUND = Duration.ofSeconds(60);
+  public static final Duration BOUND = Duration.ofSeconds(60);
 
   private static final long STEP_MILLIS = 15;
 
   private Poll() {}
 
   /** The condition; an exception means that it does not hold yet. */
-  interface Condition {
+  public interface Condition {
     boolean holds() throws IOException;
   }
 
@@ -26,7 +29,7 @@ final class Poll {
    * @throws IllegalStateException with the given message if it does not hold within the bound, or
    *     the thread was interrupted
    */
-  static void holds(Duration bound, Supplier<String> otherwise, Condition condition) {
+  public static void holds(Duration bound, Supplier<String> otherwise, Condition condition) {
     long start = System.nanoTime();
     IOException last = null;
     while (true) {
