@@ -80,13 +80,14 @@ run_chaos() {
 # installs no service.
 test_alert_rules() {
   local home=$cache/tools/prometheus promtool
+  echo "== the alert rules"
   promtool=$(command -v promtool) || promtool=$home/usr/bin/promtool
   if [[ ! -x $promtool ]]; then
     mkdir -p "$home"
     (cd "$home" && apt-get download -qq prometheus && dpkg -x prometheus_*.deb .) ||
       die "promtool could not be downloaded; put it on the PATH."
   fi
-  "$promtool" test rules docs/guides/alerts-test.yml
+  "$promtool" test rules docs/guides/alerts-test.yml || die "a test of the alert rules failed."
 }
 
 find_newer_jdk() {
