@@ -31,6 +31,13 @@ final class LeaseChecks implements SimulatedStore.Observer {
   private final Map<QueueName, Long> newest = new HashMap<>();
   private final Map<QueueName, Long> newestExclusive = new HashMap<>();
   private final Map<EntryKey, Long> deletedExternally = new HashMap<>();
+
+  /**
+   * For each entry, when an entry ahead of it last left the queue. With a semaphore, such a
+   * departure can unblock an entry although the first entry of the queue stays the same.
+   */
+  private final Map<EntryKey, Long> movedUpNanos = new HashMap<>();
+
   private boolean querying;
 
   LeaseChecks(World world) {
@@ -230,6 +237,7 @@ final class LeaseChecks implements SimulatedStore.Observer {
     EntryKey key = new EntryKey(entry.queue(), entry.revision());
     world.note("entry " + key + (expired ? " has expired" : " is gone"));
     arrivalOrder.departed(entry);
+    moveUpEntriesBehind(key);
     ReportChecks.Report report = reports.find(key);
     if (!expired || report == null || !report.delivered) {
       if (expired && report == null) {
@@ -247,6 +255,23 @@ final class LeaseChecks implements SimulatedStore.Observer {
         "a loss is reported before the session expires",
         !running || report.timesReported + report.released > 0,
         () -> owner.name() + " was not notified that " + key + " is over");
+  }
+
+  private void moveUpEntriesBehind(EntryKey departed) {
+    movedUpNanos.remove(departed);
+    for (StoredEntry entry : world.store().entries(departed.queue())) {
+      if (entry.revision() > departed.revision()) {
+        movedUpNanos.put(
+            new EntryKey(entry.queue(), entry.revision()), world.eventLoop().nowNanos());
+      }
+    }
+  }
+
+  /** Returns the last time at which an entry's position in its queue may have changed. */
+  private long inPositionSinceNanos(StoredEntry entry) {
+    return Math.max(
+        world.store().headSinceNanos(entry.queue()),
+        movedUpNanos.getOrDefault(new EntryKey(entry.queue(), entry.revision()), 0L));
   }
 
   /**
@@ -292,9 +317,7 @@ final class LeaseChecks implements SimulatedStore.Observer {
       return;
     }
     long since =
-        together.stream()
-            .mapToLong(entry -> world.store().headSinceNanos(entry.queue()))
-            .reduce(judgedFromNanos, Math::max);
+        together.stream().mapToLong(this::inPositionSinceNanos).reduce(judgedFromNanos, Math::max);
     ReportChecks.Report report = reports.find(new EntryKey(queue, head.get().revision()));
     boolean granted = report != null && report.acquired > 0;
     world.require(
