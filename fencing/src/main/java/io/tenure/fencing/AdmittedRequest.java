@@ -27,7 +27,7 @@ public final class AdmittedRequest implements AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
   private final Thread admittedOn = Thread.currentThread();
 
-  /*
+  /**
    * The threads that are currently executing code of this request, and that an abort interrupts. A
    * thread is listed several times if it has made nested calls of {@link #enter}.
    */

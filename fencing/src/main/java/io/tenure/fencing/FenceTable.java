@@ -203,7 +203,7 @@ final class FenceTable {
         > 0;
   }
 
-  /*
+  /**
    * Inserts the first row for a resource. Returns empty if the row was inserted, or the constraint
    * violation if another transaction inserted the row first.
    *

@@ -80,7 +80,7 @@ final class ServiceListener<Q> extends SimpleForwardingServerCallListener<Q> {
     }
   }
 
-  /*
+  /**
    * Runs a callback of the service, unless the request has ended or the call was aborted. Normally
    * {@link AbortableCall#close} ends the {@link AdmittedRequest}. If the callback throws, gRPC
    * closes the call without calling that method, so this method ends the request itself.

@@ -141,7 +141,7 @@ final class RequestProcessing implements AsyncListener {
     }
   }
 
-  /*
+  /**
    * Records the timeout. The container completes the request next, but the application may still be
    * working on it, so {@link #onComplete} then allows a grace period.
    */
