@@ -325,6 +325,7 @@
                 <exclude>**/NativeImageTest.java</exclude> <!-- This test needs Spring Boot 4. -->
               </excludes>
               <classpathDependencyExcludes>
+                <exclude>commons-logging:*</exclude> <!-- Spring 6 brings its own copy, and prints a warning about a second one. -->
                 <exclude>io.micrometer:*</exclude>
                 <exclude>io.projectreactor:*</exclude>
                 <exclude>org.springframework:*</exclude>
