@@ -45,6 +45,13 @@ final class JobControlProgram implements Consumer<Simulation> {
     private final Map<Instant, Integer> failedAttempts = new HashMap<>();
     private final Set<Instant> finished = new HashSet<>();
 
+    /**
+     * The due times of the manual runs that were requested in the very millisecond of a scheduled
+     * run. Both runs take place, but the job's work cannot tell them apart, so they are not
+     * checked.
+     */
+    private final Set<Instant> ambiguous = new HashSet<>();
+
     /** From the answer to a pause until the operator sends a resume. */
     private boolean isPaused;
 
@@ -63,9 +70,11 @@ final class JobControlProgram implements Consumer<Simulation> {
     }
 
     void run(Replica replica, Lease lease, Instant due) throws InterruptedException {
-      boolean isManual = due.toEpochMilli() % INTERVAL.toMillis() != 0;
-      if (lease.isHeld()) {
+      boolean isHeld = lease.isHeld();
+      if (isHeld) {
         lastActivity = sim.now();
+      }
+      if (isHeld && !ambiguous.contains(due)) {
         sim.require(
             "a finished manual run is not repeated", !finished.contains(due), due + " began again");
         sim.require(
@@ -75,7 +84,7 @@ final class JobControlProgram implements Consumer<Simulation> {
         // A leader may have read the commands just before the pause.
         sim.require(
             "a paused job does not run",
-            isManual || !isPaused || begunInPause.add(lease.token()),
+            !isScheduledTime(due) || !isPaused || begunInPause.add(lease.token()),
             due + " began during the pause");
       }
       replica.sleep(Duration.ofMillis(replica.random().nextInt(1_500)));
@@ -85,6 +94,10 @@ final class JobControlProgram implements Consumer<Simulation> {
         failedAttempts.merge(due, replica.isEnding() ? 0 : 1, Integer::sum);
         throw new IllegalStateException("for this simulation");
       }
+    }
+
+    private static boolean isScheduledTime(Instant due) {
+      return due.toEpochMilli() % INTERVAL.toMillis() == 0;
     }
 
     Void operate(Replica replica) throws InterruptedException {
@@ -103,6 +116,9 @@ final class JobControlProgram implements Consumer<Simulation> {
     private void command(Replica replica, Jobs jobs) throws InterruptedException {
       if (replica.random().nextBoolean()) {
         Instant due = jobs.runNow(JOB);
+        if (isScheduledTime(due)) {
+          ambiguous.add(due);
+        }
         if (jobs.awaitRun(JOB, due, MAX_IDLE).isPresent()) {
           finished.add(due);
           sim.sometimes("manual runs finished");
