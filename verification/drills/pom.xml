@@ -21,6 +21,7 @@
     <cyclonedx.skip>true</cyclonedx.skip>
     <gpg.skip>true</gpg.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.install.skip>true</maven.install.skip>
     <module.name>io.tenure.drills</module.name>
     <surefire.forks>2</surefire.forks>

@@ -19,7 +19,8 @@ module io.tenure.core {
       io.tenure.kubernetes.backend,
       io.tenure.postgres,
       io.tenure.redis,
-      io.tenure.spring;
+      io.tenure.spring,
+      io.tenure.testkit.sim;
 
   uses io.tenure.spi.StoreProvider;
 }
