@@ -74,7 +74,7 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
      */
     public static final String SEPARATOR = "\t";
 
-    /** Returns whether these terms are for a lock or for an election. */
+    /** Returns whether the contender competes for a lock or in an election. */
     CoordinationEvent.Kind recipe() {
       return Names.kind(queues.get(0));
     }
