@@ -3,6 +3,7 @@ package io.tenure.jdbc;
 import static io.tenure.internal.testkit.MySqlCommands.asRoot;
 import static io.tenure.testkit.Eventually.eventually;
 import static io.tenure.testkit.Eventually.failure;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -186,7 +187,22 @@ abstract class ServerContract extends DriverContract {
     assertThat(driver.read(Map.of("a", 0L)).get("a").value()).isEqualTo(new byte[20_100]);
   }
 
-  /** A second driver sometimes writes in between, which outdates what the first one remembers. */
+  @Test
+  void aSwapSendsTheWholeValueAfterAnotherClientHasWrittenTheRecord() throws Exception {
+    CasDriver driver = driver(JdbcBackend.connect(url));
+    CasDriver other = driver(JdbcBackend.connect(url));
+    byte[] own = "x".repeat(1_000).getBytes(UTF_8);
+    byte[] foreign = "y".repeat(1_000).getBytes(UTF_8);
+    driver.create(Map.of("a", stored(1)));
+    driver.swap(List.of(new Swap("a", 1, new Stored(2, own), Set.of())));
+    other.swap(List.of(new Swap("a", 2, new Stored(3, foreign), Set.of())));
+
+    assertThat(driver.swap(List.of(new Swap("a", 3, new Stored(4, own), Set.of())))).isTrue();
+
+    assertThat(other.read(Map.of("a", 0L)).get("a").value()).isEqualTo(own);
+  }
+
+  /** The values contain arbitrary bytes, which no character set of the connection may change. */
   @ParameterizedTest
   @ValueSource(
       strings = {
