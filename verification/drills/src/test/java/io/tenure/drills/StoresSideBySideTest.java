@@ -116,6 +116,7 @@ final class StoresSideBySideTest {
           .as(measurement.output())
           .satisfiesExactly(
               line -> assertThat(line).contains("| clean stop | 1 | "),
+              line -> assertThat(line).contains("| SIGKILL with a crash directory | 1 | "),
               line -> assertThat(line).contains("| SIGKILL | 1 | "),
               line -> assertThat(line).contains("| SIGSTOP | 1 | "),
               line -> assertThat(line).contains("killed: no leader | 1 | "),
