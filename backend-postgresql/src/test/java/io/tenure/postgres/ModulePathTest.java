@@ -36,7 +36,7 @@ class ModulePathTest extends WithDatabase {
           // Flyway and Liquibase read the SQL file through the class loader.
           ClassLoader.getSystemResource("io/tenure/postgres/tables.sql").openStream().close();
           try (var client = CoordinationClient.create(PostgresBackend.connect(args[0]));
-              var lease = client.lock("x").tryAcquire().orElseThrow()) {
+              var lease = client.lock("x").acquire()) {
             System.out.println("holding " + lease.name());
           }
         }
