@@ -58,7 +58,7 @@ final class ManyLocks {
     return String.format(
         Locale.ROOT,
         "One client acquired %,d locks in %.1f s. Each held lock took %,d bytes of heap, and the"
-            + " client ran %d threads. While the client held the locks, it sent %.1f requests per"
+            + " JVM had %d more threads. While the client held the locks, it sent %.1f requests per"
             + " second. Closing the client took %.1f s.",
         leases.size(),
         acquireSeconds,
