@@ -65,6 +65,19 @@ final class ExpiryQueries {
         AND NOT EXISTS (SELECT FROM tenure_cell WHERE session = :session)""";
 
   /**
+   * Deletes an ended session of this client with its rows. It returns a row if the session remains,
+   * because another transaction has locked one of its entries or cells.
+   */
+  private static final String REMOVE_OWN =
+      """
+      %s;
+      DELETE FROM tenure_session WHERE id = :session AND %s;
+      SELECT 1 FROM tenure_session WHERE id = :session AND ended"""
+          .formatted(REMOVE_ROWS, IS_EMPTY);
+
+  private static final Sql FINISH_CLOSING = Sql.transaction(REMOVE_OWN);
+
+  /**
    * Closes this client's session and deletes its rows. After a restore of the database, the same
    * session id may belong to another client that runs Tenure's first version. The statement
    * therefore marks the session as ended only if the column {@code history} begins with {@link
@@ -76,8 +89,7 @@ final class ExpiryQueries {
           UPDATE tenure_session SET ended = true
           WHERE id = :session AND NOT ended AND starts_with(history, '%s')"""
               .formatted(History.PREFIX),
-          REMOVE_ROWS,
-          "DELETE FROM tenure_session WHERE id = :session AND " + IS_EMPTY);
+          REMOVE_OWN);
 
   /**
    * Ends a dead session. It first marks the session as ended, so that the session can no longer be
@@ -171,9 +183,17 @@ final class ExpiryQueries {
     return EXPIRE.last(db, new Sessions.Key(read.id(), read.history()).and(values)).isEmpty();
   }
 
-  /** Ends a session of this client. */
+  /**
+   * Ends a session of this client.
+   *
+   * @return false if rows of the ended session remain, because another transaction has locked them
+   */
   static boolean close(Db db, long session) throws SQLException {
-    CLOSE.run(db.onBehalfOf(session), Map.of("session", session));
-    return true;
+    return CLOSE.last(db.onBehalfOf(session), Map.of("session", session)).isEmpty();
+  }
+
+  /** Deletes the rows that {@link #close} had to leave, and returns whether all rows are gone. */
+  static boolean finishClosing(Db db, long session) throws SQLException {
+    return FINISH_CLOSING.last(db.onBehalfOf(session), Map.of("session", session)).isEmpty();
   }
 }

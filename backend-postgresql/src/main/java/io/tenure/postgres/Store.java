@@ -74,6 +74,10 @@ final class Store implements StoreConnection {
   private final Watches watches;
   private final Expiry expiry;
   private final Set<PostgresSession> sessions = ConcurrentHashMap.newKeySet();
+
+  /** The ids of closed sessions that still had locked rows when they were closed. */
+  private final Set<Long> partlyClosed = ConcurrentHashMap.newKeySet();
+
   private final AtomicBoolean sweeping = new AtomicBoolean();
 
   /** Whether the server has lost writes since this client last opened a session. */
@@ -311,7 +315,10 @@ final class Store implements StoreConnection {
   }
 
   private boolean close(Db db, PostgresSession session) throws SQLException {
-    tables.ifPresent(db, true, inSchema -> ExpiryQueries.close(inSchema, session.key().id()));
+    long id = session.key().id();
+    if (!tables.ifPresent(db, true, inSchema -> ExpiryQueries.close(inSchema, id))) {
+      partlyClosed.add(id);
+    }
     sessions.remove(session);
     return true;
   }
@@ -429,11 +436,31 @@ final class Store implements StoreConnection {
       log.debug("a session was not closed, and will expire", e);
     }
     requests.close();
-    keeper.close();
     try {
-      keeper.awaitEnd(requests.awaitEnd(boundNanos));
+      long leftNanos = finishClosingSessions(boundNanos);
+      keeper.close();
+      keeper.awaitEnd(requests.awaitEnd(leftNanos));
     } catch (InterruptedException e) {
+      keeper.close();
       Thread.currentThread().interrupt();
     }
+  }
+
+  /**
+   * Waits for this client's last requests, and then deletes the rows that those requests had locked
+   * when their session was closed. Without this step, the rows would remain until another client
+   * searches for dead sessions.
+   *
+   * @return the remaining time in nanoseconds
+   */
+  private long finishClosingSessions(long boundNanos) throws InterruptedException {
+    if (partlyClosed.isEmpty()) {
+      return boundNanos;
+    }
+    long leftNanos = requests.awaitEnd(boundNanos);
+    for (long id : partlyClosed) {
+      askKeeper(db -> tables.ifPresent(db, true, it -> ExpiryQueries.finishClosing(it, id)));
+    }
+    return leftNanos;
   }
 }
