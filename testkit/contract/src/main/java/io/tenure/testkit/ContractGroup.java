@@ -60,12 +60,31 @@ abstract class ContractGroup {
           assertThat(fixture.keys(namespace)).as("keys left in the store").isEmpty();
           assertThat(fixture.watches()).as("watches left in the store").isZero();
         });
-    // The sessions get a longer time limit. On a stalled machine, a request to open a session may
-    // time out although the store opens the session. No client closes that session, so it lasts
-    // until it expires.
-    eventually(
-        traits.worstExpiry(Clients.longTtl(traits)).plus(Eventually.BOUND),
-        () -> assertThat(sessions()).as("sessions left in the store").isZero());
+    try {
+      eventually(() -> requireAtMostSessions(0));
+    } catch (AssertionError sessionRemains) {
+      awaitExpiry();
+    }
+  }
+
+  /**
+   * Waits for the expiry of sessions that no client has closed. On a stalled machine, a request to
+   * open a session may time out although the store opens the session. A client runs during the
+   * wait, because on several stores only a running client ends dead sessions.
+   */
+  private void awaitExpiry() {
+    try (clients) {
+      Eventually.answer(clients.join("survivor").lock("survivor").acquireAsync());
+      eventually(
+          traits.worstExpiry(Clients.longTtl(traits)).plus(Eventually.BOUND),
+          () -> requireAtMostSessions(1));
+    }
+    eventually(() -> requireAtMostSessions(0));
+  }
+
+  /** The count is negative if a session that an earlier, failed test left behind has ended. */
+  private void requireAtMostSessions(int count) {
+    assertThat(sessions()).as("sessions left in the store").isLessThanOrEqualTo(count);
   }
 
   /**

@@ -50,6 +50,7 @@ abstract class HygieneContract extends ContractGroup {
     assertThat(a.client().health().status()).isEqualTo(Health.Status.CLOSED);
     awaitEntries(lockQueue("theirs"), 1);
     b.client().close();
+    eventually(() -> assertThat(sessions()).as("sessions of closed clients").isZero());
   }
 
   @Test
