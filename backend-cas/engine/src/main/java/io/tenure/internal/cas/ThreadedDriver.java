@@ -10,7 +10,9 @@ import io.tenure.spi.ClientSpec;
 import io.tenure.spi.DaemonThread;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
+import io.tenure.spi.Ticker;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -27,8 +29,9 @@ final class ThreadedDriver implements AsyncDriver {
   private final String store;
   private final ClientSpec spec;
   private final CasDriver.Factory factory;
-  private final ExecutorService buckets = startThread("tenure-cas-buckets");
-  private final ExecutorService sessions = startThread("tenure-cas-sessions");
+  private final ExecutorService buckets = startThread("tenure-cas-buckets", bucketQueue());
+  private final ExecutorService sessions =
+      startThread("tenure-cas-sessions", new LinkedBlockingQueue<>());
   private volatile Handle handle = new Handle();
 
   ThreadedDriver(String store, ClientSpec spec, CasDriver.Factory factory) {
@@ -37,15 +40,17 @@ final class ThreadedDriver implements AsyncDriver {
     this.factory = factory;
   }
 
-  private static ExecutorService startThread(String name) {
+  /** On a single processor, spinning would only delay the thread that submits the next call. */
+  private static BlockingQueue<Runnable> bucketQueue() {
+    return Runtime.getRuntime().availableProcessors() > 1
+        ? new SpinningQueue(Ticker.system())
+        : new LinkedBlockingQueue<>();
+  }
+
+  private static ExecutorService startThread(String name, BlockingQueue<Runnable> queue) {
     ThreadPoolExecutor thread =
         new ThreadPoolExecutor(
-            1,
-            1,
-            0,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            task -> DaemonThread.of(name, task));
+            1, 1, 0, TimeUnit.SECONDS, queue, task -> DaemonThread.of(name, task));
     thread.prestartCoreThread();
     return thread;
   }

@@ -1,0 +1,36 @@
+package io.tenure.internal.cas;
+
+import io.tenure.spi.Ticker;
+import java.util.concurrent.LinkedBlockingQueue;
+
+/**
+ * The work queue of one thread, which busy-waits briefly for the next task while tasks arrive in
+ * quick succession. Waking a parked thread takes about a fifth of a round trip to a nearby Redis.
+ *
+ * <p>The thread spins only if its previous wait was short, so an idle or lightly used client does
+ * not spin. It does not yield either, because on a busy machine each yield would cost a whole time
+ * slice. Any thread may add tasks, but only one thread may take them.
+ */
+@SuppressWarnings("serial") // The queue is never serialized.
+final class SpinningQueue extends LinkedBlockingQueue<Runnable> {
+  /** This time is enough for the callers of a batch to wake up and submit their next requests. */
+  static final long MAX_SPIN_NANOS = 400_000;
+
+  private final Ticker ticker;
+  private boolean lastWaitWasShort;
+
+  SpinningQueue(Ticker ticker) {
+    this.ticker = ticker;
+  }
+
+  @Override
+  public Runnable take() throws InterruptedException {
+    long startNanos = ticker.read();
+    while (lastWaitWasShort && isEmpty() && ticker.read() - startNanos < MAX_SPIN_NANOS) {
+      Thread.onSpinWait();
+    }
+    Runnable task = super.take();
+    lastWaitWasShort = ticker.read() - startNanos < MAX_SPIN_NANOS;
+    return task;
+  }
+}
