@@ -63,6 +63,9 @@ public final class CasComparison {
     final Client holder;
     final Map<Column, List<Double>> figures = new EnumMap<>(Column.class);
 
+    /** The holder's locks. Tenure would warn about each lock that became unreachable. */
+    final List<AutoCloseable> held = new ArrayList<>();
+
     Entrant(Library library) {
       title = library.title();
       client = library.clients().get();
@@ -147,13 +150,13 @@ public final class CasComparison {
    * the library up.
    */
   private void prepare(Entrant entrant) throws Exception {
-    List<Future<AutoCloseable>> held = new ArrayList<>();
+    List<Future<AutoCloseable>> acquiring = new ArrayList<>();
     for (int i = 0; i < options.locks(); i++) {
       String name = "held-" + i;
-      held.add(threads.submit(() -> entrant.holder.acquire(name)));
+      acquiring.add(threads.submit(() -> entrant.holder.acquire(name)));
     }
-    for (Future<AutoCloseable> lock : held) {
-      lock.get();
+    for (Future<AutoCloseable> lock : acquiring) {
+      entrant.held.add(lock.get());
     }
     long begun = System.nanoTime();
     double third = options.warmUpSeconds() / 3;
