@@ -14,13 +14,18 @@ module io.tenure.core {
   exports io.tenure.internal.support to
       io.tenure.cas,
       io.tenure.cli,
+      io.tenure.consul,
+      io.tenure.etcd,
+      io.tenure.fencing,
       io.tenure.jdbc,
       io.tenure.kubernetes,
       io.tenure.kubernetes.backend,
       io.tenure.postgres,
       io.tenure.redis,
       io.tenure.spring,
-      io.tenure.testkit.sim;
+      io.tenure.testkit,
+      io.tenure.testkit.sim,
+      io.tenure.zookeeper;
 
   uses io.tenure.spi.StoreProvider;
 }

@@ -2,7 +2,7 @@ package io.tenure;
 
 import static java.util.Objects.requireNonNull;
 
-import io.tenure.internal.recipe.CellChange;
+import io.tenure.internal.recipe.cell.CellChange;
 import java.util.Optional;
 
 /**

@@ -2,6 +2,7 @@ package io.tenure;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tenure.internal.crash.CrashWatcher;
 import io.tenure.internal.execution.ApplicationThreads;
 import io.tenure.internal.execution.ClientConfig;
 import io.tenure.internal.execution.Identity;
@@ -9,7 +10,6 @@ import io.tenure.internal.execution.JdkTimer;
 import io.tenure.internal.execution.Names;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.StandardClient;
-import io.tenure.internal.session.CrashWatcher;
 import io.tenure.internal.session.Timing;
 import io.tenure.internal.support.SettingText;
 import io.tenure.spi.Backend;

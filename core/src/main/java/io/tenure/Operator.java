@@ -7,7 +7,7 @@ import io.tenure.internal.execution.Identity;
 import io.tenure.internal.execution.Names;
 import io.tenure.internal.queue.GrantRule;
 import io.tenure.internal.queue.QueueObserver.QueueReader;
-import io.tenure.internal.recipe.StoreJobs;
+import io.tenure.internal.recipe.job.StoreJobs;
 import io.tenure.internal.session.BlockingStore;
 import io.tenure.internal.session.GenerationCell;
 import io.tenure.spi.Backend;

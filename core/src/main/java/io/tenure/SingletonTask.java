@@ -1,8 +1,8 @@
 package io.tenure;
 
-import io.tenure.internal.recipe.LatchTask;
-import io.tenure.internal.recipe.ScheduledWork;
-import io.tenure.internal.recipe.ShardedTask;
+import io.tenure.internal.recipe.job.ScheduledWork;
+import io.tenure.internal.recipe.task.LatchTask;
+import io.tenure.internal.recipe.task.ShardedTask;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;

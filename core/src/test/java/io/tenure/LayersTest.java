@@ -22,7 +22,18 @@ class LayersTest {
 
   /** From the lowest one. */
   private static final List<String> LAYERS =
-      List.of("support", "execution", "session", "queue", "recipe");
+      List.of(
+          "support",
+          "execution",
+          "session",
+          "crash",
+          "queue",
+          "recipe.cell",
+          "recipe.lock",
+          "recipe.election",
+          "recipe.task",
+          "recipe.job",
+          "recipe");
 
   /**
    * Where the API leads to what is behind it. {@code Standing} only formats a duration, and {@code

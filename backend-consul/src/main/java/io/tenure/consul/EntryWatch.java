@@ -1,5 +1,6 @@
 package io.tenure.consul;
 
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntryListener;
 import io.tenure.spi.EntrySpec;
@@ -91,7 +92,7 @@ final class EntryWatch extends EntrySubscription implements Follower {
    */
   private void goneBeforeItsCreation(@Nullable Throwable error) {
     if (error != null
-        && ErrorMapper.unwrap(error) instanceof StoreException known
+        && Stages.unwrap(error) instanceof StoreException known
         && known.outcome() == Outcome.STORE_REGRESSED) {
       failed(known);
     } else {

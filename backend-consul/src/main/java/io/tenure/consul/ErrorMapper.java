@@ -1,6 +1,7 @@
 package io.tenure.consul;
 
 import io.tenure.consul.EscapedKeys.KeyRefusedException;
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.net.ConnectException;
@@ -9,7 +10,6 @@ import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
-import java.util.concurrent.CompletionException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.apache.http.NoHttpResponseException;
@@ -109,7 +109,7 @@ final class ErrorMapper {
 
   /** Maps the failure of a request that received no answer. */
   static StoreException lost(Request request, String what, Throwable error) {
-    Throwable cause = unwrap(error);
+    Throwable cause = Stages.unwrap(error);
     if (cause instanceof StoreException known) {
       return known;
     }
@@ -151,14 +151,6 @@ final class ErrorMapper {
 
   /** Tells whether a request failed because its answer exceeded the size limit. */
   static boolean isTooLarge(Throwable error) {
-    return unwrap(error).getCause() instanceof Http.TooLargeException;
-  }
-
-  static Throwable unwrap(Throwable error) {
-    Throwable cause = error;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
-    return cause;
+    return Stages.unwrap(error).getCause() instanceof Http.TooLargeException;
   }
 }

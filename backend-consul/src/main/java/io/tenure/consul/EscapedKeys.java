@@ -1,5 +1,6 @@
 package io.tenure.consul;
 
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.io.IOException;
@@ -50,7 +51,7 @@ final class EscapedKeys {
 
     /** Returns the agent that refused a key's name, or empty if the error has another cause. */
     static Optional<URI> address(Throwable error) {
-      return ErrorMapper.unwrap(error).getCause() instanceof KeyRefusedException refused
+      return Stages.unwrap(error).getCause() instanceof KeyRefusedException refused
           ? Optional.of(refused.address)
           : Optional.empty();
     }

@@ -1,12 +1,12 @@
 package io.tenure.consul;
 
+import io.tenure.internal.support.Backoff;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -26,9 +26,6 @@ final class Feed implements Runnable {
    */
   private static final Duration SPACING_PER_KEY = Duration.ofNanos(20_000);
 
-  private static final long FIRST_PAUSE_MILLIS = 50;
-  private static final long MAX_PAUSE_MILLIS = 500;
-
   private final Agent agent;
   private final KeyRange range;
   private final long fromIndex;
@@ -39,7 +36,7 @@ final class Feed implements Runnable {
   private volatile Call call;
   // Only the feed's thread uses these two fields.
   private OptionalLong failingSinceNanos = OptionalLong.empty();
-  private long pauseMillis = FIRST_PAUSE_MILLIS;
+  private final Backoff backoff = Backoff.withJitter(Duration.ofMillis(100), Duration.ofSeconds(1));
 
   /** Receives the results of a feed. The feed's thread calls it, one call at a time. */
   interface Reader {
@@ -112,8 +109,7 @@ final class Feed implements Runnable {
           return;
         }
         log.debug("the watch of {} failed and will be retried", range.path(), known);
-        pause(pauseMillis + ThreadLocalRandom.current().nextLong(pauseMillis));
-        pauseMillis = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);
+        pause(TimeUnit.NANOSECONDS.toMillis(backoff.nextNanos()));
       }
       call = agent.waiting();
     }
@@ -123,7 +119,7 @@ final class Feed implements Runnable {
     long now = System.nanoTime();
     if (failingSinceNanos.isEmpty()) {
       failingSinceNanos = OptionalLong.of(now);
-      pauseMillis = FIRST_PAUSE_MILLIS;
+      backoff.reset();
     }
     return e.outcome() == Outcome.REFUSED
         || now - failingSinceNanos.getAsLong() >= maxOutage.toNanos();

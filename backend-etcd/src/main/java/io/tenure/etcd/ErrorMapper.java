@@ -2,12 +2,12 @@ package io.tenure.etcd;
 
 import io.grpc.Status;
 import io.grpc.Status.Code;
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +59,7 @@ final class ErrorMapper {
 
   /** Maps a failure; a {@link StoreException} is returned unchanged. */
   static StoreException explain(Effect effect, String what, Throwable error) {
-    Throwable cause = unwrap(error);
+    Throwable cause = Stages.unwrap(error);
     if (cause instanceof StoreException known) {
       return known;
     }
@@ -225,11 +225,5 @@ final class ErrorMapper {
       case UNAUTHENTICATED -> status.getCause() != null && isMembersFault(status.getCause());
       default -> says.startsWith(PROXY_ANSWER);
     };
-  }
-
-  static Throwable unwrap(Throwable error) {
-    return error instanceof CompletionException && error.getCause() != null
-        ? error.getCause()
-        : error;
   }
 }

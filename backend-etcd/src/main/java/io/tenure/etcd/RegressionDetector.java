@@ -2,6 +2,7 @@ package io.tenure.etcd;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.etcd.jetcd.api.ResponseHeader;
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
@@ -76,7 +77,7 @@ final class RegressionDetector {
   }
 
   static boolean isOutdated(Throwable error) {
-    return ErrorMapper.unwrap(error) instanceof OutdatedException;
+    return Stages.unwrap(error) instanceof OutdatedException;
   }
 
   Mark mark() {

@@ -11,6 +11,7 @@ import io.grpc.CallCredentials;
 import io.grpc.Channel;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.tenure.internal.support.Stages;
 import java.nio.CharBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -73,7 +74,7 @@ final class Tokens {
                   if (error == null) {
                     applier.apply(headers);
                   } else {
-                    applier.fail(Status.UNAUTHENTICATED.withCause(ErrorMapper.unwrap(error)));
+                    applier.fail(Status.UNAUTHENTICATED.withCause(Stages.unwrap(error)));
                   }
                 });
       }

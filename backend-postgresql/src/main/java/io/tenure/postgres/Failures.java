@@ -3,7 +3,6 @@ package io.tenure.postgres;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.sql.SQLException;
-import java.util.concurrent.CompletionException;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
 
@@ -68,12 +67,6 @@ final class Failures {
 
   static boolean isMissingTable(SQLException e) {
     return NO_TABLE.equals(e.getSQLState()) || NO_SCHEMA.equals(e.getSQLState());
-  }
-
-  /** Returns the cause of a {@link CompletionException}, or any other error unchanged. */
-  static Throwable unwrap(Throwable error) {
-    Throwable cause = error.getCause();
-    return error instanceof CompletionException && cause != null ? cause : error;
   }
 
   private static Outcome outcome(String state, boolean sent) {

@@ -2,6 +2,7 @@ package io.tenure.postgres;
 
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.util.concurrent.CompletableFuture;
@@ -40,7 +41,7 @@ final class NoConnectionException extends StoreException {
     return request.exceptionallyCompose(
         error ->
             failedFuture(
-                Failures.unwrap(error) instanceof NoConnectionException cause && cause.exhausted
+                Stages.unwrap(error) instanceof NoConnectionException cause && cause.exhausted
                     ? new StoreException(Outcome.REFUSED, String.valueOf(cause.getMessage()), cause)
                     : error));
   }

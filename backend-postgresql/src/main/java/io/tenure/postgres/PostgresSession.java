@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.tenure.Subscription;
+import io.tenure.internal.support.Stages;
 import io.tenure.postgres.Enqueuing.Added;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
@@ -174,10 +175,10 @@ final class PostgresSession implements StoreSession {
         .ask(work)
         .exceptionallyCompose(
             error -> {
-              if (Failures.unwrap(error) instanceof NoConnectionException starved) {
+              if (Stages.unwrap(error) instanceof NoConnectionException starved) {
                 return failedFuture(giveUpIfUnused(starved));
               }
-              return Failures.unwrap(error) instanceof History.Changed
+              return Stages.unwrap(error) instanceof History.Changed
                   ? store
                       .askKeeper(this::resume)
                       .exceptionally(PostgresSession::rethrowResumeFailure)
@@ -193,7 +194,7 @@ final class PostgresSession implements StoreSession {
    * applied.
    */
   private static boolean rethrowResumeFailure(Throwable error) {
-    Throwable cause = Failures.unwrap(error);
+    Throwable cause = Stages.unwrap(error);
     throw cause instanceof StoreException known && known.outcome() != Outcome.UNKNOWN
         ? known
         : new StoreException(Outcome.NOT_DONE, String.valueOf(cause.getMessage()), cause);

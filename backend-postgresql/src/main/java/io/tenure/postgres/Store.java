@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.tenure.Subscription;
 import io.tenure.Versioned;
+import io.tenure.internal.support.Stages;
 import io.tenure.internal.support.Warnings;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.ClientSpec;
@@ -134,7 +135,7 @@ final class Store implements StoreConnection {
             (value, error) -> {
               if (error == null && !sessions.isEmpty()) {
                 poolSeemsTooSmall.set(false);
-              } else if (error != null && Failures.unwrap(error) instanceof StoreException.InUse) {
+              } else if (error != null && Stages.unwrap(error) instanceof StoreException.InUse) {
                 // The request failed because another transaction has locked its rows. That
                 // transaction may belong to a dead client that no other client has noticed yet, so
                 // look for dead sessions.
@@ -367,7 +368,7 @@ final class Store implements StoreConnection {
         .whenComplete(
             (done, error) -> {
               if (listening && error != null) {
-                poolSeemsTooSmall.set(Failures.unwrap(error) instanceof NoConnectionException);
+                poolSeemsTooSmall.set(Stages.unwrap(error) instanceof NoConnectionException);
               }
             });
   }

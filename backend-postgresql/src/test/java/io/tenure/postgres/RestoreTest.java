@@ -10,6 +10,7 @@ import io.tenure.Expected;
 import io.tenure.FencingToken;
 import io.tenure.Lease;
 import io.tenure.LossReason;
+import io.tenure.internal.support.Stages;
 import io.tenure.internal.testkit.DiskSnapshot;
 import io.tenure.spi.Entry;
 import io.tenure.spi.Mutation;
@@ -97,7 +98,7 @@ class RestoreTest {
   }
 
   private static Optional<Outcome> outcomeOf(Throwable error) {
-    return Optional.ofNullable(error).map(it -> ((StoreException) Failures.unwrap(it)).outcome());
+    return Optional.ofNullable(error).map(it -> ((StoreException) Stages.unwrap(it)).outcome());
   }
 
   @BeforeAll

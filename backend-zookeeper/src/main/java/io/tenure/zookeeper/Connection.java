@@ -1,5 +1,6 @@
 package io.tenure.zookeeper;
 
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.RequestTimeouts;
 import io.tenure.spi.StoreException;
@@ -198,7 +199,7 @@ final class Connection {
         .whenComplete((handle, error) -> waiting.remove(waiter))
         .exceptionally(
             error -> {
-              if (ErrorMapper.unwrap(error) instanceof TimeoutException) {
+              if (Stages.unwrap(error) instanceof TimeoutException) {
                 throw new StoreException(
                     Outcome.NOT_DONE,
                     "no ZooKeeper server of " + servers + " could be reached within " + timeout);

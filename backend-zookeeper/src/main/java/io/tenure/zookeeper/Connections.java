@@ -1,5 +1,6 @@
 package io.tenure.zookeeper;
 
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.util.HashMap;
@@ -85,7 +86,7 @@ final class Connections implements AutoCloseable {
         .whenComplete((answer, error) -> answered(connection, error == null))
         .exceptionally(
             error -> {
-              throw giveUpIfNeverConnected(connection, ErrorMapper.unwrap(error));
+              throw giveUpIfNeverConnected(connection, Stages.unwrap(error));
             });
   }
 

@@ -1,5 +1,6 @@
 package io.tenure.zookeeper;
 
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.util.Optional;
@@ -40,7 +41,7 @@ final class ErrorMapper {
   }
 
   static boolean is(Throwable error, Code code) {
-    return unwrap(error) instanceof KeeperException known && known.code() == code;
+    return Stages.unwrap(error) instanceof KeeperException known && known.code() == code;
   }
 
   /** Converts the error for a missing node to an empty result. */
@@ -52,13 +53,13 @@ final class ErrorMapper {
               if (is(error, Code.NONODE)) {
                 return Optional.empty();
               }
-              throw new CompletionException(unwrap(error));
+              throw new CompletionException(Stages.unwrap(error));
             });
   }
 
   /** Maps a failure; a {@link StoreException} is returned unchanged. */
   static StoreException explain(Request request, String what, Throwable error) {
-    Throwable cause = unwrap(error);
+    Throwable cause = Stages.unwrap(error);
     if (cause instanceof StoreException known) {
       return known;
     }
@@ -102,11 +103,5 @@ final class ErrorMapper {
       case NONODE, NODEEXISTS, BADVERSION, NOTREADONLY, THROTTLEDOP -> Outcome.NOT_DONE;
       default -> request.lost;
     };
-  }
-
-  static Throwable unwrap(Throwable error) {
-    return error instanceof CompletionException && error.getCause() != null
-        ? error.getCause()
-        : error;
   }
 }

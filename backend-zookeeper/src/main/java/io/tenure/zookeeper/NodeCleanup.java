@@ -1,5 +1,6 @@
 package io.tenure.zookeeper;
 
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
@@ -66,7 +67,7 @@ final class NodeCleanup {
               if (error == null) {
                 retryLater(all.stream().flatMap(Optional::stream).toList());
               } else if (isRefused(error)) {
-                done.completeExceptionally(ErrorMapper.unwrap(error));
+                done.completeExceptionally(Stages.unwrap(error));
               } else {
                 retryLater(left);
               }
@@ -74,7 +75,7 @@ final class NodeCleanup {
   }
 
   private static boolean isRefused(Throwable error) {
-    return ErrorMapper.unwrap(error) instanceof StoreException known
+    return Stages.unwrap(error) instanceof StoreException known
         && known.outcome() == Outcome.REFUSED;
   }
 

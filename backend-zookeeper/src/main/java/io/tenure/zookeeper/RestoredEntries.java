@@ -1,5 +1,6 @@
 package io.tenure.zookeeper;
 
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.ClientLog;
 import io.tenure.zookeeper.NodeCleanup.Leftover;
 import java.time.Duration;
@@ -78,8 +79,7 @@ final class RestoredEntries {
       failures = 0;
     } else {
       log.debug("session {} could not list its nodes", handle, error);
-      boolean isTooOld =
-          ErrorMapper.unwrap(error) instanceof KeeperException.UnimplementedException;
+      boolean isTooOld = Stages.unwrap(error) instanceof KeeperException.UnimplementedException;
       failures = isTooOld ? MAX_FAILURES : failures + 1;
     }
   }

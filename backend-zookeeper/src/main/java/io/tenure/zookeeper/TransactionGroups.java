@@ -1,5 +1,6 @@
 package io.tenure.zookeeper;
 
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.RequestGroups;
@@ -114,10 +115,10 @@ final class TransactionGroups {
         .exceptionally(
             error -> {
               throw new CompletionException(
-                  ErrorMapper.unwrap(error) instanceof StoreException known
+                  Stages.unwrap(error) instanceof StoreException known
                           && known.getCause() instanceof KeeperException refused
                       ? refused
-                      : ErrorMapper.unwrap(error));
+                      : Stages.unwrap(error));
             });
   }
 

@@ -1,6 +1,7 @@
 package io.tenure.zookeeper;
 
 import io.tenure.Subscription;
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
@@ -237,7 +238,7 @@ final class ZooKeeperSession implements StoreSession {
                   log.debug("session {} is closed", handle);
                   closed.complete(null);
                 } else {
-                  endZooKeeperSession(ErrorMapper.unwrap(refusal), closed);
+                  endZooKeeperSession(Stages.unwrap(refusal), closed);
                 }
               });
     }

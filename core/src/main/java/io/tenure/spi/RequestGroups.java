@@ -3,6 +3,7 @@ package io.tenure.spi;
 import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.StoreException.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -392,8 +392,7 @@ public final class RequestGroups<Q, A> {
   }
 
   private static boolean isNotDone(Throwable error) {
-    Throwable cause = error instanceof CompletionException ? error.getCause() : error;
-    return cause instanceof StoreException known
+    return Stages.unwrap(error) instanceof StoreException known
         && (known.outcome() == Outcome.NOT_DONE || known.outcome() == Outcome.REFUSED);
   }
 }

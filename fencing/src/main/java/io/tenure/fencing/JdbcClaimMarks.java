@@ -1,5 +1,6 @@
 package io.tenure.fencing;
 
+import io.tenure.internal.support.Backoff;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.ThreadLocalRandom;
@@ -51,11 +52,9 @@ final class JdbcClaimMarks implements ClaimMarks {
         if (attempt == MAX_ATTEMPTS || !isRetryable(e)) {
           throw e;
         }
-        /*
-         * Pause for a random time before the retry, so that the transactions that conflicted do not
-         * retry at the same moment and conflict again.
-         */
-        LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(FIRST_PAUSE_NANOS << attempt));
+        double random = ThreadLocalRandom.current().nextDouble();
+        LockSupport.parkNanos(
+            Backoff.afterConflict(FIRST_PAUSE_NANOS, attempt, Long.MAX_VALUE, random));
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.tenure.jdbc;
 
+import io.tenure.internal.support.Backoff;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.DaemonThread;
 import io.tenure.spi.StoreException;
@@ -25,8 +26,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class PoolConnection implements Connections {
   private static final long SPARE_WAIT_MILLIS = 250;
-  private static final long FIRST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private final DataSource pool;
   private final Duration timeout;
@@ -42,7 +41,8 @@ final class PoolConnection implements Connections {
   private @Nullable Borrowed kept;
   private CompletableFuture<Boolean> spare = CompletableFuture.completedFuture(false);
   private long nextSpareCheckNanos = System.nanoTime();
-  private long pauseNanos = FIRST_PAUSE_NANOS;
+  private final Backoff spareChecks =
+      Backoff.withoutJitter(Duration.ofSeconds(1), Duration.ofMinutes(10));
 
   PoolConnection(DataSource pool, Duration timeout) {
     this.pool = pool;
@@ -114,10 +114,9 @@ final class PoolConnection implements Connections {
     boolean hasSpare =
         spare.copy().completeOnTimeout(false, SPARE_WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
     if (hasSpare) {
-      pauseNanos = FIRST_PAUSE_NANOS;
+      spareChecks.reset();
     } else {
-      nextSpareCheckNanos = System.nanoTime() + pauseNanos;
-      pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
+      nextSpareCheckNanos = System.nanoTime() + spareChecks.nextNanos();
     }
     return hasSpare;
   }

@@ -3,6 +3,7 @@ package io.tenure.redis;
 import static io.tenure.redis.ServerConnection.items;
 import static io.tenure.redis.ServerConnection.text;
 
+import io.tenure.internal.support.Backoff;
 import io.tenure.internal.support.Causes;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.DaemonThread;
@@ -10,7 +11,6 @@ import io.tenure.spi.StoreException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -26,9 +26,6 @@ final class Subscription {
    * have dropped it without notice.
    */
   private static final Duration MAX_SILENCE = Duration.ofMinutes(3);
-
-  private static final long FIRST_PAUSE_MILLIS = 50;
-  private static final long MAX_PAUSE_MILLIS = 5_000;
 
   private final Primary primary;
   private final String channel;
@@ -86,11 +83,9 @@ final class Subscription {
    * failed over, because the backend then opens a new driver with its own subscription.
    */
   private Optional<ServerConnection> subscribeAgain() throws InterruptedException {
-    for (long pauseMillis = FIRST_PAUSE_MILLIS;
-        ;
-        pauseMillis = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS)) {
-      TimeUnit.MILLISECONDS.sleep(
-          ThreadLocalRandom.current().nextLong(pauseMillis / 2, pauseMillis));
+    Backoff backoff = Backoff.withJitter(Duration.ofMillis(50), Duration.ofSeconds(5));
+    while (true) {
+      TimeUnit.NANOSECONDS.sleep(backoff.nextNanos());
       try {
         return Optional.of(primary.subscribe(channel));
       } catch (StoreException e) {

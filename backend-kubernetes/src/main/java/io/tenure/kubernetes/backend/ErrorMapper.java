@@ -1,13 +1,13 @@
 package io.tenure.kubernetes.backend;
 
 import io.tenure.internal.kubernetes.Json;
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.net.ConnectException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import javax.net.ssl.SSLHandshakeException;
 
 /** Maps error replies and connection failures to the outcome of a request. */
@@ -72,7 +72,7 @@ final class ErrorMapper {
 
   /** Maps the failure of a request that received no answer. */
   static StoreException lost(String what, boolean isRead, Throwable error) {
-    Throwable cause = unwrap(error);
+    Throwable cause = Stages.unwrap(error);
     if (cause instanceof StoreException known) {
       return known;
     }
@@ -93,13 +93,5 @@ final class ErrorMapper {
       }
     }
     return false;
-  }
-
-  static Throwable unwrap(Throwable error) {
-    Throwable cause = error;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
-    return cause;
   }
 }

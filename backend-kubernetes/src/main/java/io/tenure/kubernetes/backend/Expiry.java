@@ -8,6 +8,7 @@ import io.tenure.Subscription;
 import io.tenure.internal.kubernetes.Json;
 import io.tenure.internal.support.Causes;
 import io.tenure.internal.support.ExpiryRule;
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
@@ -339,7 +340,7 @@ final class Expiry {
    * level, because the failing renewals already report it.
    */
   private static boolean logFailure(Throwable error) {
-    if (ErrorMapper.unwrap(error) instanceof StoreException e && e.outcome() == Outcome.REFUSED) {
+    if (Stages.unwrap(error) instanceof StoreException e && e.outcome() == Outcome.REFUSED) {
       log.warn("the sessions of dead clients cannot be ended: {}", Causes.message(e));
     } else {
       log.debug("the sessions of other clients cannot be checked; trying again", error);

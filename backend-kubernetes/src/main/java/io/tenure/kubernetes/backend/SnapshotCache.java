@@ -3,6 +3,7 @@ package io.tenure.kubernetes.backend;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tenure.Subscription;
 import io.tenure.internal.kubernetes.Json;
+import io.tenure.internal.support.Stages;
 import io.tenure.kubernetes.backend.RegressionDetector.Mark;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -129,7 +130,7 @@ final class SnapshotCache {
                 publish(snapshot);
                 answer.complete(snapshot);
               } else {
-                answer.completeExceptionally(ErrorMapper.unwrap(error));
+                answer.completeExceptionally(Stages.unwrap(error));
               }
               sendRead();
             });

@@ -1,6 +1,8 @@
 package io.tenure.kubernetes.backend;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.tenure.internal.support.Backoff;
+import io.tenure.internal.support.Stages;
 import io.tenure.kubernetes.backend.RegressionDetector.Mark;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
@@ -25,7 +27,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class Writer {
   private static final int MAX_EMPTY = 64;
-  private static final int MAX_DOUBLINGS = 6;
+  private static final int MAX_PAUSE_IN_WRITES = 64;
   private static final int MICROS_PER_SECOND = 1_000_000;
 
   /**
@@ -55,7 +57,7 @@ final class Writer {
   private boolean writing;
 
   /** The duration of the last request. Only the write in progress uses this field. */
-  private volatile long writeMillis = 1;
+  private volatile long writeNanos = TimeUnit.MILLISECONDS.toNanos(1);
 
   /**
    * An upper bound on the fencing tokens and versions in the last patch that this writer built, and
@@ -251,7 +253,7 @@ final class Writer {
         .patch(name, patch)
         .thenApply(
             answer -> {
-              writeMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos) + 1;
+              writeNanos = System.nanoTime() - begunNanos;
               if (answer.isOk()) {
                 cache
                     .regressions()
@@ -303,9 +305,15 @@ final class Writer {
               "too many other clients are changing the same data: " + answer.text()));
       return;
     }
-    long maxPause = writeMillis << Math.min(batch.conflicts() - 1, MAX_DOUBLINGS);
-    long pause = batch.conflicts() == 1 ? 0 : ThreadLocalRandom.current().nextLong(maxPause);
-    CompletableFuture.delayedExecutor(pause, TimeUnit.MILLISECONDS, executor)
+    long pauseNanos =
+        batch.conflicts() == 1
+            ? 0
+            : Backoff.afterConflict(
+                writeNanos,
+                batch.conflicts() - 1,
+                MAX_PAUSE_IN_WRITES * writeNanos,
+                ThreadLocalRandom.current().nextDouble());
+    CompletableFuture.delayedExecutor(pauseNanos, TimeUnit.NANOSECONDS, executor)
         .execute(
             () -> {
               Snapshot now = cache.newest();
@@ -324,7 +332,7 @@ final class Writer {
   }
 
   private void fail(Batch batch, Throwable error) {
-    Throwable cause = ErrorMapper.unwrap(error);
+    Throwable cause = Stages.unwrap(error);
     boolean isRefused = cause instanceof StoreException known && known.outcome() == Outcome.REFUSED;
     if (isRefused && batch.changes().size() > 1) {
       synchronized (this) {

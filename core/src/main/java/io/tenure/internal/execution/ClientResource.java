@@ -1,6 +1,7 @@
 package io.tenure.internal.execution;
 
 import io.tenure.LeaderLatch;
+import io.tenure.internal.support.Lane;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,11 +1,13 @@
 package io.tenure.internal.execution;
 
 import io.tenure.CoordinationException;
+import io.tenure.internal.support.Backoff;
+import io.tenure.internal.support.Lane;
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.DaemonThread;
 import io.tenure.spi.Scheduler;
 import io.tenure.spi.Ticker;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
@@ -47,7 +49,7 @@ public class Context {
 
   /** Creates a backoff whose pauses are at most one TTL. */
   public Backoff backoff() {
-    return new Backoff(scheduler, config.ttlNanos());
+    return Backoff.forRetries(scheduler, config.ttlNanos());
   }
 
   /**
@@ -96,13 +98,7 @@ public class Context {
           if (error == null) {
             dispatcher.execute(where, () -> users.complete(value));
           } else {
-            // Unwrap the CompletionException that an intermediate stage may have put around the
-            // failure.
-            Throwable cause =
-                error instanceof CompletionException && error.getCause() != null
-                    ? error.getCause()
-                    : error;
-            dispatcher.report(where, () -> users.completeExceptionally(cause));
+            dispatcher.report(where, () -> users.completeExceptionally(error));
           }
         });
   }

@@ -1,6 +1,7 @@
 package io.tenure.internal.execution;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.tenure.internal.support.Lane;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.Scheduler;
 import java.util.ArrayDeque;

@@ -3,7 +3,6 @@ package io.tenure.internal.queue;
 import static java.util.Objects.requireNonNull;
 
 import io.tenure.LossReason;
-import io.tenure.internal.execution.Backoff;
 import io.tenure.internal.execution.Identity;
 import io.tenure.internal.queue.EntryMachine.Input;
 import io.tenure.internal.queue.EntryMachine.Output;
@@ -12,6 +11,7 @@ import io.tenure.internal.session.LiveSession;
 import io.tenure.internal.session.LiveSession.SessionEntries;
 import io.tenure.internal.session.RetryGate;
 import io.tenure.internal.session.SessionKeeper.SessionCloser;
+import io.tenure.internal.support.Backoff;
 import io.tenure.internal.support.Causes;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;

@@ -2,8 +2,8 @@ package io.tenure.internal.session;
 
 import io.tenure.CoordinationEvent;
 import io.tenure.LossReason;
-import io.tenure.internal.execution.Backoff;
 import io.tenure.internal.session.SessionKeeper.SessionCloser;
+import io.tenure.internal.support.Backoff;
 import io.tenure.internal.support.Causes;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.Scheduler;

@@ -2,7 +2,7 @@ package io.tenure.internal.session;
 
 import static java.util.Objects.requireNonNull;
 
-import io.tenure.internal.execution.Backoff;
+import io.tenure.internal.support.Backoff;
 import io.tenure.spi.Scheduler;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
@@ -67,7 +67,8 @@ public final class RetryGate {
   RetryGate(SessionContext context) {
     this.context = context;
     this.backoff =
-        new Backoff(context.scheduler, Math.min(MAX_PAUSE_NANOS, context.config.ttlNanos() / 4));
+        Backoff.forRetries(
+            context.scheduler, Math.min(MAX_PAUSE_NANOS, context.config.ttlNanos() / 4));
   }
 
   /**

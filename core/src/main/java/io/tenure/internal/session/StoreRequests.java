@@ -1,16 +1,15 @@
 package io.tenure.internal.session;
 
 import io.tenure.internal.execution.Durations;
-import io.tenure.internal.execution.Lane;
-import io.tenure.internal.execution.Stages;
 import io.tenure.internal.support.Causes;
+import io.tenure.internal.support.Lane;
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.Scheduler;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -154,8 +153,7 @@ public final class StoreRequests {
   }
 
   public static StoreException storeException(Throwable error) {
-    Throwable cause =
-        error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+    Throwable cause = Stages.unwrap(error);
     if (cause instanceof StoreException known && Failures.isRefusal(known)) {
       return known;
     }

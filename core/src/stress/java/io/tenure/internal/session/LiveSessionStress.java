@@ -5,7 +5,7 @@ import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
 import io.tenure.internal.queue.Stage;
 import io.tenure.internal.queue.StagedStore;
-import io.tenure.internal.recipe.QueuedLock;
+import io.tenure.internal.recipe.lock.QueuedLock;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.JCStressTest;
 import org.openjdk.jcstress.annotations.Mode;

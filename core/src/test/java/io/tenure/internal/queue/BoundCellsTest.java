@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.Expected;
 import io.tenure.LossReason;
-import io.tenure.internal.recipe.StoreCells;
+import io.tenure.internal.recipe.cell.StoreCells;
 import io.tenure.internal.session.ScriptedStore;
 import io.tenure.spi.WriteOutcome;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.tenure.DistributedLock;
 import io.tenure.Lease;
 import io.tenure.internal.execution.Interleavings;
 import io.tenure.internal.execution.Race;
-import io.tenure.internal.recipe.QueuedLock;
+import io.tenure.internal.recipe.lock.QueuedLock;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

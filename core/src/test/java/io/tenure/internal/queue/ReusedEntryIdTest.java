@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CasResult;
 import io.tenure.Expected;
-import io.tenure.internal.recipe.StoreCells;
+import io.tenure.internal.recipe.cell.StoreCells;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.WriteOutcome;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.tenure.LossPolicy;
 import io.tenure.LossReason;
 import io.tenure.internal.execution.ClientConfig;
 import io.tenure.internal.execution.Names;
-import io.tenure.internal.recipe.QueuedLock;
+import io.tenure.internal.recipe.lock.QueuedLock;
 import io.tenure.internal.session.LeaseDeadline;
 import io.tenure.internal.session.LiveSession;
 import io.tenure.spi.Scheduler;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.Health;
 import io.tenure.internal.queue.Stage;
+import io.tenure.internal.recipe.lock.QueuedLock;
 import java.util.concurrent.ThreadFactory;
 import org.junit.jupiter.api.Test;
 

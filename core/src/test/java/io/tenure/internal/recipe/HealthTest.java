@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.Health.Status;
 import io.tenure.LeaderLatch;
 import io.tenure.internal.queue.Script;
+import io.tenure.internal.recipe.election.QueuedLatch;
 import io.tenure.internal.session.ScriptedStore;
 import io.tenure.spi.StoreException.Outcome;
 import org.junit.jupiter.api.Test;

@@ -6,6 +6,8 @@ import io.tenure.Candidate;
 import io.tenure.CoordinationEvent;
 import io.tenure.CoordinationException;
 import io.tenure.internal.queue.Script;
+import io.tenure.internal.recipe.election.QueueElection;
+import io.tenure.internal.recipe.lock.QueuedLock;
 import io.tenure.internal.session.ScriptedStore;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -10,6 +10,7 @@ import io.tenure.LeaderLatch;
 import io.tenure.Lease;
 import io.tenure.internal.execution.Needs;
 import io.tenure.internal.queue.Script;
+import io.tenure.internal.recipe.election.QueuedLatch;
 import io.tenure.internal.session.ScriptedStore;
 import io.tenure.spi.StoreException.Outcome;
 import java.time.Duration;

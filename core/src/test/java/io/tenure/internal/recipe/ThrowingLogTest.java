@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationEvent;
 import io.tenure.internal.queue.Script;
+import io.tenure.internal.recipe.election.QueuedLatch;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;

@@ -1,5 +1,6 @@
 package io.tenure.testkit;
 
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.util.ArrayDeque;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -127,7 +127,7 @@ final class CallInterceptor {
     if (error == null) {
       result.complete(value);
     } else {
-      result.completeExceptionally(cause(error));
+      result.completeExceptionally(Stages.unwrap(error));
     }
   }
 
@@ -145,11 +145,5 @@ final class CallInterceptor {
       dropped.add(whenHealed);
     }
     return cut;
-  }
-
-  private static Throwable cause(Throwable error) {
-    return error instanceof CompletionException && error.getCause() != null
-        ? error.getCause()
-        : error;
   }
 }

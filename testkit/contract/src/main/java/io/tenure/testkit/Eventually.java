@@ -1,7 +1,7 @@
 package io.tenure.testkit;
 
+import io.tenure.internal.support.Stages;
 import java.time.Duration;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -134,9 +134,7 @@ public final class Eventually {
               if (error == null) {
                 throw new AssertionError("expected a failure, but the result was " + value);
               }
-              return error instanceof CompletionException && error.getCause() != null
-                  ? error.getCause()
-                  : error;
+              return Stages.unwrap(error);
             }));
   }
 

@@ -80,7 +80,7 @@ final class QueueDefects {
               .inContract("Losses.aWaiterWhoseEntryIsDeletedExternallyEnqueuesAgainAtTheEnd"),
           CoreDefect.of(
                   "LEASE_WITHOUT_A_CALLER",
-                  "internal/recipe/AsyncAcquire.java",
+                  "internal/recipe/lock/AsyncAcquire.java",
                   "if (!result.complete(value)) {",
                   "if (granted.token().revision() % 8 != 0 && !result.complete(value)) {")
               .inSchedules("LOCK", "MEMORY", Set.of(), "a lease reaches its caller"),
@@ -227,13 +227,13 @@ final class QueueDefects {
           // jetcd 291: the lock is granted to a call that returned long ago.
           CoreDefect.of(
                   "TIMED_OUT_WAITER_STAYS",
-                  "internal/recipe/LockCall.java",
+                  "internal/recipe/lock/LockCall.java",
                   "contender.leave(); if (unanswered) {",
                   "if (unanswered) {")
               .inContract("Orphans.aWaiterThatTimedOutIsNeverGranted"),
           CoreDefect.of(
                   "CANCELLED_WAITER_STAYS",
-                  "internal/recipe/LockCall.java",
+                  "internal/recipe/lock/LockCall.java",
                   "timer.cancel(); contender.leave();",
                   "timer.cancel();")
               .inContract("Cancellation.aWaiterThatGivesUpDoesNotAffectOtherWaiters"));

@@ -37,7 +37,7 @@ final class RecipeDefects {
           // client-go's ReleaseOnCancel: the lease is released while the work still runs.
           CoreDefect.of(
                   "RELEASED_WITHOUT_DRAIN",
-                  "internal/recipe/QueuedLatch.java",
+                  "internal/recipe/election/QueuedLatch.java",
                   "new Drain(context, lease, listeners.present(), drainNanos).drained()",
                   "CompletableFuture.<Void>completedFuture(null)")
               .inSchedules("LATCH", "MEMORY", Set.of(), "a listener is called in order")
@@ -45,7 +45,7 @@ final class RecipeDefects {
                   "Latches.theEntryIsRemovedOnlyAfterEveryListenerHasReturnedFromResigning"),
           CoreDefect.of(
                   "RELEASED_WHILE_DRAINING",
-                  "internal/recipe/TermListeners.java",
+                  "internal/recipe/election/TermListeners.java",
                   "drained.complete(null); })); }",
                   "drained.complete(null); })); drained.complete(null); }")
               .inSchedules("TASK", "MEMORY", Set.of(), "work stops before its lease is released")
@@ -53,7 +53,7 @@ final class RecipeDefects {
           // Found in Tenure: closing the latch waited for the end of an earlier term.
           CoreDefect.of(
                   "RESIGNATION_OUTLIVES_A_LOSS",
-                  "internal/recipe/QueuedLatch.java",
+                  "internal/recipe/election/QueuedLatch.java",
                   "resignation = null; departing = lease;",
                   "if (loss.isEmpty()) { resignation = null; } departing = lease;")
               .inSchedules(
@@ -64,28 +64,28 @@ final class RecipeDefects {
                   "a leader works"),
           CoreDefect.of(
                   "RESIGNED_CANDIDATE_DOES_NOT_ENQUEUE_AGAIN",
-                  "internal/recipe/Candidacy.java",
+                  "internal/recipe/election/Candidacy.java",
                   "pauseNanos = 0; } else { enter(); }",
                   "pauseNanos = 0; }")
               .inSchedules("LATCH", "MEMORY", Set.of(), "every candidate has an entry")
               .inContract("Latches.resigningHandsOverAndEnqueuesAgainAtTheEnd"),
           CoreDefect.of(
                   "LEADERSHIP_CHANGES_TOO_OFTEN",
-                  "internal/recipe/Fitness.java",
+                  "internal/recipe/election/Fitness.java",
                   "return TERM_TTLS * context.config.ttlNanos();",
                   "return context.config.ttlNanos();")
               .inSchedules(
                   "FITNESS", "MEMORY", Set.of(), "at most one voluntary change in three TTLs"),
           CoreDefect.of(
                   "LEADER_WITHOUT_A_FITNESS",
-                  "internal/recipe/Fitness.java",
+                  "internal/recipe/election/Fitness.java",
                   "overdue = context.after(ttlNanos, () -> unfit(late, Optional.empty()));",
                   "")
               .inSchedules("FITNESS", "MEMORY", Set.of(), "a leader knows its fitness")
               .inContract("FittestLeaders.aFunctionThatThrowsOrHangsGivesUpLeadership"),
           CoreDefect.of(
                   "TWO_RUNS_OF_A_TASK_OVERLAP",
-                  "internal/recipe/LatchTask.java",
+                  "internal/recipe/task/LatchTask.java",
                   "if (running == null) { start(lease, context.backoff()); }",
                   "if (lease != null) { start(lease, context.backoff()); }")
               .inSchedules(
@@ -96,27 +96,27 @@ final class RecipeDefects {
               .inContract("Tasks.twoRunsOfOneTaskNeverOverlap"),
           CoreDefect.of(
                   "TASK_IS_NOT_INTERRUPTED",
-                  "internal/recipe/LatchTask.java",
+                  "internal/recipe/task/LatchTask.java",
                   "else { term.interrupt(); }",
                   "")
               .inContract("Tasks.aTaskIsInterruptedWhenItsTermIsLostAndRunsAgainInTheNextTerm"),
           // A leader without a thread for its work, while it is reported healthy.
           CoreDefect.of(
                   "TASK_THAT_CANNOT_START_IS_FORGOTTEN",
-                  "internal/recipe/LatchTask.java",
+                  "internal/recipe/task/LatchTask.java",
                   "context.lane.execute(() -> notStarted(term, backoff, e));",
                   "")
               .inSchedules("TASK", "MEMORY", Set.of("NO_THREADS"), "a leader works"),
           // A run that kills its process is then repeated forever.
           CoreDefect.of(
                   "START_OF_A_RUN_NOT_RECORDED",
-                  "internal/recipe/JobTerm.java",
+                  "internal/recipe/job/JobTerm.java",
                   "if (!progress.write(started)) { return; }",
                   "")
               .inContract("ScheduledTasks.aRunThatThrowsIsStartedThreeTimesAndThenSkipped"),
           CoreDefect.of(
                   "REPEATED_RUN_BEFORE_ITS_TIME",
-                  "internal/recipe/ScheduleRecord.java",
+                  "internal/recipe/job/ScheduleRecord.java",
                   "Instant first = first(schedule); if (first.isAfter(now)) { return"
                       + " Optional.empty(); }",
                   "Instant first = first(schedule); if (running.isEmpty() && first.isAfter(now)) {"
@@ -124,7 +124,7 @@ final class RecipeDefects {
               .inSchedules("SCHEDULE", "MEMORY", Set.of(), "no run begins before it is due"),
           CoreDefect.of(
                   "SHARDS_ARE_KEPT",
-                  "internal/recipe/ShardedTask.java",
+                  "internal/recipe/task/ShardedTask.java",
                   ".filter(shard -> !mine.contains(shard)) .forEach(this::leave);",
                   ".filter(shard -> mine.isEmpty()) .forEach(this::leave);")
               .inSchedules("SHARDS", "MEMORY", Set.of(), "shards are balanced")
@@ -145,7 +145,7 @@ final class RecipeDefects {
               .inContract("Tokens.aGuardedWriteDuringAStoreRegressionIsUnknown"),
           CoreDefect.of(
                   "GUARDED_WRITE_WITHOUT_ITS_GUARD",
-                  "internal/recipe/StoreCells.java",
+                  "internal/recipe/cell/StoreCells.java",
                   "write(Optional.of(lease.entry().own()), mutations)",
                   "write(Optional.empty(), mutations)")
               .inContract(

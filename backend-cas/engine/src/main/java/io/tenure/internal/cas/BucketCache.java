@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.tenure.cas.CasDriver.Stored;
 import io.tenure.cas.CasDriver.Swap;
+import io.tenure.internal.support.Lane;
+import io.tenure.internal.support.Stages;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

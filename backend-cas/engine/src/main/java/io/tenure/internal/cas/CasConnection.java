@@ -4,6 +4,7 @@ import io.tenure.Subscription;
 import io.tenure.Versioned;
 import io.tenure.cas.CasBackend;
 import io.tenure.cas.CasDriver;
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.Detail;

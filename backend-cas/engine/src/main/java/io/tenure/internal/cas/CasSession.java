@@ -1,6 +1,8 @@
 package io.tenure.internal.cas;
 
 import io.tenure.Subscription;
+import io.tenure.internal.support.Lane;
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntryListener;

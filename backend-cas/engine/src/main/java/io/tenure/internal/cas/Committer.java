@@ -2,7 +2,9 @@ package io.tenure.internal.cas;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.tenure.internal.support.Backoff;
 import io.tenure.internal.support.Causes;
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.Scheduler;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
@@ -276,8 +278,10 @@ final class Committer {
     // whole, so one contended bucket would otherwise keep failing the unrelated operations in its
     // batch.
     shrinkBatchTo((batch.size() + 1) / 2);
-    long maxNanos = Math.min(roundTripNanos << Math.min(conflicts, 5), MAX_BACKOFF_NANOS);
-    context.after((long) (context.scheduler.random() * (double) maxNanos), this::attempt);
+    long pauseNanos =
+        Backoff.afterConflict(
+            roundTripNanos, Math.min(conflicts, 5), MAX_BACKOFF_NANOS, context.scheduler.random());
+    context.after(pauseNanos, this::attempt);
   }
 
   private void shrinkBatchTo(int size) {

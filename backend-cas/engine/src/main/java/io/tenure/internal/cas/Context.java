@@ -3,6 +3,8 @@ package io.tenure.internal.cas;
 import io.tenure.cas.CasDriver.Stored;
 import io.tenure.cas.CasDriver.Swap;
 import io.tenure.internal.support.Causes;
+import io.tenure.internal.support.Lane;
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.Scheduler;
 import io.tenure.spi.StoreException;
@@ -14,7 +16,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /**
@@ -142,10 +143,7 @@ final class Context {
 
   /** Converts what a completion stage or a driver has thrown to a {@link StoreException}. */
   StoreException failure(Throwable thrown, Outcome otherwise) {
-    Throwable cause =
-        thrown instanceof CompletionException && thrown.getCause() != null
-            ? thrown.getCause()
-            : thrown;
+    Throwable cause = Stages.unwrap(thrown);
     return cause instanceof StoreException known
         ? known
         : new StoreException(otherwise, settings.store() + ": " + Causes.describe(cause), cause);

@@ -5,6 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.tenure.cas.CasDriver.Stored;
 import io.tenure.internal.support.ExpiryRule;
 import io.tenure.internal.support.ExpiryRule.Verdict;
+import io.tenure.internal.support.Lane;
+import io.tenure.internal.support.Stages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -6,6 +6,8 @@ import io.tenure.cas.CasDriver;
 import io.tenure.cas.CasDriver.Server;
 import io.tenure.cas.CasDriver.Stored;
 import io.tenure.cas.CasDriver.Swap;
+import io.tenure.internal.support.Lane;
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.util.List;

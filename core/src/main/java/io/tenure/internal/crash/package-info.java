@@ -1,0 +1,5 @@
+/** Removes the entries of crashed processes. */
+@NullMarked
+package io.tenure.internal.crash;
+
+import org.jspecify.annotations.NullMarked;

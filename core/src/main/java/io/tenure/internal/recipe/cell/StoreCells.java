@@ -1,0 +1,356 @@
+package io.tenure.internal.recipe.cell;
+
+import static java.util.Objects.requireNonNull;
+
+import io.tenure.BackendUnavailableException;
+import io.tenure.CasResult;
+import io.tenure.CellWrite;
+import io.tenure.Cells;
+import io.tenure.EmptyCellException;
+import io.tenure.Expected;
+import io.tenure.Lease;
+import io.tenure.LeaseLostException;
+import io.tenure.Versioned;
+import io.tenure.WriteResult;
+import io.tenure.internal.crash.CrashWatcher;
+import io.tenure.internal.queue.HeldLease;
+import io.tenure.internal.queue.LeakDetector.LeaseHandle;
+import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.session.Failures;
+import io.tenure.spi.Mutation;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import io.tenure.spi.Traits;
+import io.tenure.spi.WriteOutcome;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes the cells of a namespace, which are small versioned values in the store. A write
+ * can be guarded by a lease, so that it succeeds only while the lease is held.
+ */
+public final class StoreCells implements Cells {
+  private final QueueContext context;
+  private final @Nullable HeldLease guard;
+  private final boolean bound;
+
+  public StoreCells(QueueContext context) {
+    this(context, null, false);
+  }
+
+  private StoreCells(QueueContext context, @Nullable HeldLease guard, boolean bound) {
+    this.context = context;
+    this.guard = guard;
+    this.bound = bound;
+  }
+
+  @Override
+  public Optional<Versioned> get(String key) throws InterruptedException {
+    return context.await(read(key));
+  }
+
+  @Override
+  public CompletableFuture<Optional<Versioned>> getAsync(String key) {
+    return users("Cells.getAsync", read(key));
+  }
+
+  private CompletableFuture<Optional<Versioned>> read(String key) {
+    String path = context.names.cell(key);
+    CompletableFuture<Optional<Versioned>> result = new CompletableFuture<>();
+    context.lane.execute(
+        () -> {
+          if (context.resources.isClosed()) {
+            result.completeExceptionally(Failures.closed("read of cell '" + key + "'"));
+            return;
+          }
+          context.calls.call(
+              () -> context.store.get(path),
+              result::complete,
+              e -> result.completeExceptionally(Failures.of("read of cell '" + key + "'", e)));
+        });
+    return result;
+  }
+
+  @Override
+  public CasResult compareAndSwap(String key, Expected expected, byte[] next)
+      throws InterruptedException {
+    return context.await(swap(CellWrite.put(key, expected, next)));
+  }
+
+  @Override
+  public CompletableFuture<CasResult> compareAndSwapAsync(
+      String key, Expected expected, byte[] next) {
+    return users("Cells.compareAndSwapAsync", swap(CellWrite.put(key, expected, next)));
+  }
+
+  @Override
+  public CasResult delete(String key, Expected expected) throws InterruptedException {
+    return context.await(swap(CellWrite.delete(key, expected)));
+  }
+
+  @Override
+  public CompletableFuture<CasResult> deleteAsync(String key, Expected expected) {
+    return users("Cells.deleteAsync", swap(CellWrite.delete(key, expected)));
+  }
+
+  private CompletableFuture<CasResult> swap(CellWrite write) {
+    return request(List.of(CellChange.of(write)), result -> swapped(write.key(), result));
+  }
+
+  private static CasResult swapped(String key, WriteResult result) {
+    return result instanceof WriteResult.Differs differs
+        ? new CasResult.Differs(differs.current())
+        : new CasResult.Swapped(((WriteResult.Applied) result).version(key));
+  }
+
+  @Override
+  public WriteResult writeAll(List<CellWrite> writes) throws InterruptedException {
+    return context.await(several(writes));
+  }
+
+  @Override
+  public CompletableFuture<WriteResult> writeAllAsync(List<CellWrite> writes) {
+    return users("Cells.writeAllAsync", several(writes));
+  }
+
+  private CompletableFuture<WriteResult> several(List<CellWrite> writes) {
+    return request(
+        checked(requireNonNull(writes, "writes").stream().map(CellChange::of).toList()),
+        result -> result);
+  }
+
+  private List<CellChange> checked(List<CellChange> writes) {
+    Traits traits = context.traits;
+    int maxWrites = traits.maxWritesAtOnce();
+    if (writes.isEmpty() || writes.size() > maxWrites) {
+      throw new IllegalArgumentException(
+          "%s writes 1 to %d cells at once, but this write has %d"
+              .formatted(traits.store(), maxWrites, writes.size()));
+    }
+    Set<String> keys = new HashSet<>();
+    for (CellChange write : writes) {
+      if (!keys.add(write.key())) {
+        throw new IllegalArgumentException(
+            "a write must not contain a cell twice, but '" + write.key() + "' is there twice");
+      }
+    }
+    long bytes = writes.stream().mapToLong(CellChange::bytes).sum();
+    int maxBytes = context.store.maxBytesAtOnce();
+    if (bytes > maxBytes) {
+      throw new IllegalArgumentException(
+          "the new and expected values of one write"
+              + " must have at most %d bytes together, but they have %d"
+                  .formatted(maxBytes, bytes));
+    }
+    return writes;
+  }
+
+  private <T> CompletableFuture<T> request(
+      List<CellChange> writes, Function<WriteResult, T> toResult) {
+    return new CellRequest<>(context, guard, bound, writes, toResult).send();
+  }
+
+  private <T> CompletableFuture<T> users(String where, CompletableFuture<T> internal) {
+    CompletableFuture<T> users = new CompletableFuture<>();
+    context.deliver(where, internal, users);
+    return users;
+  }
+
+  @Override
+  public Cells guardedBy(Lease lease) {
+    return new StoreCells(context, own(lease), false);
+  }
+
+  @Override
+  public Cells boundTo(Lease lease) {
+    HeldLease held = own(lease);
+    context.crashWatcher.ifPresent(CrashWatcher::fallBackToTtl);
+    return new StoreCells(context, held, true);
+  }
+
+  private HeldLease own(Lease lease) {
+    if (LeaseHandle.unwrap(requireNonNull(lease, "lease")) instanceof HeldLease held
+        && held.context == context) {
+      if (held.entry().contender.terms.queues().size() > 1) {
+        throw new IllegalArgumentException(
+            "cells can be guarded by the lease of one name only, not by " + lease);
+      }
+      return held;
+    }
+    throw new IllegalArgumentException(
+        "cells can only be guarded by a lease of the same client, not by " + lease);
+  }
+
+  /**
+   * One atomic write of cells, with or without a lease. Only the client's serial executor ({@code
+   * Lane}) may use this class.
+   *
+   * @param <T> the type of the result
+   */
+  private static final class CellRequest<T> {
+    private final QueueContext context;
+    private final @Nullable HeldLease guard;
+    private final boolean bound;
+    private final List<CellChange> writes;
+    private final List<Mutation> mutations;
+    private final Function<WriteResult, T> toResult;
+    private final CompletableFuture<T> result = new CompletableFuture<>();
+
+    /**
+     * Prepares a write, which {@link #send} sends.
+     *
+     * @param toResult converts the store's answer
+     */
+    CellRequest(
+        QueueContext context,
+        @Nullable HeldLease guard,
+        boolean bound,
+        List<CellChange> writes,
+        Function<WriteResult, T> toResult) {
+      this.context = context;
+      this.guard = guard;
+      this.bound = bound;
+      this.writes = writes;
+      this.mutations = writes.stream().map(this::mutation).toList();
+      this.toResult = toResult;
+    }
+
+    private Mutation mutation(CellChange write) {
+      return new Mutation(
+          context.names.cell(write.key()),
+          write.expected(),
+          write.next(),
+          bound && write.expected() == Expected.absent());
+    }
+
+    CompletableFuture<T> send() {
+      context.lane.execute(this::sendInLane);
+      return result;
+    }
+
+    private void sendInLane() {
+      if (guard != null) {
+        // A write that is guarded by a lease is sent even while the client is closing, so that work
+        // that is being shut down gracefully can still save its state.
+        sendGuarded(guard);
+      } else if (context.resources.isClosed()) {
+        result.completeExceptionally(Failures.closed("write of " + cells()));
+      } else {
+        context.calls.call(() -> context.store.write(mutations), this::answered, this::failed);
+      }
+    }
+
+    private void sendGuarded(HeldLease lease) {
+      // Check the lease in the same task of the client's serial executor that sends the write. This
+      // client then cannot remove the lease's queue entry between the check and the request.
+      try {
+        lease.ensureHeld(Duration.ZERO);
+      } catch (LeaseLostException e) {
+        result.completeExceptionally(e);
+        return;
+      }
+      lease.entry().writeSent();
+      context.calls.call(
+          () -> lease.session().store.write(Optional.of(lease.entry().own()), mutations),
+          outcome -> {
+            lease.entry().writeAnswered();
+            answered(outcome);
+          },
+          e -> {
+            if (e.outcome() != Outcome.UNKNOWN) {
+              lease.entry().writeAnswered();
+            }
+            context.sessions.endIfLost(lease.session(), e);
+            if (e.outcome() == Outcome.SESSION_GONE) {
+              holderGone(lease);
+            } else {
+              failed(e);
+            }
+          });
+    }
+
+    private void answered(WriteOutcome outcome) {
+      if (outcome instanceof WriteOutcome.Applied applied
+          && applied.versions().size() == writes.size()) {
+        applied(applied.versions());
+      } else if (outcome instanceof WriteOutcome.Mismatch mismatch
+          && mismatch.index() < writes.size()) {
+        differs(writes.get(mismatch.index()), mismatch.current());
+      } else if (outcome instanceof WriteOutcome.HolderGone && guard != null) {
+        guard.entry().deleted();
+        holderGone(guard);
+      } else {
+        // The backend's answer does not match the request. Fail the request, because the caller
+        // would otherwise wait for a result forever.
+        failed(
+            new StoreException(
+                Outcome.UNKNOWN,
+                "the backend answered " + outcome + " to a write of " + writes.size() + " cells"));
+      }
+    }
+
+    private void applied(List<OptionalLong> stored) {
+      context.needs.met(CellRequest.class);
+      Map<String, Long> versions = new LinkedHashMap<>();
+      for (int i = 0; i < mutations.size(); i++) {
+        long version = stored.get(i).orElse(0);
+        versions.put(writes.get(i).key(), version);
+        track(mutations.get(i), version);
+      }
+      result.complete(toResult.apply(new WriteResult.Applied(versions)));
+    }
+
+    private void track(Mutation mutation, long version) {
+      if (guard == null) {
+        return;
+      }
+      if (mutation.next().isEmpty()) {
+        guard.boundCells().deleted(mutation.key());
+      } else {
+        guard.boundCells().wrote(mutation.key(), version, mutation.ephemeral());
+      }
+    }
+
+    private void differs(CellChange write, Optional<Versioned> current) {
+      if (current.isPresent()) {
+        result.complete(toResult.apply(new WriteResult.Differs(write.key(), current.get())));
+      } else if (write.expected() == Expected.absent()) {
+        result.completeExceptionally(
+            new BackendUnavailableException(
+                "the cell '" + write.key() + "' was changed concurrently; nothing was written"));
+      } else {
+        result.completeExceptionally(new EmptyCellException(write.key(), write.expected()));
+      }
+    }
+
+    private void holderGone(HeldLease lease) {
+      result.completeExceptionally(
+          new LeaseLostException(
+              lease.name(),
+              lease.token(),
+              lease.lossReason(),
+              "does not exist in the store any more; nothing was written to " + cells()));
+    }
+
+    private void failed(StoreException e) {
+      // Record the failure for the health report as well as passing it to the caller. A client that
+      // only writes cells has no other request whose failure would show the outage.
+      context.needs.failing(CellRequest.class, "write of " + cells(), e);
+      result.completeExceptionally(Failures.ofWrite("write of " + cells(), e));
+    }
+
+    private String cells() {
+      String first = "cell '" + writes.get(0).key() + "'";
+      return writes.size() == 1 ? first : first + " and " + (writes.size() - 1) + " more";
+    }
+  }
+}

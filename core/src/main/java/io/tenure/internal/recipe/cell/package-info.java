@@ -1,0 +1,5 @@
+/** Reads and writes cells. */
+@NullMarked
+package io.tenure.internal.recipe.cell;
+
+import org.jspecify.annotations.NullMarked;

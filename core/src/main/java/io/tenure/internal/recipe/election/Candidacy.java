@@ -1,0 +1,297 @@
+package io.tenure.internal.recipe.election;
+
+import io.tenure.Candidate;
+import io.tenure.CoordinationEvent;
+import io.tenure.CoordinationException;
+import io.tenure.LeaderLatch;
+import io.tenure.LossPolicy;
+import io.tenure.LossReason;
+import io.tenure.internal.execution.Identity;
+import io.tenure.internal.queue.Contender;
+import io.tenure.internal.queue.GrantRule;
+import io.tenure.internal.queue.HeldLease;
+import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.support.Backoff;
+import io.tenure.internal.support.Causes;
+import io.tenure.spi.ClientLog;
+import io.tenure.spi.Scheduler;
+import io.tenure.spi.StoreException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a leader latch in its election until the latch is closed. A {@link Contender} competes for
+ * only one term of leadership, so this class starts a new contender whenever the previous contender
+ * has left. It pauses first if the store refused the previous contender or if the latch asks for a
+ * pause. Only the client's serial executor ({@code Lane}) may use this class.
+ */
+final class Candidacy implements Contender.Listener {
+  private static final ClientLog log = ClientLog.of(LeaderLatch.class);
+
+  private final QueueContext context;
+  private final Contender.Terms terms;
+  private final QueuedLatch latch;
+  private final Backoff backoff;
+  private final @Nullable Fitness fitness;
+  private byte[] payload;
+
+  /**
+   * The {@code key=value} lines with which {@link Fitness} tells other clients about this
+   * candidate's fitness. They are appended to the payload of the candidate's entry.
+   */
+  private String fitnessLines = "";
+
+  /**
+   * The line with which a scheduled job announces that it obeys the commands of operators, such as
+   * a pause. It is appended to the payload of the candidate's entry.
+   */
+  private String commandsLine = "";
+
+  private Runnable onWake = () -> {};
+  private @Nullable Contender contender;
+
+  /** Why the store refused the current contender, or null. */
+  private @Nullable CoordinationException refusal;
+
+  /**
+   * How long to wait before rejoining the election after the current contender has left. The field
+   * {@code pause} is the timer for that wait.
+   */
+  private long pauseNanos;
+
+  private Scheduler.Cancellable pause = () -> {};
+
+  /**
+   * Why the candidate is unfit and must stay out of the queue, or empty if it is fit. If {@code
+   * waitsUntilFit} is set, the candidate enters the queue as soon as it is fit again.
+   */
+  private String unfit = "";
+
+  private boolean waitsUntilFit;
+  private boolean ended;
+
+  Candidacy(
+      QueueContext context,
+      String name,
+      LossPolicy policy,
+      @Nullable IntSupplier function,
+      QueuedLatch latch) {
+    this.context = context;
+    this.terms =
+        new Contender.Terms(
+            List.of(context.names.election(name)),
+            name,
+            GrantRule.EXCLUSIVE,
+            Long.MAX_VALUE,
+            policy);
+    this.latch = latch;
+    this.backoff = context.backoff();
+    this.payload = context.config.payload();
+    this.fitness = function == null ? null : new Fitness(context, terms, latch, this, function);
+  }
+
+  /**
+   * Announces in the candidate's queue entry that it supports operators' commands, such as pausing
+   * a job. Call this before {@link #begin}.
+   *
+   * @param wake runs when an operator may have stored a new command
+   */
+  void acceptCommands(Runnable wake) {
+    commandsLine = Identity.number(Identity.COMMANDS, 1);
+    onWake = wake;
+  }
+
+  @Override
+  public void woken() {
+    onWake.run();
+  }
+
+  /** Enters the election. The latch calls this method when it starts. */
+  void begin() {
+    if (fitness != null) {
+      fitness.begin();
+    }
+    enter();
+  }
+
+  /** Passes a new view of the queue to {@link Fitness}, which compares the candidates. */
+  void compare(List<Candidate> queue) {
+    if (fitness != null) {
+      fitness.compare(queue);
+    }
+  }
+
+  private void enter() {
+    waitsUntilFit = !unfit.isEmpty();
+    if (!waitsUntilFit && !ended) {
+      Contender next = new Contender(context, terms, this);
+      contender = next;
+      update(payload);
+      context.events.emit(new CoordinationEvent.Standby(latch.name()));
+      next.enter();
+      // Check in a later task whether this client has a second latch in the same election. This
+      // latch's previous contender may still be leaving right now, and an immediate check would
+      // mistake it for the contender of a second latch.
+      context.lane.execute(() -> warnIfSecondLatch(next));
+    }
+  }
+
+  /**
+   * Warns if another latch of this client is in the same election. One latch would wait for the
+   * other forever and look like a healthy standby.
+   */
+  private void warnIfSecondLatch(Contender entered) {
+    if (contender == entered && !entered.isAdmitted()) {
+      String sentence =
+          terms.what()
+              + " has two latches of this client, such as one for a job and one for requests; one"
+              + " of them cannot lead while the other does, so use only one";
+      context.problems.report(secondLatchProblem(), sentence);
+      log.warn("{}", sentence);
+    }
+  }
+
+  private String secondLatchProblem() {
+    return terms.what() + " twice";
+  }
+
+  /**
+   * Replaces the identity and metadata that other clients read, for the current contender and all
+   * later contenders.
+   */
+  void update(byte[] description) {
+    payload = description;
+    if (contender != null) {
+      contender.update(Identity.append(payload, commandsLine + fitnessLines));
+    }
+  }
+
+  /** Appends the fitness lines to the payload, and writes it to the store if they have changed. */
+  void publish(String lines) {
+    if (!lines.equals(fitnessLines)) {
+      fitnessLines = lines;
+      update(payload);
+    }
+  }
+
+  /**
+   * Takes the candidate out of the election's queue for the given reason, or lets it back in if the
+   * reason is empty. This method affects only a waiting candidate. If the candidate is the leader,
+   * the caller must also make it resign.
+   */
+  void setUnfit(String reason) {
+    unfit = reason;
+    if (!unfit.isEmpty()) {
+      leave();
+    } else if (waitsUntilFit) {
+      enter();
+    }
+  }
+
+  boolean isUnfit() {
+    return !unfit.isEmpty();
+  }
+
+  /**
+   * Gives up the place of a waiting candidate, which then rejoins the queue at the end unless it is
+   * unfit.
+   */
+  void leave() {
+    if (contender != null) {
+      contender.leave();
+    }
+  }
+
+  /** Returns the revision of the entry, or empty if the entry is not in the store's queue. */
+  OptionalLong revision() {
+    return contender == null ? OptionalLong.empty() : contender.revision();
+  }
+
+  /**
+   * Makes the candidate wait for the given time before it rejoins the election, once its current
+   * contender has left the queue.
+   */
+  void pauseBeforeNext(long nanos) {
+    pauseNanos = nanos;
+  }
+
+  /**
+   * Ends the candidacy. A waiting candidate leaves the queue, and a leader does not rejoin it after
+   * the current term.
+   */
+  void end() {
+    ended = true;
+    if (fitness != null) {
+      fitness.close();
+    }
+    pause.cancel();
+    context.problems.clear(terms.what());
+    context.problems.clear(secondLatchProblem());
+    if (contender == null) {
+      latch.left();
+    } else {
+      contender.leave();
+    }
+  }
+
+  long waitedNanos() {
+    return contender == null ? 0 : contender.waitedNanos();
+  }
+
+  /**
+   * Returns why the candidate has no entry in the store's queue, or empty if there is no known
+   * problem.
+   */
+  Optional<String> problem() {
+    if (!unfit.isEmpty()) {
+      return Optional.of(unfit);
+    }
+    if (contender == null) {
+      return context
+          .problems
+          .sentence(terms.what())
+          .or(() -> Optional.of("the latch rejoins the election after a pause"));
+    }
+    StoreException failure = contender.revision().isPresent() ? null : contender.failure();
+    return Optional.ofNullable(failure).map(Causes::message);
+  }
+
+  @Override
+  public void granted(HeldLease lease) {
+    backoff.reset();
+    context.problems.clear(terms.what());
+    context.problems.clear(secondLatchProblem());
+    latch.granted(lease);
+  }
+
+  @Override
+  public void refused(CoordinationException e) {
+    context.problems.refused(terms.what(), Causes.message(e));
+    refusal = e;
+  }
+
+  @Override
+  public void ended(HeldLease lease, Optional<LossReason> loss) {
+    latch.ended(lease, loss);
+  }
+
+  @Override
+  public void left() {
+    contender = null;
+    CoordinationException refused = refusal;
+    refusal = null;
+    if (ended) {
+      latch.left();
+    } else if (refused != null) {
+      pause = context.retry(terms.what(), backoff, refused, this::enter);
+    } else if (pauseNanos > 0) {
+      pause = context.after(pauseNanos, this::enter);
+      pauseNanos = 0;
+    } else {
+      enter();
+    }
+  }
+}

@@ -1,0 +1,159 @@
+package io.tenure.internal.recipe.election;
+
+import static java.util.Objects.requireNonNull;
+
+import io.tenure.Lease;
+import io.tenure.internal.execution.Durations;
+import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.session.Failures;
+import io.tenure.internal.support.Stages;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** The futures of callers that wait until a latch leads. */
+final class LeadershipFutures {
+  private static final String WHERE = "LeaderLatch.awaitAsync";
+
+  private final QueueContext context;
+  private final String what;
+  private final Supplier<Optional<Lease>> present;
+
+  /**
+   * Only the client's serial executor ({@code Lane}) uses this set and the field {@code closed}.
+   */
+  private final Set<CompletableFuture<Lease>> waiting = new LinkedHashSet<>();
+
+  private boolean closed;
+  private volatile boolean started;
+
+  /**
+   * Creates an instance without waiting callers.
+   *
+   * @param present returns the lease of the current term, if there is a term
+   */
+  LeadershipFutures(QueueContext context, String what, Supplier<Optional<Lease>> present) {
+    this.context = context;
+    this.what = what;
+    this.present = present;
+  }
+
+  /** Allows callers to wait. */
+  void start() {
+    started = true;
+  }
+
+  boolean isStarted() {
+    return started;
+  }
+
+  Lease await() throws InterruptedException {
+    while (true) {
+      CompletableFuture<Lease> future = add();
+      try {
+        Lease lease = context.await(future);
+        if (lease.isHeld()) {
+          return lease;
+        }
+      } finally {
+        remove(future);
+      }
+    }
+  }
+
+  Optional<Lease> await(Duration timeout) throws InterruptedException {
+    if (requireNonNull(timeout, "timeout").isNegative()) {
+      throw new IllegalArgumentException("a timeout must not be negative, but is " + timeout);
+    }
+    CompletableFuture<Lease> future = add();
+    try {
+      return context.await(future, Durations.nanos(timeout))
+          ? Optional.of(context.await(future))
+          : Optional.empty();
+    } finally {
+      remove(future);
+    }
+  }
+
+  CompletableFuture<Lease> awaitAsync() {
+    CompletableFuture<Lease> users = new CompletableFuture<>();
+    completeWhenLeading(users);
+    return users;
+  }
+
+  private void completeWhenLeading(CompletableFuture<Lease> users) {
+    CompletableFuture<Lease> future = add();
+    Stages.whenDone(users, (lease, error) -> remove(future));
+    Stages.whenDone(
+        future,
+        (lease, error) -> {
+          if (error == null) {
+            context.dispatcher.execute(WHERE, () -> deliver(lease, users));
+          } else {
+            context.dispatcher.report(WHERE, () -> users.completeExceptionally(error));
+          }
+        });
+  }
+
+  /**
+   * Completes the user's future with the leader's lease. If the lease ended while this call was
+   * queued in the executor, the future keeps waiting until the latch leads again.
+   */
+  private void deliver(Lease lease, CompletableFuture<Lease> users) {
+    if (lease.isHeld()) {
+      users.complete(lease);
+    } else {
+      completeWhenLeading(users);
+    }
+  }
+
+  private CompletableFuture<Lease> add() {
+    if (!started) {
+      throw new IllegalStateException(what + ": the latch must be started first");
+    }
+    CompletableFuture<Lease> future = new CompletableFuture<>();
+    context.lane.execute(
+        () -> {
+          Optional<Lease> lease = present.get();
+          if (closed) {
+            future.completeExceptionally(Failures.closedLatch(what));
+          } else if (lease.isPresent()) {
+            future.complete(lease.get());
+          } else {
+            waiting.add(future);
+          }
+        });
+    return future;
+  }
+
+  private void remove(CompletableFuture<Lease> future) {
+    context.lane.execute(() -> waiting.remove(future));
+  }
+
+  /**
+   * Completes all waiting futures, because a term has begun. Only the client's serial executor
+   * ({@code Lane}) may call this method.
+   */
+  void elected(Lease lease) {
+    takeAll().forEach(future -> future.complete(lease));
+  }
+
+  /**
+   * Fails all waiting futures, because the latch is closed and will never lead again. Only the
+   * client's serial executor ({@code Lane}) may call this method.
+   */
+  void close() {
+    closed = true;
+    takeAll().forEach(future -> future.completeExceptionally(Failures.closedLatch(what)));
+  }
+
+  private List<CompletableFuture<Lease>> takeAll() {
+    List<CompletableFuture<Lease>> all = List.copyOf(waiting);
+    waiting.clear();
+    return all;
+  }
+}

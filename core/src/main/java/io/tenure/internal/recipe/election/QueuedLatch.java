@@ -1,0 +1,440 @@
+package io.tenure.internal.recipe.election;
+
+import static java.util.Objects.requireNonNull;
+
+import io.tenure.CoordinationEvent;
+import io.tenure.LeaderLatch;
+import io.tenure.LeadershipListener;
+import io.tenure.Lease;
+import io.tenure.LossPolicy;
+import io.tenure.LossReason;
+import io.tenure.Standing;
+import io.tenure.Subscription;
+import io.tenure.internal.execution.ClientResource;
+import io.tenure.internal.execution.Durations;
+import io.tenure.internal.execution.Identity;
+import io.tenure.internal.queue.HeldLease;
+import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.recipe.election.TermListeners.Drain;
+import io.tenure.internal.recipe.election.TermListeners.TermListener;
+import io.tenure.internal.session.Failures;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/*
+ * Overview
+ *
+ *   NEW --start--> STARTED --close--> CLOSED
+ *
+ *   while STARTED:  standby --granted--> leading --lost--> standby
+ *                                           +--resign: drain, release--> standby
+ *
+ * A resignation takes these steps in order: the listeners get a limited time to stop their work
+ * (the drain), the lease is released, the listeners are notified, the queue entry is removed, and
+ * the latch enters the election again. If the lease is lost instead, there is no drain.
+ */
+
+/**
+ * Implements a latch on top of a {@link Candidacy}. Only the client's serial executor ({@code
+ * Lane}) changes its state.
+ */
+public final class QueuedLatch implements LeaderLatch, ClientResource {
+  public static final long DEFAULT_DRAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private enum Phase {
+    NEW,
+    STARTED,
+    CLOSED
+  }
+
+  private final QueueContext context;
+  private final String name;
+  private final String what;
+  private final LossPolicy policy;
+  private final long drainNanos;
+  private final @Nullable IntSupplier fitness;
+  private final TermListeners listeners = new TermListeners();
+  private final LeadershipFutures waiting;
+  private final StandingReader standings;
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
+  private volatile Phase phase = Phase.NEW;
+  private final Candidacy candidacy;
+  private volatile @Nullable HeldLease leading;
+  private volatile Runnable onUnfit = () -> {};
+
+  /**
+   * Completes when the resignation that is in progress has finished. It is null unless the latch
+   * has begun to resign from its current term of leadership.
+   */
+  private @Nullable CompletableFuture<Void> resignation;
+
+  /**
+   * The lease from the latch's previous term of leadership, whose queue entry may not have been
+   * removed from the store yet.
+   */
+  private @Nullable HeldLease departing;
+
+  public QueuedLatch(QueueContext context, String name) {
+    this(context, name, context.config.lossPolicy(), DEFAULT_DRAIN_NANOS, null);
+  }
+
+  private QueuedLatch(
+      QueueContext context,
+      String name,
+      LossPolicy policy,
+      long drainNanos,
+      @Nullable IntSupplier fitness) {
+    this.context = context;
+    this.name = name;
+    this.what = "election '" + name + "'";
+    this.policy = policy;
+    this.drainNanos = drainNanos;
+    this.fitness = fitness;
+    this.waiting = new LeadershipFutures(context, what, this::lease);
+    this.candidacy = new Candidacy(context, name, policy, fitness, this);
+    this.standings = new StandingReader(context, this, candidacy::compare);
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  public QueueContext context() {
+    return context;
+  }
+
+  /** Returns a latch for another election, with the same settings but no fitness function. */
+  public QueuedLatch named(String other) {
+    return new QueuedLatch(context, other, policy, drainNanos, null);
+  }
+
+  /**
+   * Returns a latch for another election, like {@link #named}, but keeps the fitness function, so
+   * that the new latch leaves its election while the replica is unfit. Every positive fitness is
+   * reduced to 1, so all fit candidates are equally fit and keep their order in the queue.
+   */
+  public QueuedLatch memberOf(String other) {
+    IntSupplier function = fitness;
+    return function == null
+        ? named(other)
+        : new QueuedLatch(
+            context, other, policy, drainNanos, () -> Math.min(1, function.getAsInt()));
+  }
+
+  /**
+   * Announces that this latch supports operators' commands, such as pausing a job. The action
+   * {@code wake} runs on the client's serial executor ({@code Lane}) when an operator may have
+   * stored a command. Call this before {@link #start}.
+   */
+  public void acceptCommands(Runnable wake) {
+    context.lane.execute(() -> candidacy.acceptCommands(wake));
+  }
+
+  /**
+   * Sets the action that runs on the client's serial executor ({@code Lane}) each time that the
+   * fitness function takes this candidate out of the election.
+   */
+  public void onUnfit(Runnable action) {
+    onUnfit = action;
+  }
+
+  /** Resigns, because the fitness function has taken this candidate out of the election. */
+  void becameUnfit() {
+    resignInLane();
+    onUnfit.run();
+  }
+
+  /**
+   * Returns whether the fitness function keeps this candidate out of the election. Only the
+   * client's serial executor ({@code Lane}) may call this method.
+   */
+  public boolean isUnfit() {
+    return candidacy.isUnfit();
+  }
+
+  /**
+   * Returns the revision of this candidate's entry, if it is in the store's queue. Only the
+   * client's serial executor ({@code Lane}) may call this method.
+   */
+  public OptionalLong revision() {
+    return candidacy.revision();
+  }
+
+  /**
+   * Returns a future that completes on the client's serial executor ({@code Lane}) when this latch
+   * has ended.
+   */
+  public CompletableFuture<Void> closed() {
+    return closed;
+  }
+
+  @Override
+  public LeaderLatch start() {
+    if (phase == Phase.CLOSED || context.resources.isClosed()) {
+      throw Failures.closedLatch(what);
+    }
+    waiting.start();
+    context.lane.execute(this::begin);
+    return this;
+  }
+
+  private void begin() {
+    if (phase != Phase.NEW) {
+      return;
+    }
+    if (context.resources.add(this)) {
+      phase = Phase.STARTED;
+      candidacy.begin();
+    } else {
+      closeInLane();
+    }
+  }
+
+  /** Begins a term with the lease that was just granted. */
+  void granted(HeldLease lease) {
+    leading = lease;
+    listeners.elected(lease);
+    waiting.elected(lease);
+  }
+
+  /** Ends the current term. An empty {@code loss} means that the lease was released. */
+  void ended(HeldLease lease, Optional<LossReason> loss) {
+    leading = null;
+    // The lease may be lost while a resignation is still waiting for the listeners to stop their
+    // work. Forget that resignation, so that it is not mistaken for a resignation from the next
+    // term of leadership.
+    resignation = null;
+    departing = lease;
+    listeners.ended(lease, loss);
+  }
+
+  /**
+   * Adds a listener. If the latch is the leader and is not resigning, the listener is notified at
+   * once that the latch was elected.
+   */
+  public void add(TermListener listener) {
+    context.lane.execute(
+        () -> {
+          if (phase == Phase.CLOSED) {
+            listener.removed();
+          } else if (resignation == null) {
+            listeners.add(listener, leading);
+          } else {
+            listeners.addLater(listener);
+          }
+        });
+  }
+
+  public void remove(TermListener listener) {
+    context.lane.execute(() -> listeners.remove(listener));
+  }
+
+  @Override
+  public Subscription addListener(LeadershipListener listener) {
+    ListenerAdapter adapter =
+        new ListenerAdapter(context, this, requireNonNull(listener, "listener"));
+    add(adapter);
+    return () -> remove(adapter);
+  }
+
+  @Override
+  public Optional<Lease> lease() {
+    HeldLease lease = leading;
+    return lease != null && lease.isHeld() ? Optional.of(lease) : Optional.empty();
+  }
+
+  @Override
+  public Standing standing() {
+    CompletableFuture<Standing> result = new CompletableFuture<>();
+    context.lane.execute(() -> result.complete(standingInLane()));
+    return result.join();
+  }
+
+  Standing standingInLane() {
+    return switch (phase) {
+      case NEW -> standings.absent("the latch was not started");
+      case CLOSED -> standings.absent("the latch is closed");
+      case STARTED -> standings.read(leading, candidacy);
+    };
+  }
+
+  @Override
+  public Lease await() throws InterruptedException {
+    return waiting.await();
+  }
+
+  @Override
+  public Optional<Lease> await(Duration timeout) throws InterruptedException {
+    return waiting.await(timeout);
+  }
+
+  @Override
+  public CompletableFuture<Lease> awaitAsync() {
+    return waiting.awaitAsync();
+  }
+
+  @Override
+  public void updateMetadata(Map<String, String> metadata) {
+    byte[] payload = Identity.withMetadata(context.config.payload(), Identity.checked(metadata));
+    context.lane.execute(() -> candidacy.update(payload));
+  }
+
+  @Override
+  public CompletableFuture<Void> resignAsync() {
+    CompletableFuture<Void> users = new CompletableFuture<>();
+    context.lane.execute(() -> context.deliver("LeaderLatch.resignAsync", resignInLane(), users));
+    return users;
+  }
+
+  @Override
+  public void resign() throws InterruptedException {
+    CompletableFuture<Void> resigned = new CompletableFuture<>();
+    context.lane.execute(
+        () -> resignInLane().whenComplete((done, error) -> resigned.complete(null)));
+    if (!context.dispatcher.isCallingFor(this)) {
+      context.await(resigned, drainNanos + context.config.requestTimeoutNanos());
+    }
+  }
+
+  /**
+   * Resigns, and enters the election again only after a pause. Only the client's serial executor
+   * ({@code Lane}) may call this method.
+   */
+  public void resignFor(long nanos) {
+    candidacy.pauseBeforeNext(nanos);
+    resignInLane();
+  }
+
+  public boolean isStarted() {
+    return waiting.isStarted();
+  }
+
+  /**
+   * Returns whether a resignation from the current term has begun. Only the client's serial
+   * executor ({@code Lane}) may call this method.
+   */
+  public boolean isResigning() {
+    return resignation != null;
+  }
+
+  CompletableFuture<Void> resignInLane() {
+    HeldLease lease = leading;
+    if (lease == null) {
+      return departing == null
+          ? CompletableFuture.completedFuture(null)
+          : departing.entriesRemoved();
+    }
+    if (resignation == null) {
+      context.events.emit(new CoordinationEvent.Resigning(name, lease.token()));
+      resignation =
+          new Drain(context, lease, listeners.present(), drainNanos)
+              .drained()
+              .thenCompose(
+                  done -> {
+                    lease.release();
+                    return lease.entriesRemoved();
+                  });
+    }
+    return resignation;
+  }
+
+  @Override
+  public LeaderLatch onLoss(LossPolicy other) {
+    return new QueuedLatch(context, name, requireNonNull(other, "policy"), drainNanos, fitness);
+  }
+
+  @Override
+  public LeaderLatch drainWithin(Duration bound) {
+    if (requireNonNull(bound, "bound").isNegative()) {
+      throw new IllegalArgumentException("a drain time must not be negative, but is " + bound);
+    }
+    return new QueuedLatch(context, name, policy, Durations.nanos(bound), fitness);
+  }
+
+  @Override
+  public LeaderLatch fitness(IntSupplier function) {
+    return new QueuedLatch(context, name, policy, drainNanos, requireNonNull(function, "fitness"));
+  }
+
+  @Override
+  public void close() {
+    CompletableFuture<Void> done = closeAsync();
+    if (context.dispatcher.isCallingFor(this)) {
+      // Return without waiting. The caller is a listener or a task of this latch, and closing waits
+      // for those to return, so the caller would wait for itself.
+      return;
+    }
+    try {
+      context.awaitEnd(done, drainNanos + context.config.requestTimeoutNanos());
+      context.lane.execute(this::dismiss);
+    } catch (InterruptedException e) {
+      // The interrupt only stops this thread from waiting. The graceful shutdown continues in the
+      // background, so that work that is still running keeps its lease.
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * Begins a graceful shutdown. The future completes on the client's serial executor ({@code Lane})
+   * and never fails.
+   */
+  public CompletableFuture<Void> closeAsync() {
+    context.lane.execute(this::closeInLane);
+    return closed;
+  }
+
+  private void closeInLane() {
+    if (phase == Phase.CLOSED) {
+      return;
+    }
+    phase = Phase.CLOSED;
+    waiting.close();
+    if (leading != null) {
+      resignInLane();
+    }
+    candidacy.end();
+  }
+
+  /** Finishes closing the latch, after it has left the election and its queue entry is gone. */
+  void left() {
+    standings.close();
+    context.resources.remove(this);
+    listeners.flushed().whenComplete((done, error) -> context.lane.execute(this::dismiss));
+  }
+
+  private void dismiss() {
+    listeners.removeAll();
+    closed.complete(null);
+  }
+
+  @Override
+  public CompletableFuture<Void> drain() {
+    return closeAsync();
+  }
+
+  @Override
+  public long drainBoundNanos() {
+    return drainNanos;
+  }
+
+  @Override
+  public void clientClosing() {
+    HeldLease lease = leading;
+    if (lease != null) {
+      lease.lose(LossReason.CLIENT_CLOSED);
+    }
+    closeInLane();
+  }
+
+  @Override
+  public String toString() {
+    return "LeaderLatch[" + name + ", " + (isLeader() ? "leading" : phase) + "]";
+  }
+}

@@ -1,0 +1,164 @@
+package io.tenure.internal.recipe.election;
+
+import io.tenure.CoordinationEvent;
+import io.tenure.LossReason;
+import io.tenure.internal.queue.HeldLease;
+import io.tenure.internal.queue.QueueContext;
+import io.tenure.spi.ClientLog;
+import io.tenure.spi.Scheduler;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The listeners of one latch. Only the client's serial executor ({@code Lane}) may use this class.
+ */
+public final class TermListeners {
+  private static final ClientLog log = ClientLog.of("io.tenure.TermListeners");
+
+  private final Set<TermListener> present = new LinkedHashSet<>();
+
+  /**
+   * Listeners that were added while the latch was resigning. The resignation does not wait for them
+   * to stop any work, so they get no notifications until the current term of leadership has ended.
+   */
+  private final Set<TermListener> joining = new LinkedHashSet<>();
+
+  void add(TermListener listener, @Nullable HeldLease term) {
+    present.add(listener);
+    if (term != null) {
+      listener.elected(term);
+    }
+  }
+
+  void addLater(TermListener listener) {
+    joining.add(listener);
+  }
+
+  void remove(TermListener listener) {
+    if (present.remove(listener) || joining.remove(listener)) {
+      listener.removed();
+    }
+  }
+
+  /**
+   * Returns the listeners that a resignation must notify, and wait for while they stop their work.
+   */
+  Collection<TermListener> present() {
+    return present;
+  }
+
+  void elected(HeldLease lease) {
+    log.info("leader of election '{}', token {}", lease.name(), lease.token());
+    present.forEach(listener -> listener.elected(lease));
+  }
+
+  void ended(HeldLease lease, Optional<LossReason> loss) {
+    // Log here only if the lease was released or the client was closed. EventLog already logs every
+    // other loss of the leadership as a warning.
+    if (loss.isEmpty() || loss.get() == LossReason.CLIENT_CLOSED) {
+      log.info(
+          "no longer leader of election '{}', token {}: {}",
+          lease.name(),
+          lease.token(),
+          loss.isEmpty() ? "released" : "the client was closed");
+    }
+    present.forEach(listener -> listener.ended(lease, loss));
+    present.addAll(joining);
+    joining.clear();
+  }
+
+  /** Returns a future that completes when all listeners have processed all notifications so far. */
+  CompletableFuture<Void> flushed() {
+    return CompletableFuture.allOf(
+        present.stream().map(TermListener::flushed).toArray(CompletableFuture<?>[]::new));
+  }
+
+  void removeAll() {
+    List<TermListener> all = new ArrayList<>(present);
+    all.addAll(joining);
+    present.clear();
+    joining.clear();
+    all.forEach(TermListener::removed);
+  }
+
+  /**
+   * Receives the start and end of each term, on behalf of a user's listener or a task. All methods
+   * run on the client's serial executor ({@code Lane}).
+   */
+  public interface TermListener {
+    void elected(HeldLease lease);
+
+    /**
+     * Reports that the latch is about to resign. The future completes when this listener has
+     * stopped its work.
+     */
+    CompletableFuture<Void> resigning(HeldLease lease);
+
+    /** Reports that the term has ended. An empty {@code loss} means that the lease was released. */
+    void ended(HeldLease lease, Optional<LossReason> loss);
+
+    /** Returns a future that completes when all notifications so far have been processed. */
+    CompletableFuture<Void> flushed();
+
+    /**
+     * Reports that the latch is closed or this listener was removed. No further notifications
+     * follow.
+     */
+    void removed();
+  }
+
+  /**
+   * The graceful end of a term, in which the listeners get a limited time to stop their work while
+   * the lease is still held.
+   */
+  static final class Drain {
+    private final CompletableFuture<Void> drained = new CompletableFuture<>();
+
+    /**
+     * Begins the drain. Only the client's serial executor ({@code Lane}) may call this constructor.
+     */
+    Drain(
+        QueueContext context,
+        HeldLease lease,
+        Collection<TermListener> listeners,
+        long boundNanos) {
+      CompletableFuture<?>[] parts =
+          listeners.stream()
+              .map(listener -> listener.resigning(lease))
+              .toArray(CompletableFuture<?>[]::new);
+      Scheduler.Cancellable timer =
+          context.after(
+              boundNanos,
+              () -> {
+                if (!drained.isDone()) {
+                  context.events.emit(
+                      new CoordinationEvent.DrainTimedOut(lease.name(), lease.token()));
+                  drained.complete(null);
+                }
+              });
+      CompletableFuture.allOf(parts)
+          .whenComplete(
+              (done, error) ->
+                  context.lane.execute(
+                      () -> {
+                        timer.cancel();
+                        drained.complete(null);
+                      }));
+    }
+
+    /**
+     * Returns a future that completes when all listeners have stopped their work or the time limit
+     * has passed. The future completes on the client's serial executor ({@code Lane}) and never
+     * fails.
+     */
+    CompletableFuture<Void> drained() {
+      return drained;
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package io.tenure.internal.recipe.job;
+
+import java.util.function.UnaryOperator;
+
+/**
+ * Reads and updates the {@link JobCommands} that operators have stored for a job, such as a pause.
+ * The job's leader uses one instance for each term of leadership, and only from the job's thread.
+ */
+final class CommandCell {
+  private final ScheduleCell cell;
+  private JobCommands commands = JobCommands.NONE;
+
+  CommandCell(ScheduleCell cell) {
+    this.cell = cell;
+  }
+
+  /** Returns the commands as they were last read or written. */
+  JobCommands known() {
+    return commands;
+  }
+
+  /**
+   * Reads the commands from the store. If the stored value is not in Tenure's format, it counts as
+   * having no commands, so the leader never overwrites it.
+   */
+  void read() {
+    commands = cell.read().flatMap(JobCommands::decode).orElse(JobCommands.NONE);
+  }
+
+  /**
+   * Writes the commands. If an operator has changed the cell in the meantime, this method reads it
+   * again and returns false.
+   */
+  boolean write(JobCommands next) {
+    if (!next.equals(commands) && !cell.write(next)) {
+      read();
+      return false;
+    }
+    commands = next;
+    return true;
+  }
+
+  /**
+   * Applies a change to the commands and stores the result. If an operator has changed the commands
+   * in the meantime, this method reads them again and reapplies the change.
+   */
+  void update(UnaryOperator<JobCommands> change) {
+    boolean isWritten = false;
+    while (!isWritten) {
+      isWritten = write(change.apply(commands));
+    }
+  }
+}

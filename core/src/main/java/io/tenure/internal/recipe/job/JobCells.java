@@ -1,0 +1,91 @@
+package io.tenure.internal.recipe.job;
+
+import io.tenure.Versioned;
+import io.tenure.internal.execution.Names;
+import io.tenure.internal.session.BlockingStore;
+import io.tenure.spi.Mutation;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.WriteOutcome;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/**
+ * Reads and writes the values (cells) that the store keeps for scheduled jobs, on behalf of an
+ * operator. Failed requests throw {@link StoreException}.
+ */
+record JobCells(BlockingStore store, Names names) {
+  private static final int ATTEMPTS = 10;
+
+  CompletionStage<Optional<Versioned>> getAsync(String key) {
+    return store.connection().get(names.cell(key));
+  }
+
+  Optional<Versioned> get(String key) throws InterruptedException {
+    return store.read(() -> getAsync(key));
+  }
+
+  /** Writes or deletes a cell. Returns false if it has changed since it was read. */
+  boolean replace(String key, Optional<Versioned> read, Optional<byte[]> next)
+      throws InterruptedException {
+    Mutation write = new Mutation(names.cell(key), ScheduleCell.expecting(read), next, false);
+    return store.await(() -> store.connection().write(List.of(write)))
+        instanceof WriteOutcome.Applied;
+  }
+
+  /** Changes a job's commands, and returns the result. */
+  JobCommands command(String job, UnaryOperator<JobCommands> change) throws InterruptedException {
+    String key = ScheduleCell.COMMANDS + job;
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      Optional<Versioned> cell = get(key);
+      JobCommands before =
+          cell.map(JobCommands::decode)
+              .orElse(Optional.of(JobCommands.NONE))
+              .orElseThrow(
+                  () ->
+                      new IllegalStateException(
+                          "the cell '" + key + "' has content that Tenure did not write"));
+      JobCommands next = change.apply(before);
+      if (next.equals(before) || replace(key, cell, Optional.of(next.encode()))) {
+        return next;
+      }
+    }
+    throw contended();
+  }
+
+  /**
+   * Deletes a stored value, but only if {@code isOwn} recognizes it as written by Tenure. An
+   * application's own value under the same key is left alone.
+   */
+  void deleteOwn(String key, Predicate<Versioned> isOwn) throws InterruptedException {
+    Optional<Versioned> cell = get(key);
+    if (cell.filter(isOwn).isPresent() && !replace(key, cell, Optional.empty())) {
+      throw contended();
+    }
+  }
+
+  JobIndex index() throws InterruptedException {
+    return get(JobIndex.KEY).flatMap(JobIndex::decode).orElse(JobIndex.NONE);
+  }
+
+  void removeFromIndex(String job) throws InterruptedException {
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      Optional<Versioned> cell = get(JobIndex.KEY);
+      JobIndex index = cell.flatMap(JobIndex::decode).orElse(JobIndex.NONE);
+      JobIndex rest = index.without(job);
+      Optional<byte[]> next =
+          rest.names().isEmpty() ? Optional.empty() : Optional.of(rest.encode());
+      if (rest.equals(index) || replace(JobIndex.KEY, cell, next)) {
+        return;
+      }
+    }
+    throw contended();
+  }
+
+  static StoreException contended() {
+    return new StoreException(
+        StoreException.Outcome.NOT_DONE, "another client changed the job at the same time");
+  }
+}

@@ -1,0 +1,222 @@
+package io.tenure.internal.recipe.job;
+
+import io.tenure.CasResult;
+import io.tenure.Cells;
+import io.tenure.CoordinationException;
+import io.tenure.Expected;
+import io.tenure.JobEvent;
+import io.tenure.JobRun;
+import io.tenure.SingletonTask;
+import io.tenure.Versioned;
+import io.tenure.internal.execution.Durations;
+import io.tenure.internal.queue.HeldLease;
+import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.recipe.cell.StoreCells;
+import io.tenure.internal.support.Causes;
+import io.tenure.spi.ClientLog;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Publishes the runs of a job while this replica leads it: in the store, as events and in the log.
+ * If a write to the store fails, the failure is logged and the write is retried with the next
+ * update. A failed write therefore never makes a run fail or run again. Only the job's thread uses
+ * this class.
+ */
+final class RunJournal {
+  private static final ClientLog log = ClientLog.of(SingletonTask.class);
+  private static final long LOG_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final int ATTEMPTS = 3;
+
+  private final QueueContext context;
+  private final HeldLease lease;
+  private final String name;
+  private final Cells cells;
+  private RunRecord record = RunRecord.NONE;
+
+  /**
+   * The job's stored {@link RunRecord} as it was last read or written, or empty if it has to be
+   * read again.
+   */
+  private Optional<Stored> stored = Optional.empty();
+
+  private Optional<JobEvent> announced = Optional.empty();
+  private boolean isIndexed;
+  private boolean hasWarned;
+  private long loggedAtNanos;
+  private int unlogged;
+
+  /**
+   * The version and content of the value that is stored under the key of the job's {@link
+   * RunRecord}. The content is empty if the application uses this key for its own data.
+   */
+  private record Stored(Expected version, Optional<RunRecord> content) {}
+
+  RunJournal(QueueContext context, HeldLease lease) {
+    this.context = context;
+    this.lease = lease;
+    this.name = lease.name();
+    this.cells = new StoreCells(context);
+    this.loggedAtNanos = context.ticker.read() - LOG_EVERY_NANOS;
+  }
+
+  /** Publishes the next due time, and the latest run if that has not been stored yet. */
+  void plan(Instant nextDue, boolean paused) {
+    record = record.dueAt(nextDue);
+    save();
+    JobEvent event = new JobEvent.Planned(name, record.lastSuccess(), record.nextDue(), paused);
+    if (!announced.equals(Optional.of(event))) {
+      announced = Optional.of(event);
+      context.events.emit(event);
+    }
+  }
+
+  /**
+   * Publishes a finished attempt as an event, in the log and in the store. Call this after the
+   * attempt's end has been recorded in the job's stored progress or commands.
+   */
+  void ended(JobRun run, Instant nextDue) {
+    record = record.after(run).dueAt(nextDue);
+    context.events.emit(new JobEvent.RunEnded(name, run));
+    log(run);
+    save();
+  }
+
+  /**
+   * Publishes that a run was given up after too many attempts. The start time, duration, replica
+   * and error are copied from the latest stored attempt of that run. If no attempt was stored, for
+   * example because its process died, placeholders are used.
+   */
+  void gaveUp(Instant due, int attempts, boolean manual, Instant nextDue) {
+    Optional<JobRun> last = record.lastRun().filter(run -> run.due().equals(due));
+    ended(
+        new JobRun(
+            due,
+            last.map(JobRun::started).orElseGet(context.config.clock()::instant),
+            last.map(JobRun::duration).orElse(Duration.ZERO),
+            last.map(JobRun::replica).orElse(context.config.candidate()),
+            attempts,
+            manual,
+            JobRun.Outcome.GIVEN_UP,
+            last.flatMap(JobRun::error)),
+        nextDue);
+  }
+
+  /**
+   * Logs a run. Every manual run is logged at INFO. Scheduled runs get at most one line a minute at
+   * INFO, and are otherwise logged at DEBUG. This limit hides no failure, because failures are
+   * logged separately at ERROR.
+   */
+  private void log(JobRun run) {
+    String line =
+        "job '%s': the %s for %s %s"
+            .formatted(name, run.manual() ? "manual run" : "run", run.due(), ending(run));
+    long nowNanos = context.ticker.read();
+    if (run.manual() || nowNanos - loggedAtNanos >= LOG_EVERY_NANOS) {
+      log.info(
+          "{}",
+          unlogged == 0 ? line : line + " (" + unlogged + " earlier runs are logged at DEBUG)");
+      loggedAtNanos = nowNanos;
+      unlogged = 0;
+    } else {
+      log.debug("{}", line);
+      unlogged++;
+    }
+  }
+
+  private static String ending(JobRun run) {
+    String took = Durations.format(run.duration());
+    return switch (run.outcome()) {
+      case SUCCEEDED -> "succeeded in " + took;
+      case FAILED -> "failed in attempt " + run.attempt() + " after " + took;
+      case INTERRUPTED -> "was interrupted after " + took;
+      case GIVEN_UP -> "was given up after " + run.attempt() + " attempts";
+    };
+  }
+
+  private void save() {
+    // Clear any interrupt flag that the user's work has left set, because it would abort the write.
+    // The loop does not need the flag to notice the end of the leadership, since it checks the
+    // lease.
+    Thread.interrupted();
+    try {
+      for (int i = 0; i < ATTEMPTS && lease.isHeld(); i++) {
+        if (write() && addToIndex()) {
+          return;
+        }
+      }
+    } catch (InterruptedException e) {
+      log.debug("job '{}': the term ended while its last run was being stored", name);
+    } catch (CoordinationException | IllegalArgumentException e) {
+      warn(Causes.message(e));
+    }
+  }
+
+  /** Writes the record if it has changed. Returns false if another client has changed the cell. */
+  private boolean write() throws InterruptedException {
+    String key = ScheduleCell.RUNS + name;
+    Stored present = stored.isPresent() ? stored.get() : read(key);
+    stored = Optional.of(present);
+    if (present.content().isEmpty()) {
+      warn("the cell '" + key + "' has content that Tenure did not write");
+      return true;
+    }
+    if (!present.content().get().equals(record)) {
+      stored = Optional.empty();
+      if (cells.guardedBy(lease).compareAndSwap(key, present.version(), record.encode())
+          instanceof CasResult.Swapped swapped) {
+        stored = Optional.of(new Stored(Expected.version(swapped.version()), Optional.of(record)));
+      }
+    }
+    return stored.isPresent();
+  }
+
+  /**
+   * Reads the job's stored {@link RunRecord}. Its last run and last success, which earlier leaders
+   * wrote, are copied into this leader's record unless this leader has its own.
+   */
+  private Stored read(String key) throws InterruptedException {
+    Optional<Versioned> cell = cells.get(key);
+    Optional<RunRecord> content = cell.map(RunRecord::decode).orElse(Optional.of(RunRecord.NONE));
+    RunRecord earlier = content.orElse(RunRecord.NONE);
+    record =
+        new RunRecord(
+            record.lastRun().or(earlier::lastRun),
+            record.lastSuccess().or(earlier::lastSuccess),
+            record.nextDue());
+    return new Stored(ScheduleCell.expecting(cell), content);
+  }
+
+  /**
+   * Makes sure that the {@link JobIndex} lists this job. One write adds all jobs of this client,
+   * because the index is a single stored value, and a separate compare-and-swap for each job would
+   * conflict with those of the other jobs.
+   */
+  private boolean addToIndex() throws InterruptedException {
+    if (!isIndexed) {
+      Optional<Versioned> cell = cells.get(JobIndex.KEY);
+      Optional<JobIndex> index = cell.map(JobIndex::decode).orElse(Optional.of(JobIndex.NONE));
+      if (index.isEmpty()) {
+        warn("the cell '" + JobIndex.KEY + "' has content that Tenure did not write");
+      }
+      isIndexed =
+          index.isEmpty()
+              || index.get().names().contains(name)
+              || cells.compareAndSwap(
+                      JobIndex.KEY,
+                      ScheduleCell.expecting(cell),
+                      index.get().with(context.jobs).encode())
+                  instanceof CasResult.Swapped;
+    }
+    return isIndexed;
+  }
+
+  private void warn(String reason) {
+    if (!hasWarned && lease.isHeld()) {
+      hasWarned = true;
+      log.warn("job '{}' keeps running, but operators may not see its last run: {}", name, reason);
+    }
+  }
+}

@@ -1,0 +1,144 @@
+package io.tenure.internal.recipe.job;
+
+import io.tenure.CasResult;
+import io.tenure.Cells;
+import io.tenure.ClientClosedException;
+import io.tenure.CoordinationException;
+import io.tenure.EmptyCellException;
+import io.tenure.Expected;
+import io.tenure.LeaseLostException;
+import io.tenure.Versioned;
+import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.recipe.cell.StoreCells;
+import io.tenure.internal.recipe.task.TaskTerm;
+import io.tenure.internal.support.Backoff;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Reads and writes one of the values (cells) that the store keeps for a scheduled job. A write
+ * succeeds only while the leader still holds its lease.
+ */
+final class ScheduleCell {
+  /** The prefix of the key of the {@link ScheduleRecord}. */
+  static final String RECORD = "schedule:";
+
+  /**
+   * The prefix of the key of the {@link ScheduleChanges}. It must not be longer than {@link
+   * #RECORD}, because the length of a job's name is validated only with that prefix. With a longer
+   * prefix, an accepted name could exceed the maximum length of a key.
+   */
+  static final String CHANGES = "planned:";
+
+  /** The prefix of the key of the {@link UpcomingTimes}. */
+  static final String UPCOMING = "upcoming:";
+
+  /** The prefix of the key of the {@link RunRecord}. */
+  static final String RUNS = "runs:";
+
+  /** The prefix of the key of the {@link JobCommands}. */
+  static final String COMMANDS = "commands:";
+
+  /** The content of a job's cell, which is encoded as text that an operator can read. */
+  interface Content {
+    byte[] encode();
+  }
+
+  private final QueueContext context;
+  private final TaskTerm term;
+  private final String key;
+  private final Cells cells;
+
+  /** The version that was last read or written, which the next write expects. */
+  private Expected version = Expected.absent();
+
+  private interface Request<T> {
+    T send() throws InterruptedException;
+  }
+
+  ScheduleCell(QueueContext context, TaskTerm term, String prefix) {
+    this.context = context;
+    this.term = term;
+    this.key = prefix + term.lease.name();
+    this.cells = new StoreCells(context).guardedBy(term.lease);
+  }
+
+  Optional<Versioned> read() {
+    Optional<Versioned> stored = untilAnswered("read", () -> cells.get(key));
+    version = expecting(stored);
+    return stored;
+  }
+
+  /**
+   * Returns the compare-and-swap condition that a stored value has not changed since it was read:
+   * it still has the same version, or is still absent.
+   */
+  static Expected expecting(Optional<Versioned> cell) {
+    return cell.<Expected>map(it -> Expected.version(it.version())).orElseGet(Expected::absent);
+  }
+
+  /**
+   * Writes the cell, and returns false if an operator has changed or deleted it in the meantime. A
+   * retry expects the same version, so the write is applied at most once.
+   *
+   * @throws LeaseLostException if the lease has ended
+   */
+  boolean write(Content next) {
+    byte[] bytes = next.encode();
+    try {
+      CasResult result = untilAnswered("write", () -> cells.compareAndSwap(key, version, bytes));
+      if (result instanceof CasResult.Swapped swapped) {
+        version = Expected.version(swapped.version());
+        return true;
+      }
+      // The version differs, but an earlier attempt of this write may have succeeded although its
+      // answer was lost. So the write counts as successful if the store has exactly these bytes.
+      Versioned current = ((CasResult.Differs) result).current();
+      version = Expected.version(current.version());
+      return Arrays.equals(current.value(), bytes);
+    } catch (EmptyCellException e) {
+      return false;
+    }
+  }
+
+  /** Retries a request until it is answered or the lease has ended. */
+  private <T> T untilAnswered(String what, Request<T> request) {
+    Backoff backoff = context.backoff();
+    try {
+      return untilAnswered(
+          "task '" + term.lease.name() + "': " + what + " of its schedule", request, backoff);
+    } finally {
+      context.needs.met(this);
+    }
+  }
+
+  private <T> T untilAnswered(String what, Request<T> request, Backoff backoff) {
+    for (; ; ) {
+      term.lease.ensureHeld(Duration.ZERO);
+      try {
+        return request.send();
+      } catch (InterruptedException e) {
+        // The interrupt means that this replica's leadership is ending. Repeat the request anyway
+        // while the lease is held, because the result of the job's run must still be recorded.
+      } catch (EmptyCellException | LeaseLostException | ClientClosedException e) {
+        throw e;
+      } catch (CoordinationException e) {
+        long pauseNanos = backoff.nextNanos();
+        context.needs.missing(this, what, e);
+        context.events.retrying(what, pauseNanos, e);
+        pause(pauseNanos);
+      }
+    }
+  }
+
+  private void pause(long nanos) {
+    try {
+      context.await(new CompletableFuture<Void>(), nanos);
+    } catch (InterruptedException e) {
+      // An interrupt only ends the pause early. The caller keeps retrying for as long as the lease
+      // is held.
+    }
+  }
+}

@@ -1,0 +1,140 @@
+package io.tenure.internal.recipe.lock;
+
+import io.tenure.CoordinationException;
+import io.tenure.internal.queue.Contender;
+import io.tenure.internal.queue.HeldLease;
+import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.session.Failures;
+import io.tenure.spi.QueueName;
+import io.tenure.spi.Scheduler;
+import io.tenure.spi.StoreException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One attempt to acquire a lock. It has a contender, a timeout, and a future that gets exactly one
+ * result. Only the client's serial executor ({@code Lane}) may use this class.
+ */
+final class LockCall implements Contender.Listener {
+  private final QueueContext context;
+  private final WaitTimeout timeout;
+  private final Contender contender;
+
+  /**
+   * The result of the attempt. Users must never see this future, because it completes on the
+   * client's serial executor ({@code Lane}), where their callbacks must not run. If the lock is
+   * granted after the caller has cancelled this future, the lease is released at once.
+   */
+  final CompletableFuture<Optional<HeldLease>> result = new CompletableFuture<>();
+
+  private boolean settled;
+  private boolean awaitsExpiry;
+  private Scheduler.Cancellable timer = () -> {};
+
+  LockCall(QueueContext context, Contender.Terms terms, WaitTimeout timeout) {
+    this.context = context;
+    this.timeout = timeout;
+    this.contender = new Contender(context, terms, this);
+  }
+
+  void begin() {
+    if (context.resources.isClosed()) {
+      settle(Failures.closed(what()));
+      return;
+    }
+    if (!timeout.waits() && context.localQueues.isBusy(contender.terms)) {
+      settle(Optional.empty());
+      return;
+    }
+    if (timeout != WaitTimeout.NONE) {
+      timer = context.after(timeout.nanos(), this::timeOut);
+    }
+    contender.enter();
+  }
+
+  private String what() {
+    return contender.terms.what();
+  }
+
+  private void timeOut() {
+    if (settled) {
+      return;
+    }
+    long waitedNanos = contender.waitedNanos();
+    StoreException failure = contender.failure();
+    boolean unanswered = contender.isUnanswered() && context.isOutage(timeout.nanos(), failure);
+    contender.leave();
+    if (unanswered) {
+      settle(Failures.unanswered(what(), waitedNanos, failure));
+    } else {
+      settle(Optional.empty());
+    }
+  }
+
+  /** Stops waiting, because the caller has cancelled or otherwise completed its future. */
+  void abandon() {
+    if (!settled) {
+      settled = true;
+      timer.cancel();
+      contender.leave();
+    }
+  }
+
+  @Override
+  public void granted(HeldLease granted) {
+    settled = true;
+    timer.cancel();
+    // Cut the contender's reference to this LockCall. The contender lives as long as the lease, and
+    // the caller's lease handle can be reached through this LockCall. With the reference in place,
+    // a handle that the caller has dropped would never be garbage-collected, so LeakDetector could
+    // not report the leak.
+    contender.detach();
+    if (!result.complete(Optional.of(granted))) {
+      granted.release();
+    }
+  }
+
+  @Override
+  public boolean blocked() {
+    if (timeout.waits() || awaitsExpiry) {
+      return true;
+    }
+    long expiryNanos = 0;
+    for (QueueName queue : contender.terms.queues()) {
+      expiryNanos = Math.max(expiryNanos, context.store.pendingExpiry(queue).toNanos());
+    }
+    awaitsExpiry = expiryNanos > 0;
+    if (awaitsExpiry) {
+      timer.cancel();
+      timer = context.after(expiryNanos, this::timeOut);
+    } else {
+      settle(Optional.empty());
+    }
+    return awaitsExpiry;
+  }
+
+  @Override
+  public void refused(CoordinationException e) {
+    settle(e);
+  }
+
+  private void settle(Optional<HeldLease> none) {
+    settled = true;
+    timer.cancel();
+    result.complete(none);
+  }
+
+  private void settle(CoordinationException e) {
+    settled = true;
+    timer.cancel();
+    result.completeExceptionally(e);
+  }
+
+  @Override
+  public void clientClosing() {
+    if (!settled) {
+      contender.leave();
+      settle(Failures.closed(what()));
+    }
+  }
+}

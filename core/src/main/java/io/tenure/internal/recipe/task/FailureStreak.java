@@ -1,0 +1,73 @@
+package io.tenure.internal.recipe.task;
+
+import io.tenure.internal.execution.Context;
+import io.tenure.internal.support.Causes;
+import io.tenure.spi.Scheduler;
+
+/**
+ * Lists a task in the client's health report while its work keeps failing. Only the client's serial
+ * executor ({@code Lane}) may use this class.
+ */
+final class FailureStreak {
+  private static final int REPORTED_FROM = 3;
+
+  private final Context context;
+  private final String name;
+  private final String problem;
+  private int failures;
+  private boolean closed;
+
+  /** How long the latest failed attempt ran. */
+  private long lastedNanos;
+
+  private Scheduler.Cancellable recovery = () -> {};
+
+  FailureStreak(Context context, String name) {
+    this.context = context;
+    this.name = name;
+    this.problem = "failures of '" + name + "'";
+  }
+
+  void failed(Throwable cause, long afterNanos) {
+    if (closed) {
+      return;
+    }
+    recovery.cancel();
+    failures++;
+    lastedNanos = afterNanos;
+    if (failures >= REPORTED_FROM) {
+      context.problems.report(
+          problem,
+          "task '%s' has failed %d times in a row: %s"
+              .formatted(name, failures, Causes.describe(cause)));
+    }
+  }
+
+  /**
+   * Starts a timer that ends the streak of failures unless another failure comes first. Healthy
+   * work runs for the whole term and never returns, so there is no success to wait for. Instead,
+   * the work counts as recovered when it has run for twice as long as the failed attempt, and for
+   * at least two TTLs.
+   */
+  void endIfQuiet() {
+    recovery.cancel();
+    if (failures > 0) {
+      recovery = context.after(2 * Math.max(context.config.ttlNanos(), lastedNanos), this::end);
+    }
+  }
+
+  void end() {
+    recovery.cancel();
+    failures = 0;
+    context.problems.clear(problem);
+  }
+
+  /**
+   * Removes the task's failures from the health report and ignores all later failures. The task has
+   * ended, although its work may still be running and may still fail.
+   */
+  void close() {
+    closed = true;
+    end();
+  }
+}

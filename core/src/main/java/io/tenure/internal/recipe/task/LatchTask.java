@@ -1,0 +1,341 @@
+package io.tenure.internal.recipe.task;
+
+import static java.util.Objects.requireNonNull;
+
+import io.tenure.CoordinationEvent;
+import io.tenure.LeaderLatch;
+import io.tenure.LossReason;
+import io.tenure.SingletonTask;
+import io.tenure.internal.execution.Durations;
+import io.tenure.internal.queue.HeldLease;
+import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.recipe.election.QueuedLatch;
+import io.tenure.internal.recipe.election.TermListeners.TermListener;
+import io.tenure.internal.support.Backoff;
+import io.tenure.spi.ClientLog;
+import io.tenure.spi.Scheduler;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a user's work in a new thread each time that a latch becomes the leader. Only the client's
+ * serial executor ({@code Lane}) may access its state.
+ */
+public final class LatchTask implements SingletonTask, TermListener {
+  private static final ClientLog log = ClientLog.of("io.tenure.LatchTask");
+
+  /**
+   * If a task's work returns while the replica still leads, the replica resigns and waits this long
+   * before it rejoins the election. The pause doubles, up to one TTL, each time that the work again
+   * returns within a TTL.
+   */
+  private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+
+  private final QueueContext context;
+  private final QueuedLatch latch;
+  private final boolean ownsLatch;
+  private final OnFailure onFailure;
+  private final TaskTerm.Work work;
+  private final CompletableFuture<Void> completion = new CompletableFuture<>();
+  private final CompletionStage<Void> shownCompletion = completion.minimalCompletionStage();
+  private final String problem = "task " + System.identityHashCode(this);
+  private final Backoff rejoining;
+  final FailureStreak failures;
+
+  /**
+   * Completes on the client's serial executor ({@code Lane}) when the latch has ended and the work
+   * has returned.
+   */
+  final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+  private @Nullable TaskTerm running;
+  private @Nullable HeldLease next;
+  private @Nullable Throwable failure;
+  private Scheduler.Cancellable stopTimer = () -> {};
+
+  /** Whether the task is closed, so that it starts no work in further terms. */
+  private boolean closed;
+
+  private LatchTask(QueuedLatch latch, boolean ownsLatch, OnFailure onFailure, TaskTerm.Work work) {
+    this.context = latch.context();
+    this.latch = latch;
+    this.ownsLatch = ownsLatch;
+    this.onFailure = requireNonNull(onFailure, "onFailure");
+    this.work = work;
+    this.rejoining =
+        Backoff.withoutJitter(FIRST_PAUSE, Duration.ofNanos(context.config.ttlNanos()));
+    this.failures = new FailureStreak(context, latch.name());
+  }
+
+  public static SingletonTask start(
+      LeaderLatch latch, OnFailure onFailure, SingletonTask.Work work) {
+    requireNonNull(work, "work");
+    return run(own(latch), onFailure, term -> work.run(term.lease));
+  }
+
+  public static QueuedLatch own(LeaderLatch latch) {
+    if (requireNonNull(latch, "latch") instanceof QueuedLatch own) {
+      return own;
+    }
+    throw new IllegalArgumentException(
+        "a task needs a latch from CoordinationClient.leaderLatch, but this is a "
+            + latch.getClass().getName());
+  }
+
+  public static LatchTask run(QueuedLatch own, OnFailure onFailure, TaskTerm.Work work) {
+    LatchTask task = new LatchTask(own, !own.isStarted(), onFailure, work);
+    own.start();
+    own.add(task);
+    return task;
+  }
+
+  @Override
+  public void elected(HeldLease lease) {
+    if (closed) {
+      return;
+    }
+    if (running == null) {
+      start(lease, context.backoff());
+    } else {
+      log.warn(
+          "task '{}': elected with token {}, but the work of token {} has not stopped yet",
+          lease.name(),
+          lease.token(),
+          running.lease.token());
+      next = lease;
+      if (running.stuck) {
+        // This latch must resign, because the work from an earlier term of leadership is stuck. The
+        // resignation is queued as a later task, so that the latch's other listeners are first
+        // notified that the new term has begun.
+        context.lane.execute(this::giveUpNext);
+      }
+    }
+  }
+
+  private void start(HeldLease lease, Backoff backoff) {
+    TaskTerm term = new TaskTerm(this, latch, onFailure, work, lease);
+    running = term;
+    context.dispatcher.callUserCode(
+        () -> {
+          try {
+            term.start();
+          } catch (Throwable e) {
+            // The user's thread factory failed, or the JVM cannot start a thread. Treat that as a
+            // failure of the task, because this replica would otherwise stay the leader without
+            // doing any work.
+            context.lane.execute(() -> notStarted(term, backoff, e));
+          }
+        });
+  }
+
+  private void notStarted(TaskTerm term, Backoff backoff, Throwable cause) {
+    HeldLease lease = term.lease;
+    finished(term);
+    context.events.emit(new CoordinationEvent.TaskFailed(lease.name(), lease.token(), cause));
+    failures.failed(cause, 0);
+    failures.endIfQuiet();
+    switch (onFailure) {
+      case RETRY ->
+          context.after(
+              backoff.nextNanos(),
+              () -> {
+                if (lease.isHeld() && !closed && running == null && !latch.isResigning()) {
+                  start(lease, backoff);
+                }
+              });
+      case RESIGN -> latch.resignAsync();
+      case FAIL -> fail(cause);
+    }
+  }
+
+  void fail(Throwable cause) {
+    context.lane.execute(() -> failure = cause);
+    latch.closeAsync();
+  }
+
+  @Override
+  public CompletableFuture<Void> resigning(HeldLease lease) {
+    next = null;
+    // The resignation waits only for the work of the term that is ending. Work that is left from an
+    // earlier term has already lost its lease, so waiting for it would protect nothing.
+    return running != null && running.lease == lease
+        ? stop(false)
+        : CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public void ended(HeldLease lease, Optional<LossReason> loss) {
+    stop(true);
+    TaskTerm term = running;
+    if (term != null && term.lease == lease) {
+      // Work counts as stuck if it is still running after the drain time, which is the time that it
+      // gets to stop. After a lost lease, the drain time starts now. A resignation has already
+      // waited for the drain time, so the check then runs at once.
+      stopTimer.cancel();
+      long leftNanos = loss.isPresent() ? latch.drainBoundNanos() : 0;
+      stopTimer = context.after(leftNanos, () -> stuck(term));
+    }
+  }
+
+  private void stuck(TaskTerm term) {
+    if (running != term) {
+      return;
+    }
+    term.stuck = true;
+    HeldLease lease = term.lease;
+    context.events.emit(new CoordinationEvent.TaskStuck(lease.name(), lease.token()));
+    context.problems.report(
+        problem,
+        "task '"
+            + lease.name()
+            + "': the work of token "
+            + lease.token()
+            + " ignores its interrupt, so this process cannot lead");
+    giveUpNext();
+  }
+
+  /**
+   * Resigns from the new term, so that another process can lead while this process still runs the
+   * work of an earlier term.
+   */
+  private void giveUpNext() {
+    if (next != null) {
+      next = null;
+      latch.resignFor(context.config.ttlNanos());
+    }
+  }
+
+  /**
+   * Interrupts the work, and returns a future that completes when the work has returned.
+   *
+   * @param again true to interrupt at once, even if the work was interrupted before and may be
+   *     cleaning up. If false, the work is interrupted at most once, and a scheduled run first gets
+   *     time to finish
+   */
+  private CompletableFuture<Void> stop(boolean again) {
+    next = null;
+    TaskTerm term = running;
+    if (term == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    if (again || !term.stopping) {
+      term.stopping = true;
+      if (!again && term.isFinishing()) {
+        // A scheduled run is in progress. It gets half of the shutdown's time limit (the drain
+        // time) to finish by itself. It is then interrupted, and has the other half to react.
+        stopTimer = context.after(latch.drainBoundNanos() / 2, term::interrupt);
+      } else {
+        term.interrupt();
+      }
+    }
+    return term.done;
+  }
+
+  void finished(TaskTerm term) {
+    if (running != term) {
+      return;
+    }
+    running = null;
+    stopTimer.cancel();
+    context.problems.clear(problem);
+    failures.endIfQuiet();
+    term.done.complete(null);
+    HeldLease following = next;
+    next = null;
+    if (following != null && !closed) {
+      start(following, context.backoff());
+    }
+  }
+
+  /**
+   * Handles work that returned while its term was still active. The latch resigns, so that another
+   * process can do the work.
+   */
+  void returned(TaskTerm term) {
+    HeldLease lease = term.lease;
+    if (closed || !lease.isHeld() || latch.isResigning()) {
+      return;
+    }
+    rejoining.resetIfWorkedFor(context.ticker.read() - term.begunAtNanos);
+    long pauseNanos = rejoining.nextNanos();
+    context.events.emit(
+        new CoordinationEvent.TaskReturned(
+            lease.name(), lease.token(), Duration.ofNanos(pauseNanos)));
+    latch.resignFor(pauseNanos);
+  }
+
+  @Override
+  public CompletableFuture<Void> flushed() {
+    // Return a completed future, because a task, unlike a user's listener, has no queue of pending
+    // notifications. The latch already interrupted and awaited the task's work when it resigned.
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public void removed() {
+    closed = true;
+    failures.close();
+    stopTimer.cancel();
+    stop(false).whenComplete((done, error) -> complete());
+  }
+
+  @Override
+  public void close() {
+    CompletableFuture<Void> returned = new CompletableFuture<>();
+    context.lane.execute(
+        () -> {
+          closed = true;
+          // The task stays a listener until its work has returned, so that closing the latch waits
+          // for the work.
+          stop(false)
+              .whenComplete(
+                  (done, error) -> {
+                    latch.remove(this);
+                    returned.complete(null);
+                  });
+        });
+    if (ownsLatch) {
+      latch.close();
+      return;
+    }
+    if (context.dispatcher.isCallingFor(latch)) {
+      // Return without waiting for the work to stop. The caller is the work itself, or a listener
+      // that the work may be waiting for, so waiting could deadlock.
+      return;
+    }
+    try {
+      if (!context.awaitEnd(returned, latch.drainBoundNanos())) {
+        log.warn("task '{}': closed, but its work has not stopped", latch.name());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void complete() {
+    stopped.complete(null);
+    Throwable cause = failure;
+    context.dispatcher.execute(
+        "SingletonTask.completion",
+        () -> {
+          if (cause == null) {
+            completion.complete(null);
+          } else {
+            completion.completeExceptionally(cause);
+          }
+        });
+  }
+
+  @Override
+  public CompletionStage<Void> completion() {
+    return shownCompletion;
+  }
+
+  @Override
+  public boolean awaitCompletion(Duration timeout) throws InterruptedException {
+    return context.await(completion, Durations.nanos(timeout));
+  }
+}

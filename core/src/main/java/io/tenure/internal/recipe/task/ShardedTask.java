@@ -1,0 +1,278 @@
+package io.tenure.internal.recipe.task;
+
+import static java.util.Objects.requireNonNull;
+
+import io.tenure.Candidate;
+import io.tenure.LeaderLatch;
+import io.tenure.SingletonTask;
+import io.tenure.internal.execution.Durations;
+import io.tenure.internal.execution.Identity;
+import io.tenure.internal.queue.PlannedLoads;
+import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.queue.QueueObserver;
+import io.tenure.internal.recipe.election.QueuedLatch;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/*
+ * Safety and balance are separate. Each shard has its own election, and only the leader of that
+ * election runs the shard. A table says which member should enter which shard's election. The first
+ * member publishes the table in the metadata of its entry, and all members watch it. A wrong or
+ * late table can unbalance the shards, but never gives a shard two owners.
+ */
+
+/**
+ * Runs a user's work for each shard that is assigned to this replica. The replicas that run the
+ * task are called its members. Only the client's serial executor ({@code Lane}) may access the
+ * state of this class.
+ */
+public final class ShardedTask implements SingletonTask {
+  static final int MAX_SHARDS = 4_096;
+
+  /**
+   * The metadata key under which the first replica in the task's queue publishes the {@link
+   * ShardTable}, which assigns the shards to the replicas.
+   */
+  static final String TABLE = "shards";
+
+  /**
+   * The number of characters that are reserved in the metadata for the list of members in a {@link
+   * ShardTable}. This is enough for more than a hundred members.
+   */
+  private static final int MEMBERS_LENGTH = 1_500;
+
+  private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private final QueueContext context;
+  private final QueuedLatch member;
+  private final int shards;
+  private final ShardWork work;
+  private final QueueObserver<List<Candidate>> observer;
+  private final Map<Integer, Shard> owned = new TreeMap<>();
+
+  /** The shards that this member has given up, but whose work has not returned yet. */
+  private final Map<Integer, Shard> stopping = new HashMap<>();
+
+  private final List<CompletableFuture<Void>> leaving = new ArrayList<>();
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private final CompletableFuture<Void> completion = new CompletableFuture<>();
+  private ShardTable latest;
+  private List<Candidate> seen = List.of();
+  private boolean closed;
+
+  /**
+   * Identifies this task in the client's {@link PlannedLoads}, which calls it to assign the shards
+   * again when the assignment of any task has changed.
+   */
+  private final PlannedLoads.Task planner = () -> changed(seen);
+
+  /** The shards that the latest table assigns to this member. */
+  private Set<Integer> assigned = Set.of();
+
+  private record Shard(QueuedLatch latch, LatchTask task) {}
+
+  private ShardedTask(QueuedLatch member, int shards, ShardWork work) {
+    this.context = member.context();
+    this.member = member;
+    this.shards = shards;
+    this.work = work;
+    this.latest = ShardTable.empty(shards);
+    this.observer =
+        new QueueObserver<>(
+            context.queueReader,
+            context.names.election(member.name()),
+            member.name(),
+            members -> members,
+            this::changed,
+            Runnable::run);
+    context.deliver("SingletonTask.completion", ended, completion);
+  }
+
+  public static SingletonTask start(LeaderLatch latch, int shards, ShardWork work) {
+    QueuedLatch own = LatchTask.own(latch);
+    requireNonNull(work, "work");
+    if (shards < 1 || shards > MAX_SHARDS) {
+      throw new IllegalArgumentException(
+          "a task must have 1 to " + MAX_SHARDS + " shards, not " + shards);
+    }
+    if (own.isStarted()) {
+      throw new IllegalStateException(
+          "SingletonTask.startShards needs an unstarted latch, but that of '"
+              + own.name()
+              + "' was started already");
+    }
+    // The election's name includes the number of shards, so that deployments with different numbers
+    // of shards use separate elections and do not share shards.
+    QueuedLatch member = own.memberOf(own.name() + "/" + shards);
+    ShardedTask task = new ShardedTask(member, shards, work);
+    // The next two calls only validate. They throw now if the longest shard name, or the metadata
+    // with a full shard table, would be too long, instead of failing when the first shard starts.
+    own.named(task.name(shards - 1));
+    task.metadata("0".repeat(2 * shards + MEMBERS_LENGTH));
+    member.onUnfit(task::standAside);
+    member.start();
+    member.closed().thenRun(() -> task.context.lane.execute(task::closeInLane));
+    task.context.lane.execute(task.observer::begin);
+    return task;
+  }
+
+  private String name(int shard) {
+    return member.name() + "/" + shard;
+  }
+
+  /** Returns this client's metadata with the table added. */
+  private Map<String, String> metadata(String table) {
+    byte[] payload = context.config.payload();
+    Map<String, String> metadata = new HashMap<>(Identity.decode(payload).metadata());
+    metadata.put(TABLE, table);
+    Identity.withMetadata(payload, metadata);
+    return metadata;
+  }
+
+  private void changed(List<Candidate> members) {
+    seen = members;
+    if (closed || members.isEmpty() || member.isUnfit()) {
+      return;
+    }
+    if (member.revision().isEmpty()) {
+      // The view of the queue arrived before the answer to this member's enqueue request, so the
+      // member does not know yet which entry is its own. Look at the view again shortly.
+      context.after(
+          ANSWER_NANOS,
+          () -> {
+            if (seen == members) {
+              changed(members);
+            }
+          });
+      return;
+    }
+    Optional<ShardTable> published =
+        Optional.ofNullable(members.get(0).metadata().get(TABLE))
+            .flatMap(text -> ShardTable.decode(text, shards));
+    latest = published.orElse(latest);
+    long own = member.revision().getAsLong();
+    if (members.get(0).token().revision() == own) {
+      ShardTable next = plan(members);
+      if (!published.equals(Optional.of(next))) {
+        member.updateMetadata(metadata(next.encode()));
+      }
+    } else {
+      context.plannedLoads.remove(planner);
+    }
+    published.ifPresent(table -> follow(table.ownedBy(own)));
+  }
+
+  private ShardTable plan(List<Candidate> members) {
+    Map<Long, String> ids = new LinkedHashMap<>();
+    members.forEach(each -> ids.put(each.token().revision(), each.id()));
+    ShardTable next =
+        latest.balanced(
+            List.copyOf(ids.keySet()),
+            revision -> context.plannedLoads.elsewhere(planner, requireNonNull(ids.get(revision))));
+    Map<String, Integer> loads = new HashMap<>();
+    next.owners().forEach(owner -> loads.merge(requireNonNull(ids.get(owner)), 1, Integer::sum));
+    context.plannedLoads.put(planner, loads);
+    return next;
+  }
+
+  /** Gives up all shards of this member, and stops assigning shards to the other members. */
+  private void standAside() {
+    context.plannedLoads.remove(planner);
+    follow(Set.of());
+  }
+
+  private void follow(Set<Integer> mine) {
+    assigned = mine;
+    List.copyOf(owned.keySet()).stream()
+        .filter(shard -> !mine.contains(shard))
+        .forEach(this::leave);
+    mine.forEach(this::enterIfDue);
+  }
+
+  /**
+   * Enters a shard's election if the shard is assigned to this replica. If this replica gave up the
+   * shard earlier and that work is still running, it enters only after the work has returned,
+   * because two runs of a shard must not overlap.
+   */
+  private void enterIfDue(int shard) {
+    if (assigned.contains(shard)
+        && !owned.containsKey(shard)
+        && !stopping.containsKey(shard)
+        && !context.resources.isClosed()) {
+      QueuedLatch latch = member.named(name(shard));
+      LatchTask task = LatchTask.run(latch, OnFailure.RETRY, term -> work.run(term.lease, shard));
+      owned.put(shard, new Shard(latch, task));
+    }
+  }
+
+  /** Gives up a shard. Its work is stopped before its lease is released. */
+  private void leave(int number) {
+    Shard shard = requireNonNull(owned.remove(number));
+    stopping.put(number, shard);
+    CompletableFuture<Void> left = shard.latch().closeAsync();
+    leaving.add(left);
+    left.thenRun(() -> context.lane.execute(() -> leaving.remove(left)));
+    left.thenRun(() -> context.lane.execute(() -> awaitWork(number, shard.task())));
+  }
+
+  private void awaitWork(int shard, LatchTask task) {
+    String problem = "shard '" + name(shard) + "'";
+    if (!task.stopped.isDone()) {
+      context.problems.report(
+          problem,
+          problem + " cannot run in this process again, because its work ignores its interrupt");
+    }
+    task.stopped.thenRun(
+        () -> {
+          context.problems.clear(problem);
+          stopping.remove(shard);
+          enterIfDue(shard);
+        });
+  }
+
+  private void closeInLane() {
+    if (!closed) {
+      closed = true;
+      observer.close();
+      standAside();
+      leaving.add(member.closeAsync());
+      CompletableFuture.allOf(leaving.toArray(CompletableFuture<?>[]::new))
+          .thenRun(() -> ended.complete(null));
+    }
+  }
+
+  @Override
+  public void close() {
+    context.lane.execute(this::closeInLane);
+    if (context.dispatcher.isCalling()) {
+      // Return without waiting for the shards to stop. The caller is a shard's work, or a callback
+      // that the work may be waiting for, so waiting could deadlock.
+      return;
+    }
+    try {
+      context.awaitEnd(ended, member.drainBoundNanos() + context.config.requestTimeoutNanos());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public CompletionStage<Void> completion() {
+    return completion.minimalCompletionStage();
+  }
+
+  @Override
+  public boolean awaitCompletion(Duration timeout) throws InterruptedException {
+    return context.await(completion, Durations.nanos(timeout));
+  }
+}

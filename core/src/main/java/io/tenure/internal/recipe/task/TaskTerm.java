@@ -1,0 +1,244 @@
+package io.tenure.internal.recipe.task;
+
+import static java.util.Objects.requireNonNull;
+
+import io.tenure.CoordinationEvent;
+import io.tenure.CoordinationException;
+import io.tenure.SingletonTask;
+import io.tenure.internal.queue.HeldLease;
+import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.recipe.election.QueuedLatch;
+import io.tenure.internal.support.Backoff;
+import io.tenure.internal.support.Causes;
+import io.tenure.spi.ClientLog;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a task's work in its own thread during one term, which is one uninterrupted period of
+ * leadership.
+ */
+public final class TaskTerm {
+  private static final ClientLog log = ClientLog.of("io.tenure.LatchTask");
+
+  /** The work that runs during a term. */
+  public interface Work {
+    void run(TaskTerm term) throws Exception;
+
+    /**
+     * Returns whether the work is in the middle of a run that will end by itself, such as a run of
+     * a scheduled job. A graceful shutdown gives such a run time to finish instead of interrupting
+     * it at once.
+     */
+    default boolean isFinishing() {
+      return false;
+    }
+  }
+
+  private final LatchTask task;
+  private final QueueContext context;
+  private final QueuedLatch latch;
+  private final SingletonTask.OnFailure onFailure;
+  private final Work work;
+  public final HeldLease lease;
+  final long begunAtNanos;
+  final CompletableFuture<Void> done = new CompletableFuture<>();
+  volatile boolean stopping;
+  private volatile @Nullable Thread thread;
+  private boolean returnedEarly;
+
+  /** When the current attempt began. Only the work's thread uses this field. */
+  private long attemptAtNanos;
+
+  /**
+   * Whether the work is still running although the leadership has ended and the time allowed for
+   * stopping has passed. Only the client's serial executor ({@code Lane}) uses this field.
+   */
+  boolean stuck;
+
+  TaskTerm(
+      LatchTask task,
+      QueuedLatch latch,
+      SingletonTask.OnFailure onFailure,
+      Work work,
+      HeldLease lease) {
+    this.task = task;
+    this.context = latch.context();
+    this.latch = latch;
+    this.onFailure = onFailure;
+    this.work = work;
+    this.lease = lease;
+    this.begunAtNanos = context.ticker.read();
+  }
+
+  /**
+   * Starts the work's thread. This method calls the user's thread factory, which may block, so it
+   * must not run on the client's serial executor ({@code Lane}).
+   */
+  void start() {
+    requireNonNull(
+            context.config.threadFactory().newThread(this::run), "the thread factory returned null")
+        .start();
+  }
+
+  /** Returns whether the work may continue for a while after a graceful shutdown has begun. */
+  boolean isFinishing() {
+    return work.isFinishing();
+  }
+
+  /**
+   * Interrupts the work. A thread that has not started yet needs no interrupt, because it checks
+   * {@link #isActive} first.
+   */
+  void interrupt() {
+    Thread worker = thread;
+    if (worker != null) {
+      worker.interrupt();
+    }
+  }
+
+  private void run() {
+    thread = Thread.currentThread();
+    context.dispatcher.callFor(
+        latch, this::runWhileOn, () -> context.lane.execute(() -> task.finished(this)));
+  }
+
+  private void runWhileOn() {
+    try {
+      Backoff backoff = context.backoff();
+      while (isActive() && !runOnce(backoff)) {
+        Thread.interrupted();
+      }
+    } finally {
+      context.problems.clear(staleToken());
+      context.lane.execute(
+          () -> {
+            task.finished(this);
+            if (returnedEarly) {
+              task.returned(this);
+            }
+          });
+    }
+  }
+
+  /**
+   * Returns whether the work should run, which is while the lease is held and no shutdown has
+   * begun.
+   */
+  public boolean isActive() {
+    return !stopping && lease.isHeld();
+  }
+
+  /** Runs the work once. Returns true if it need not run again in this term. */
+  private boolean runOnce(Backoff backoff) {
+    attemptAtNanos = context.ticker.read();
+    context.lane.execute(task.failures::endIfQuiet);
+    try {
+      work.run(this);
+      returnedEarly = isActive();
+      return true;
+    } catch (Throwable e) {
+      // Errors are caught as well as exceptions. While the term is active, both are reported and
+      // passed to the OnFailure policy.
+      if (isActive()) {
+        report(e);
+        return failed(e, backoff);
+      }
+      logLateFailure("the work", e);
+      return true;
+    }
+  }
+
+  /** Reports an exception that the work threw while its lease was held. */
+  public void report(Throwable e) {
+    context.events.emit(new CoordinationEvent.TaskFailed(lease.name(), lease.token(), e));
+    long lastedNanos = context.ticker.read() - attemptAtNanos;
+    context.lane.execute(() -> task.failures.failed(e, lastedNanos));
+    if (isStaleToken(e)) {
+      String sentence =
+          "'%s': a resource has seen a newer token than %s, but this lease is held, so the store was replaced or has lost data: stop the clients, run 'tenure generation raise', and start them again"
+              .formatted(lease.name(), lease.token());
+      context.problems.report(staleToken(), sentence);
+      log.error("{}", sentence);
+    }
+  }
+
+  private static boolean isStaleToken(Throwable e) {
+    return Causes.chain(e).stream()
+        .anyMatch(cause -> cause instanceof CoordinationException own && own.isStaleToken());
+  }
+
+  private String staleToken() {
+    return "token of '" + lease.name() + "'";
+  }
+
+  /** Records that a run of a scheduled job begins. */
+  public void runBegins() {
+    attemptAtNanos = context.ticker.read();
+  }
+
+  /**
+   * Records that a run of a scheduled job has succeeded, which removes the task's earlier failures
+   * from the health report.
+   */
+  public void runSucceeded() {
+    context.problems.clear(staleToken());
+    context.lane.execute(task.failures::end);
+  }
+
+  /**
+   * Logs an exception that the work threw after its leadership had begun to end. Such an exception
+   * is expected: usually the work was interrupted, or a write was rejected because the lease had
+   * ended.
+   */
+  public void logLateFailure(String what, Throwable e) {
+    if (e instanceof InterruptedException) {
+      log.debug("task '{}' (token {}): {} was interrupted", lease.name(), lease.token(), what);
+    } else {
+      log.info(
+          "task '{}' (token {}): {} ended with {}",
+          lease.name(),
+          lease.token(),
+          what,
+          Causes.describe(e));
+    }
+  }
+
+  private boolean failed(Throwable cause, Backoff backoff) {
+    switch (onFailure) {
+      case RETRY -> {
+        return !pause(backoff.nextNanos());
+      }
+      case RESIGN -> {
+        latch.resignAsync();
+        return true;
+      }
+      case FAIL -> {
+        task.fail(cause);
+        return true;
+      }
+    }
+    throw new IllegalStateException("no such policy: " + onFailure);
+  }
+
+  /** Pauses the work's thread. Returns false if the term has ended in the meantime. */
+  private boolean pause(long nanos) {
+    return pause(nanos, new CompletableFuture<Void>());
+  }
+
+  /** Like {@link #pause(long)}, but the pause also ends when the future completes. */
+  public boolean pause(long nanos, CompletableFuture<?> wake) {
+    // Clear any interrupt flag that the failed work has left set, because it would end the pause at
+    // once. If the interrupt came from the end of the leadership, isActive() still shows that.
+    Thread.interrupted();
+    if (!isActive()) {
+      return false;
+    }
+    try {
+      context.await(wake, nanos);
+      return true;
+    } catch (InterruptedException e) {
+      return isActive();
+    }
+  }
+}
