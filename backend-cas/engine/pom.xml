@@ -20,7 +20,7 @@
     <module.name>io.tenure.cas</module.name>
   </properties>
 
-  <!-- The test kit depends on this module, so this module's tests are in verification/proofs. -->
+  <!-- The test kit depends on this module, so the tests that extend its contracts are in verification/proofs. -->
   <dependencies>
     <dependency>
       <groupId>io.tenure</groupId>
@@ -29,6 +29,22 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+    </dependency>
+
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 
-/** The sample data in format 1. {@link RecordFormatTest} checks how records hold these rows. */
+/** The sample data in format 1. The engine's own tests check how records hold these rows. */
 @Tag("full")
 class StoredDataTest extends StoredDataContract {
   private static final Keys KEYS = Keys.of(false);

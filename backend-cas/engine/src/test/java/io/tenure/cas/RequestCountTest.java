@@ -1,6 +1,6 @@
 package io.tenure.cas;
 
-import static io.tenure.testkit.Eventually.answer;
+import static io.tenure.cas.Answers.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.spi.Detail;

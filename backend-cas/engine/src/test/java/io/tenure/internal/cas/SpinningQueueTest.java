@@ -1,15 +1,16 @@
 package io.tenure.internal.cas;
 
-import static io.tenure.testkit.Eventually.answer;
-import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.spi.DaemonThread;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** The thread that calls a driver spins only briefly, and only while its client is busy. */
+@Timeout(120)
 class SpinningQueueTest {
   private static final Runnable TASK = () -> {};
 
@@ -70,17 +71,24 @@ class SpinningQueueTest {
     return thread;
   }
 
-  private void awaitSpinning() {
+  private void awaitSpinning() throws InterruptedException {
     long before = clockReads.get();
-    eventually(() -> assertThat(clockReads).hasValueGreaterThan(before + 100));
+    await(() -> clockReads.get() > before + 100);
   }
 
-  private static void awaitParked(Thread thread) {
-    eventually(() -> assertThat(thread.getState()).isEqualTo(Thread.State.WAITING));
+  private static void awaitParked(Thread thread) throws InterruptedException {
+    await(() -> thread.getState() == Thread.State.WAITING);
+  }
+
+  /** Polls until the condition holds or the test's timeout interrupts it. */
+  private static void await(BooleanSupplier condition) throws InterruptedException {
+    while (!condition.getAsBoolean()) {
+      Thread.sleep(1);
+    }
   }
 
   private void handOverTask() {
     queue.add(TASK);
-    assertThat(answer(taken)).isSameAs(TASK);
+    assertThat(taken.join()).isSameAs(TASK);
   }
 }

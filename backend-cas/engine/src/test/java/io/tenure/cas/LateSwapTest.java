@@ -1,7 +1,7 @@
 package io.tenure.cas;
 
-import static io.tenure.testkit.Eventually.answer;
-import static io.tenure.testkit.Eventually.failure;
+import static io.tenure.cas.Answers.answer;
+import static io.tenure.cas.Answers.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.Expected;

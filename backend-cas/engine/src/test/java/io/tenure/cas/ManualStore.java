@@ -1,6 +1,6 @@
 package io.tenure.cas;
 
-import static io.tenure.testkit.Eventually.answer;
+import static io.tenure.cas.Answers.answer;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
@@ -37,7 +37,7 @@ final class ManualStore {
 
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
-  final MapDriver records = new MapDriver();
+  final Records records = new Records();
   boolean notifies;
   int server;
   Runnable beforeDelete = () -> {};

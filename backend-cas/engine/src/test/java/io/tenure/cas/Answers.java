@@ -1,0 +1,24 @@
+package io.tenure.cas;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.internal.support.Stages;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The results of requests to a {@link ManualStore}, which must be there without any waiting. */
+final class Answers {
+  private Answers() {}
+
+  static <T> T answer(CompletionStage<T> request) {
+    CompletableFuture<T> future = request.toCompletableFuture();
+    assertThat(future).isDone();
+    return future.join();
+  }
+
+  static Throwable failure(CompletionStage<?> request) {
+    CompletableFuture<?> future = request.toCompletableFuture();
+    assertThat(future).isCompletedExceptionally();
+    return Stages.unwrap(future.handle((value, e) -> e).join());
+  }
+}
