@@ -10,8 +10,7 @@ public interface AsyncDriver {
    * Runs a call later, and opens the driver first if necessary.
    *
    * @param urgent true for a call about a session's record, such as a heartbeat. It must not wait
-   *     behind the calls for {@linkplain Bucket records with locks and cells}, for which many
-   *     clients compete
+   *     behind the calls for buckets, for which many clients compete
    * @return completes on any thread, at the latest after the driver's own timeout
    */
   <T> CompletableFuture<T> call(boolean urgent, Call<T> call);

@@ -13,9 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The immutable content of a <i>bucket</i>: a record of the store that holds the {@linkplain Row
- * rows} (queue entries, cells and session registrations) whose names hash to it. The stored form is
- * a header line, and then two lines for each row:
+ * The immutable content of a bucket. The stored form is a header line, and then two lines for each
+ * row:
  *
  * <pre>
  * tenure 1 NUMBER

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.tenure.cas.CasDriver.Stored;
 import io.tenure.cas.CasDriver.Swap;
-import io.tenure.internal.support.Lane;
 import io.tenure.internal.support.Stages;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,10 +33,7 @@ final class BucketCache {
   /** The open sessions of this client, by their ids. */
   private final Map<String, CasSession> sessions;
 
-  /**
-   * The cached copy of each bucket, by its key. The map is concurrent, because any thread may call
-   * {@link #content}. All other access happens in tasks that the {@link Lane} runs one at a time.
-   */
+  /** The map is concurrent, because any thread may call {@link #content}. */
   private final Map<String, Copy> copies = new ConcurrentHashMap<>();
 
   /**
@@ -56,10 +52,7 @@ final class BucketCache {
   private Listener listener = (key, bucket, changed, requestNumber) -> {};
   private long lastRequest;
 
-  /**
-   * A cached copy of a bucket, with the sequence number and the sending time of the request that
-   * read or wrote it.
-   */
+  /** A copy, with the number and the sending time of the request that read or wrote it. */
   record Copy(long tag, Bucket bucket, long requestNumber, long sentNanos) {}
 
   /**

@@ -1,7 +1,6 @@
 package io.tenure.internal.cas;
 
 import io.tenure.Subscription;
-import io.tenure.internal.support.Lane;
 import io.tenure.internal.support.Stages;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
@@ -50,8 +49,7 @@ final class CasSession implements StoreSession {
 
   /**
    * Creates the session's record, and then a {@link Row} that registers the session in a bucket.
-   * Through that row, other clients can find and delete the record if this client crashes. It runs
-   * as a task of the connection's {@link Lane}.
+   * Through that row, other clients can find and delete the record if this client crashes.
    */
   void open(CompletableFuture<StoreSession> answer) {
     context.limit(answer, () -> Outcome.UNKNOWN);

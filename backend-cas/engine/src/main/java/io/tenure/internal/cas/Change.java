@@ -70,17 +70,14 @@ final class Change {
     return bucket;
   }
 
-  /**
-   * Returns the bucket that holds a name, after {@link #sweep} has removed the rows of dead
-   * sessions from it.
-   */
+  /** Sweeps and returns the bucket that holds a name. */
   Bucket bucketOf(String name) {
     return sweep(context.keys.bucketOf(name));
   }
 
   /**
    * Like {@link #bucketOf}, but also calls {@link #check} for the session of each row with this
-   * name, to find out whether that session is still alive.
+   * name.
    */
   Bucket checkedBucketOf(String name) {
     Bucket bucket = bucketOf(name);

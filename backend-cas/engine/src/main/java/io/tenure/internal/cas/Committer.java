@@ -22,8 +22,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies steps to the buckets, one batch at a time. A <i>step</i> is a function that reads and
- * changes buckets through a {@link Change}, on behalf of one request.
+ * Applies steps to the buckets, one batch at a time.
  *
  * <p>A step's answer is given only when this client's copy of every bucket that the step depends on
  * is known to be current. A successful swap proves that for the buckets that it replaces. Any other
@@ -71,15 +70,12 @@ final class Committer {
     final Function<Change, T> work;
     final CompletableFuture<T> answer = new CompletableFuture<>();
 
-    /**
-     * The sequence number of the last request to the store that was sent before this operation was
-     * submitted. Only data from later requests is fresh enough to answer the operation.
-     */
+    /** The number of the last request that was sent before this step was submitted. */
     long afterRequest;
 
     /**
-     * Whether a compare-and-swap that includes this operation may have been applied, so that a
-     * failure must be reported with an unknown outcome.
+     * Whether a swap that includes this step may have been applied, so that a failure must be
+     * reported with an unknown outcome.
      */
     boolean inDoubt;
 
@@ -89,7 +85,7 @@ final class Committer {
     }
 
     /**
-     * Applies this operation to the pending change. Returns an action that completes the caller's
+     * Applies this step to the pending change. Returns an action that completes the caller's
      * future, to be run once the change is in the store.
      */
     Runnable apply(Change change) {

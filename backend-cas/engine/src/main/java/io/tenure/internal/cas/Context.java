@@ -18,10 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/**
- * What all parts of one connection share: its settings, the {@link Lane} that runs its tasks one at
- * a time, the clock and the timers.
- */
+/** What all parts of one connection share: its settings, the lane, the clock and the timers. */
 final class Context {
   final Settings settings;
   final ClientSpec spec;
@@ -30,10 +27,7 @@ final class Context {
   final Scheduler scheduler;
   final Lane lane = new Lane();
 
-  /**
-   * The publish-and-subscribe channel on which other clients tell this connection about changed
-   * buckets. The ids of this connection's sessions begin with the channel's name.
-   */
+  /** The ids of this connection's sessions begin with the name of its channel. */
   final String channel;
 
   private final Queue<Deadline> deadlines = new ArrayDeque<>();
@@ -52,10 +46,7 @@ final class Context {
     this.channel = Wakeups.channelOf(scheduler.uniqueId());
   }
 
-  /**
-   * Pairs a value with a new tag: a positive random number that identifies this write in a later
-   * compare-and-swap.
-   */
+  /** Pairs a value with a new tag. */
   Stored tagged(byte[] value) {
     long high = (long) (scheduler.random() * Integer.MAX_VALUE);
     long low = (long) (scheduler.random() * Integer.MAX_VALUE);
@@ -66,9 +57,7 @@ final class Context {
     return new Swap(key, expectedTag, tagged(value), Set.of());
   }
 
-  /**
-   * Runs a task after a delay, on the {@link Lane} that runs this connection's tasks one at a time.
-   */
+  /** Runs a task after a delay, on the lane. */
   Scheduler.Cancellable after(long delayNanos, Runnable task) {
     if (closed) {
       return () -> {};

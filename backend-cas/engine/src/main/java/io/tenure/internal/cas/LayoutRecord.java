@@ -6,8 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The record that describes a store as a whole. A <i>quarantine</i> is the time for which clients
- * grant no lock after the store may have lost writes.
+ * The content of the layout.
  *
  * @param buckets the numbers of buckets for queues and for cells
  * @param server the identity of the server on which this record was written

@@ -133,7 +133,7 @@ final class Operations {
         return new WriteOutcome.Mismatch(i, current);
       }
     }
-    // The guard is the entry that must exist for this write. Its bucket is swapped together with
+    // The guard's bucket is swapped together with
     // the cells' buckets, so that the swap fails if the entry is removed first.
     long version = change.touch(names(guard, writes));
     List<OptionalLong> versions = new ArrayList<>();

@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.tenure.cas.CasDriver.Stored;
 import io.tenure.internal.support.ExpiryRule;
 import io.tenure.internal.support.ExpiryRule.Verdict;
-import io.tenure.internal.support.Lane;
 import io.tenure.internal.support.Stages;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,8 +32,7 @@ final class Peers {
 
   /**
    * The last observation of each session that is not known to be dead. The map is concurrent,
-   * because any thread may call {@link #pendingExpiry}. All other access happens in tasks that the
-   * {@link Lane} runs one at a time.
+   * because any thread may call {@link #pendingExpiry}.
    */
   private final Map<String, Peer> living = new ConcurrentHashMap<>();
 
@@ -44,7 +42,7 @@ final class Peers {
   /**
    * What this client saw when it last read another client's session.
    *
-   * @param readNumber the sequence number of the request that read the session's record
+   * @param readNumber the number of the request that read the session's record
    * @param ageNanos an estimate of how long before that read the session was last renewed
    */
   private record Peer(

@@ -21,8 +21,8 @@ final class QueueWatch implements Subscription {
   private @Nullable List<Row> shown;
 
   /**
-   * The sequence number of the last request that was sent before this watch began. The first view
-   * must come from a later request, so that it includes all changes made before the watch began.
+   * The number of the last request that was sent before this watch began. The first view must come
+   * from a later request, so that it includes all changes made before the watch began.
    */
   long afterRequest;
 

@@ -6,7 +6,6 @@ import io.tenure.cas.CasDriver;
 import io.tenure.cas.CasDriver.Server;
 import io.tenure.cas.CasDriver.Stored;
 import io.tenure.cas.CasDriver.Swap;
-import io.tenure.internal.support.Lane;
 import io.tenure.internal.support.Stages;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
@@ -16,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Sends requests through the driver, and completes their futures on the {@link Lane} that runs the
- * connection's tasks one at a time. Any failure is reported as a {@link StoreException}.
+ * Sends requests through the driver, and completes their futures on the lane. Any failure is
+ * reported as a {@link StoreException}.
  */
 final class Requests {
   private final Context context;

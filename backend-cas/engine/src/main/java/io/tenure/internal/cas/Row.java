@@ -9,8 +9,8 @@ import io.tenure.spi.QueueName;
 import java.util.Optional;
 
 /**
- * An entry of a queue, a cell, or the registration of a session. The registration lets other
- * clients find and delete the record of a crashed session that has no other rows.
+ * A row of a bucket. The registration of a session lets other clients find and delete the record of
+ * a crashed session that has no other rows.
  *
  * @param name {@link #QUEUE}, {@link #CELL} or {@link #SESSION}, followed by a path or an id
  * @param number the bucket's number when the entry was created or the cell was written. It is the

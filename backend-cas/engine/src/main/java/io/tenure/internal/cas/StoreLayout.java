@@ -26,8 +26,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets the store up, and keeps this client away from it during a quarantine, which is the wait
- * after a possible loss of data until all forgotten leases have ended.
+ * Sets the store up, and keeps this client away from it during a quarantine.
  *
  * <p>Setup and quarantine follow the same steps. A client that finds no {@link LayoutRecord}, a
  * missing bucket, or a server other than the recorded server writes a pause into the layout record.
@@ -95,8 +94,8 @@ final class StoreLayout {
   }
 
   /**
-   * Completes when the store is set up and may be used. During a quarantine (the wait after a
-   * possible loss of data), it fails with the outcome {@code NOT_DONE}.
+   * Completes when the store is set up and may be used. During a quarantine, it fails with the
+   * outcome {@code NOT_DONE}.
    */
   CompletableFuture<Boolean> prepare() {
     boolean knowsServer =

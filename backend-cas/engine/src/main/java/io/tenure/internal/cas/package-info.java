@@ -1,12 +1,31 @@
 /**
  * The engine that builds sessions, queues and cells from compare-and-swap. This package is not API.
  *
- * <p>Each name is hashed into a {@code Bucket}, which is one record of the store. A request takes
- * this path:
+ * <p>The store holds <i>records</i>. Each has a key, a value and a <i>tag</i>, a random number that
+ * identifies its last write. A <i>swap</i> replaces records only if they still have the expected
+ * tags. The engine uses these terms:
+ *
+ * <ul>
+ *   <li>A <i>row</i> is an entry of a queue, a cell, or the registration of a session.
+ *   <li>A <i>bucket</i> is a record with the rows whose names hash to it. A <i>copy</i> is the
+ *       state in which this client last saw a bucket.
+ *   <li>A <i>session's record</i> is swapped by each heartbeat. A session is <i>dead</i> once its
+ *       record is gone, and any client may then <i>sweep</i> its rows out of the buckets.
+ *   <li>The <i>layout</i> is the record that describes the store as a whole.
+ *   <li>The <i>quarantine</i> is the time for which no lock is granted after the store may have
+ *       lost writes. A <i>pause</i> is one such period, as the layout records it.
+ *   <li>A <i>step</i> is a function that reads and changes buckets on behalf of one request, and a
+ *       <i>batch</i> is the steps that share one swap.
+ *   <li>A <i>request number</i> orders this client's reads and swaps of buckets. Only a request
+ *       that was sent after a step was submitted can prove that a copy is current for that step.
+ *   <li>A <i>channel</i> is the name under which a client receives the keys of changed buckets, on
+ *       a store with publish and subscribe.
+ * </ul>
+ *
+ * <p>A request takes this path:
  *
  * <ol>
- *   <li>{@code CasConnection} or {@code CasSession} turns the request into a step, which is a
- *       function that reads and changes buckets through a {@code Change}.
+ *   <li>{@code CasConnection} or {@code CasSession} turns the request into a step.
  *   <li>{@code Committer} applies all waiting steps to the copies in {@code BucketCache}, and swaps
  *       the changed buckets in one request. After a conflict it reads them and applies the steps
  *       again.
@@ -17,9 +36,9 @@
  *
  * <p>{@code StoreLayout} lets requests through only when the store is set up and not in quarantine.
  *
- * <p>All state belongs to the {@code Lane} of its {@code Context}, and nothing blocks except {@code
- * ThreadedDriver}. The simulation replaces that class, the clock and the timers, and runs the rest
- * unchanged.
+ * <p>All state belongs to the connection's lane unless a comment says otherwise, and nothing blocks
+ * except {@code ThreadedDriver}. The simulation replaces that class, the clock and the timers, and
+ * runs the rest unchanged.
  */
 @NullMarked
 package io.tenure.internal.cas;
