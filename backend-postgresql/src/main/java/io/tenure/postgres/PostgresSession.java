@@ -141,7 +141,7 @@ final class PostgresSession implements StoreSession {
   }
 
   private StoreException regressed(StoreException evidence) {
-    store.regressed();
+    store.sessions().regressed();
     ended.complete(evidence);
     return evidence;
   }
@@ -356,6 +356,6 @@ final class PostgresSession implements StoreSession {
 
   @Override
   public CompletionStage<@Nullable Void> close() {
-    return store.end(this).thenApply(done -> null);
+    return store.sessions().end(this).thenApply(done -> null);
   }
 }

@@ -15,7 +15,6 @@ import io.tenure.spi.QueueName;
 import io.tenure.spi.QueueView;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException;
-import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
 import io.tenure.spi.WriteOutcome;
 import java.sql.SQLException;
@@ -27,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
@@ -57,9 +55,6 @@ final class Store implements StoreConnection {
   private static final Executor RETRY_DELAY =
       CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS, Runnable::run);
 
-  private static final Executor NEXT_SWEEP =
-      CompletableFuture.delayedExecutor(15, TimeUnit.SECONDS, Runnable::run);
-
   private final Settings settings;
   private final ClientSpec spec;
   private final Tables tables;
@@ -74,15 +69,8 @@ final class Store implements StoreConnection {
 
   private final Watches watches;
   private final Expiry expiry;
-  private final Set<PostgresSession> sessions = ConcurrentHashMap.newKeySet();
-
-  /** The ids of closed sessions that still had locked rows when they were closed. */
-  private final Set<Long> partlyClosed = ConcurrentHashMap.newKeySet();
-
-  private final AtomicBoolean sweeping = new AtomicBoolean();
-
-  /** Whether the server has lost writes since this client last opened a session. */
-  private volatile boolean regressed;
+  private final Sweeper sweeper;
+  private final OwnSessions sessions;
 
   /**
    * Whether the application's pool seems to have only one connection. It is set when a request gets
@@ -107,6 +95,8 @@ final class Store implements StoreConnection {
     this.keeper = threads("keeper", abandoned, 1, this::needsKeeper);
     this.expiry = new Expiry(requests, tables, warnings);
     this.watches = new Watches(keeper, tables, expiry, this::mayListen, settings.pollEvery());
+    this.sweeper = new Sweeper(expiry, watches);
+    this.sessions = new OwnSessions(spec, tables, requests, keeper);
   }
 
   private Requests threads(
@@ -124,6 +114,10 @@ final class Store implements StoreConnection {
     return settings.listens() && !(poolSeemsTooSmall.get() && sessions.isEmpty());
   }
 
+  OwnSessions sessions() {
+    return sessions;
+  }
+
   Watches watches() {
     return watches;
   }
@@ -139,7 +133,7 @@ final class Store implements StoreConnection {
                 // The request failed because another transaction has locked its rows. That
                 // transaction may belong to a dead client that no other client has noticed yet, so
                 // look for dead sessions.
-                sweep();
+                sweeper.sweep();
               }
             });
   }
@@ -151,33 +145,6 @@ final class Store implements StoreConnection {
    */
   <T> CompletableFuture<T> askKeeper(Requests.IdempotentWork<T> work) {
     return keeper.ask(work);
-  }
-
-  private void sweep() {
-    expiry.sweep();
-    watches.start();
-  }
-
-  /**
-   * Searches for dead sessions periodically, for as long as this client has a session. This search
-   * removes even the dead sessions for which no client is waiting.
-   */
-  private void sweepRegularly() {
-    if (!sessions.isEmpty() && !keeper.isClosed() && sweeping.compareAndSet(false, true)) {
-      sweep();
-      NEXT_SWEEP.execute(
-          () -> {
-            sweeping.set(false);
-            sweepRegularly();
-          });
-    }
-  }
-
-  private void follow(Set<Long> owners) {
-    if (!owners.isEmpty()) {
-      expiry.follow(owners);
-      watches.start();
-    }
   }
 
   /** See {@link Expiry#awaitEnd}. */
@@ -223,65 +190,13 @@ final class Store implements StoreConnection {
             });
   }
 
-  /**
-   * Opens a session on the connection that will also renew it, so that no session exists without a
-   * connection for its renewals.
-   */
   @Override
   public CompletionStage<StoreSession> openSession() {
-    CompletableFuture<PostgresSession> opened = new CompletableFuture<>();
-    CompletableFuture<StoreSession> answer =
-        askKeeper(
-            db -> {
-              PostgresSession session = open(db);
-              opened.complete(session);
-              return session;
-            });
-    answer.whenComplete(
-        (session, error) -> {
-          if (error != null) {
-            opened.thenAccept(this::abandon);
-          }
-        });
-    return NoConnectionException.endingAcquire(answer);
-  }
-
-  /**
-   * Ends a session that was opened after the request to open it had timed out. The caller never
-   * received the session and so cannot close it, and an open session keeps a connection of the
-   * application's pool occupied.
-   */
-  private void abandon(PostgresSession session) {
-    askKeeper(db -> close(db, session)).whenComplete((done, error) -> sessions.remove(session));
-  }
-
-  private PostgresSession open(Db db) throws SQLException {
-    Requests.Work<Optional<Sessions.Key>> insert = it -> Sessions.open(it, spec, regressed);
-    Optional<Sessions.Key> key = tables.prepared(db, insert);
-    if (key.isEmpty()) {
-      regressed();
-      key = tables.prepared(db, insert);
-    }
-    PostgresSession session =
-        new PostgresSession(
-            this,
-            settings.schema().known().orElseThrow(),
-            key.orElseThrow(
-                () -> new StoreException(Outcome.NOT_DONE, "Tenure's tables were emptied")),
-            spec.ttl());
-    regressed = false;
-    sessions.add(session);
-    sweepRegularly();
-    return session;
-  }
-
-  /**
-   * Notes that the server has lost writes, so that opening the next session validates the tables
-   * again and advances the sequence of revisions.
-   */
-  void regressed() {
-    regressed = true;
-    tables.forget();
+    return NoConnectionException.endingAcquire(
+        sessions.open(
+            key ->
+                new PostgresSession(this, settings.schema().known().orElseThrow(), key, spec.ttl()),
+            () -> sweeper.sweepWhile(() -> !sessions.isEmpty() && !keeper.isClosed())));
   }
 
   /**
@@ -294,7 +209,7 @@ final class Store implements StoreConnection {
    */
   StoreException giveUp(PostgresSession session, NoConnectionException starved) {
     boolean again = poolSeemsTooSmall.getAndSet(true);
-    end(session).whenComplete((done, error) -> sessions.remove(session));
+    sessions.giveUp(session);
     return again || starved.isCertain()
         ? new NoConnectionException(
             "the DataSource gave no second connection: Tenure keeps one for renewals and needs"
@@ -305,25 +220,6 @@ final class Store implements StoreConnection {
         : starved;
   }
 
-  /** Ends a session with its entries and ephemeral cells. */
-  CompletableFuture<Boolean> end(PostgresSession session) {
-    if (!sessions.contains(session)) {
-      return completedFuture(true);
-    }
-    return session.isGivenUp()
-        ? askKeeper(db -> close(db, session))
-        : requests.ask(db -> close(db, session));
-  }
-
-  private boolean close(Db db, PostgresSession session) throws SQLException {
-    long id = session.key().id();
-    if (!tables.ifPresent(db, true, inSchema -> ExpiryQueries.close(inSchema, id))) {
-      partlyClosed.add(id);
-    }
-    sessions.remove(session);
-    return true;
-  }
-
   @Override
   public CompletionStage<QueueView> read(QueueName queue, Detail detail) {
     return ask(
@@ -332,11 +228,11 @@ final class Store implements StoreConnection {
           // entries. The client may grant a lock because the view shows that earlier entries have
           // left, so the session must notice if a server restart brings those entries back.
           Map<Long, RecentWrites.Answer> answers = new HashMap<>();
-          sessions.forEach(own -> answers.put(own.key().id(), own.recent().expectAnswer()));
+          sessions.all().forEach(own -> answers.put(own.key().id(), own.recent().expectAnswer()));
           QueueView view =
               tables.ifPresent(db, Entries.NONE, it -> Entries.read(it, queue, detail));
           answers.forEach((session, answer) -> answer.shows(view, session));
-          follow(Entries.owners(view));
+          sweeper.follow(Entries.owners(view));
           return view;
         });
   }
@@ -378,7 +274,9 @@ final class Store implements StoreConnection {
     return ask(
         db ->
             tables.ifPresent(
-                db, Optional.empty(), it -> Cells.read(it, key, owner -> follow(Set.of(owner)))));
+                db,
+                Optional.empty(),
+                it -> Cells.read(it, key, owner -> sweeper.follow(Set.of(owner)))));
   }
 
   @Override
@@ -427,7 +325,8 @@ final class Store implements StoreConnection {
     long boundNanos = spec.requestTimeout().toNanos();
     CompletableFuture<?> ended =
         CompletableFuture.allOf(
-            Stream.concat(sessions.stream().map(this::end), Stream.of(expiry.handOver(keeper)))
+            Stream.concat(
+                    sessions.all().stream().map(sessions::end), Stream.of(expiry.handOver(keeper)))
                 .toArray(CompletableFuture[]::new));
     try {
       ended.get(boundNanos, TimeUnit.NANOSECONDS);
@@ -438,30 +337,12 @@ final class Store implements StoreConnection {
     }
     requests.close();
     try {
-      long leftNanos = finishClosingSessions(boundNanos);
+      long leftNanos = sessions.finishClosing(boundNanos);
       keeper.close();
       keeper.awaitEnd(requests.awaitEnd(leftNanos));
     } catch (InterruptedException e) {
       keeper.close();
       Thread.currentThread().interrupt();
     }
-  }
-
-  /**
-   * Waits for this client's last requests, and then deletes the rows that those requests had locked
-   * when their session was closed. Without this step, the rows would remain until another client
-   * searches for dead sessions.
-   *
-   * @return the remaining time in nanoseconds
-   */
-  private long finishClosingSessions(long boundNanos) throws InterruptedException {
-    if (partlyClosed.isEmpty()) {
-      return boundNanos;
-    }
-    long leftNanos = requests.awaitEnd(boundNanos);
-    for (long id : partlyClosed) {
-      askKeeper(db -> tables.ifPresent(db, true, it -> ExpiryQueries.finishClosing(it, id)));
-    }
-    return leftNanos;
   }
 }

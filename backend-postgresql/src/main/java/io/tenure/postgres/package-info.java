@@ -4,8 +4,8 @@
  * <p>{@link io.tenure.postgres.PostgresBackend} is the public API. JDBC blocks, so requests run on
  * a few threads of the backend.
  *
- * <p>{@code Store} and {@code PostgresSession} implement the SPI. The other classes form four
- * groups:
+ * <p>{@code Store} and {@code PostgresSession} implement the SPI, and {@code OwnSessions} opens and
+ * ends the sessions. The other classes form four groups:
  *
  * <ul>
  *   <li><b>Connections.</b> {@code Requests} has the threads, {@code AbandonedBackends} limits
@@ -16,7 +16,8 @@
  *   <li><b>Restarts and failovers.</b> {@code History} notices them. {@code Renewals} lets a
  *       session continue if the server has all its {@code RecentWrites}.
  *   <li><b>Other clients.</b> {@code Watches} follows their entries, {@code Expiry} ends their dead
- *       sessions, and {@code Blockers} terminates the transactions that they left behind.
+ *       sessions when {@code Sweeper} asks for it, and {@code Blockers} terminates the transactions
+ *       that they left behind.
  * </ul>
  */
 @NullMarked
