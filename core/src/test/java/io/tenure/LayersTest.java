@@ -37,7 +37,7 @@ class LayersTest {
 
   /**
    * Where the API leads to what is behind it. {@code Standing} only formats a duration, and {@code
-   * CellWrite} only shows its fields.
+   * CellWrite} only shows its fields. The two classes of the SPI use only {@code support}.
    */
   private static final Set<String> DOORS =
       Set.of(
@@ -45,7 +45,9 @@ class LayersTest {
           "io.tenure.Operator",
           "io.tenure.SingletonTask",
           "io.tenure.Standing",
-          "io.tenure.CellWrite");
+          "io.tenure.CellWrite",
+          "io.tenure.spi.RequestGroups",
+          "io.tenure.spi.StoreAddress");
 
   /** The present number: lower it when there are fewer. */
   private static final int LARGEST_CYCLE = 10;

@@ -10,22 +10,15 @@ import io.tenure.internal.queue.EntryMachine.State;
 import io.tenure.internal.session.LiveSession;
 import io.tenure.internal.session.LiveSession.SessionEntries;
 import io.tenure.internal.session.RetryGate;
-import io.tenure.internal.session.SessionKeeper.SessionCloser;
-import io.tenure.internal.support.Backoff;
-import io.tenure.internal.support.Causes;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.QueueView;
-import io.tenure.spi.Scheduler;
 import io.tenure.spi.StoreException;
-import io.tenure.spi.StoreException.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -41,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One entry of this client in a queue. It sends the requests and starts the watches that {@link
- * EntryMachine} asks for, and passes their results back to the machine. Only the client's serial
- * executor ({@code Lane}) may use this class.
+ * EntryMachine} asks for, and passes their results back to the machine. Only the lane may use this
+ * class.
  */
 public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner {
   private final QueueContext context;
@@ -74,14 +67,12 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   private boolean waited;
   private @Nullable EntryUpdates updates;
 
-  /**
-   * This entry as the store returned it, or null until the enqueue request is answered. The next
-   * field, {@code version}, is the store's version at which this client last saw the queue. Watches
-   * report the changes after that version.
-   */
+  /** This entry as the store returned it, or null until the enqueue request is answered. */
   private @Nullable Entry own;
 
+  /** The store's version at which this client last saw the queue. Watches begin after it. */
   private long version;
+
   private @Nullable EntryWatch ownWatch;
 
   /**
@@ -120,7 +111,6 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     return new EntrySpec(id(), kind(), payload(description));
   }
 
-  /** Returns the payload that other clients can read about this entry. */
   private byte[] payload(byte[] client) {
     return Identity.entry(client, createdMillis, session.store.ttl());
   }
@@ -346,7 +336,16 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   void updatePayload() {
     if (own != null && (updates != null || contender.payload() != description)) {
       if (updates == null) {
-        updates = new EntryUpdates(description);
+        // An operator signals a job's new command by changing the payload of the leader's entry. An
+        // update may overwrite that change before the watch sees it, so it wakes the contender too.
+        updates =
+            new EntryUpdates(
+                context,
+                session,
+                what(),
+                description,
+                next -> session.store.update(own(), payload(next)),
+                contender::woken);
       }
       updates.store(contender.payload());
     }
@@ -367,6 +366,9 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     Entry known = own;
     removal =
         new EntryRemoval(
+            context,
+            session,
+            this::what,
             () -> {
               // An unanswered enqueue request may still reach the store, and would recreate the
               // entry after a plain removal. Unlike remove, withdraw makes the store ignore such a
@@ -375,8 +377,17 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
                 return session.store.withdraw(queue(), id());
               }
               return isHead ? session.store.removeHead(known) : session.store.remove(known);
-            });
-    removal.begin();
+            },
+            this::removed);
+    context.removals.incrementAndGet();
+    removal.send();
+  }
+
+  private void removed() {
+    if (own != null) {
+      session.released.add(slot, own);
+    }
+    on(Input.REMOVED);
   }
 
   private void forget() {
@@ -386,6 +397,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     stopUpdatesAndWatches();
     if (removal != null) {
       removal.end();
+      context.removals.decrementAndGet();
     }
     session.entries().remove(slot, isAmbiguous());
     owner.removed(this);
@@ -395,6 +407,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   private boolean isAmbiguous() {
     return unansweredWrites > 0
         || isEnqueueAmbiguous()
+        || (updates != null && updates.isAmbiguous())
         || (removal != null && removal.isAmbiguous());
   }
 
@@ -417,18 +430,14 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   }
 
   /**
-   * Records that a write that refers to this entry was sent, such as a write that is guarded by its
-   * lease or an update of its payload. If the write is never answered, it may still reach the store
-   * later, so the entry's id is not reused for another entry.
+   * Records that a write that is guarded by this entry was sent. If the write is never answered, it
+   * may still reach the store later, so the entry's id is not reused for another entry.
    */
   public void writeSent() {
     unansweredWrites++;
   }
 
-  /**
-   * Records that the store answered a write that was announced with {@link #writeSent}, so that
-   * write can no longer be applied later.
-   */
+  /** Records that a write that was announced with {@link #writeSent} can no longer be applied. */
   public void writeAnswered() {
     unansweredWrites--;
   }
@@ -477,7 +486,6 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     return terms.kind();
   }
 
-  /** Describes the contender for messages, for example "lock 'a'". */
   String what() {
     return terms.what();
   }
@@ -494,179 +502,5 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     return own == null || own.revision() == 0
         ? OptionalLong.empty()
         : OptionalLong.of(own.revision());
-  }
-
-  /**
-   * Updates the entry's payload whenever the client's metadata changes. An update is retried until
-   * the store has it or the entry ends. Only one request is pending at a time, so an older update
-   * cannot overwrite a newer update. Only the client's serial executor ({@code Lane}) may use this
-   * class.
-   *
-   * <p>Updates have their own backoff and do not use the client's shared {@link RetryGate}. If the
-   * entry was deleted unnoticed, its update fails with {@code NOT_DONE}. The {@code RetryGate}
-   * would mistake that failure for an outage, and would delay the client's other requests.
-   */
-  private final class EntryUpdates {
-    /**
-     * The identity and metadata that the entry should have. The field {@code stored} is what the
-     * store currently has.
-     */
-    private byte[] wanted;
-
-    private byte[] stored;
-    private boolean sending;
-    private boolean ended;
-    private final Backoff backoff = context.backoff();
-    private Scheduler.Cancellable pause = () -> {};
-
-    /** Starts with the identity and metadata that the entry was created with. */
-    EntryUpdates(byte[] description) {
-      this.wanted = description;
-      this.stored = description;
-    }
-
-    /** Writes the identity and metadata to the store if they have changed. The entry must exist. */
-    void store(byte[] description) {
-      wanted = description;
-      send();
-    }
-
-    private void send() {
-      if (wanted == stored || sending || ended) {
-        return;
-      }
-      byte[] next = wanted;
-      sending = true;
-      pause.cancel();
-      writeSent();
-      context.calls.call(
-          () -> session.store.update(own(), payload(next)),
-          done -> {
-            writeAnswered();
-            sending = false;
-            stored = next;
-            // An operator signals a new command for a job by changing the payload of the leader's
-            // entry. This update may have overwritten that change before the watch saw it. So
-            // always notify the contender, which makes a job check for new commands.
-            contender.woken();
-            context.needs.met(this);
-            send();
-          },
-          this::failed);
-    }
-
-    private void failed(StoreException e) {
-      sending = false;
-      if (e.outcome() != Outcome.UNKNOWN) {
-        writeAnswered();
-      }
-      if (!context.sessions.endIfLost(session, e) && !ended) {
-        String what = what() + ": update metadata";
-        context.needs.missing(this, what, e);
-        pause = context.retry(what, backoff, e, this::send);
-      }
-    }
-
-    void end() {
-      ended = true;
-      context.needs.met(this);
-      pause.cancel();
-    }
-  }
-
-  /**
-   * Removes the entry from the store, and retries until the result is definite or the session ends.
-   *
-   * <p>If the store refuses the removal, the entry blocks its queue for as long as its session is
-   * renewed. Unless the permission is restored soon, the session is therefore retired: it gets no
-   * new entries, and ends as soon as no lease needs it. Only the client's serial executor ({@code
-   * Lane}) may use this class.
-   */
-  private final class EntryRemoval {
-    private final Supplier<CompletionStage<Boolean>> attempt;
-    private @Nullable Backoff refusals;
-    private RetryGate.@Nullable Request<Boolean> request;
-    private Scheduler.Cancellable pause = () -> {};
-    private Scheduler.Cancellable retirement = () -> {};
-    private boolean ended;
-    private boolean ambiguous;
-
-    /**
-     * Prepares a removal.
-     *
-     * @param attempt sends the request once, and must be idempotent
-     */
-    EntryRemoval(Supplier<CompletionStage<Boolean>> attempt) {
-      this.attempt = attempt;
-    }
-
-    void begin() {
-      context.removals.incrementAndGet();
-      send();
-    }
-
-    private void send() {
-      request = context.gate.send(this::request, attempt, found -> succeeded(), this::failed);
-    }
-
-    private String request() {
-      return what() + ": remove";
-    }
-
-    private void succeeded() {
-      ambiguous |= requireNonNull(request).isAmbiguous();
-      if (own != null) {
-        session.released.add(slot, own);
-      }
-      if (refusals != null) {
-        context.problems.clear(problem());
-      }
-      on(Input.REMOVED);
-    }
-
-    private void failed(StoreException e) {
-      ambiguous |= requireNonNull(request).isAmbiguous();
-      if (context.sessions.endIfLost(session, e) || ended) {
-        return;
-      }
-      context.problems.report(
-          problem(),
-          what()
-              + " is blocked by a released entry until session "
-              + session
-              + " ends: the store refuses the removal: "
-              + Causes.message(e));
-      if (refusals == null) {
-        refusals = context.backoff();
-        retirement =
-            context.after(context.config.renewEveryNanos(), () -> context.sessions.retire(session));
-      }
-      pause = context.retry(request(), refusals, e, this::send);
-    }
-
-    /**
-     * Returns the key under which a refused removal is listed in the health report. The key begins
-     * with the session's prefix, so {@link SessionCloser} clears the problem when it closes the
-     * session.
-     */
-    private String problem() {
-      return SessionCloser.problems(session.store) + what();
-    }
-
-    /** Returns whether an attempt went unanswered and may still reach the store. */
-    boolean isAmbiguous() {
-      return ambiguous;
-    }
-
-    /** Stops retrying, because the entry is gone or its session has ended. */
-    void end() {
-      ended = true;
-      pause.cancel();
-      retirement.cancel();
-      if (request != null) {
-        request.cancel();
-      }
-      context.removals.decrementAndGet();
-    }
   }
 }
