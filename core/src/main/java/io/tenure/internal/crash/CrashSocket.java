@@ -27,11 +27,9 @@ import java.util.Map;
  * exists. The client never accepts a connection. The kernel answers on its behalf, even while the
  * process is frozen, and refuses connections once the process is gone. Thread-safe.
  *
- * <p>The socket's file is named {@code tag-seal}. The <i>tag</i> is a random number with which the
- * ids of all entries of the client begin. The <i>seal</i> is a hash that ties the name to one inode
- * of one running kernel. The seal is needed because a copy of a socket's file refuses connections
- * even though the owner is alive. A bound socket keeps its inode in use, so no other file can match
- * the seal while the owner lives.
+ * <p>The socket's file is named {@code tag-seal}. The seal is needed because a copy of a socket's
+ * file refuses connections even though the owner is alive. A bound socket keeps its inode in use,
+ * so no other file can match the seal while the owner lives.
  */
 final class CrashSocket implements AutoCloseable {
   static final int TAG_LENGTH = 16;
@@ -40,8 +38,8 @@ final class CrashSocket implements AutoCloseable {
   private static final int NAME_LENGTH = TAG_LENGTH + 1 + 2 * SEAL_BYTES;
 
   /**
-   * The maximum length of the directory's path. The JDK allows 106 bytes for the whole path of a
-   * socket, which also includes a slash and the file's name.
+   * The JDK allows 106 bytes for the whole path of a socket, which also includes a slash and the
+   * file's name.
    */
   private static final int MAX_DIRECTORY_BYTES = 106 - 1 - NAME_LENGTH;
 
@@ -133,17 +131,13 @@ final class CrashSocket implements AutoCloseable {
     return isSealed(file);
   }
 
-  /**
-   * Returns the socket files of the clients whose processes are gone. Each key is the client's tag,
-   * the random number with which its file name and the ids of its queue entries begin.
-   */
+  /** Returns the socket files of the clients whose processes are gone, by tag. */
   Map<String, Path> findDead() throws IOException {
     Map<String, Path> dead = new HashMap<>();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
       for (Path other : files) {
-        // A client is dead if its socket refuses connections. isSealed checks that the file is
-        // still the original socket file that its name was computed for. It is checked again after
-        // the connection attempt, in case the file was replaced in between.
+        // The seal is checked again after the connection attempt, in case the file was replaced in
+        // between.
         if (!other.equals(file) && isSealed(other) && refuses(other) && isSealed(other)) {
           dead.put(other.getFileName().toString().substring(0, TAG_LENGTH), other);
         }

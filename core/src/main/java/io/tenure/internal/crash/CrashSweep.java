@@ -35,17 +35,14 @@ import java.util.function.Supplier;
  */
 final class CrashSweep {
   /**
-   * The maximum number of concurrent requests. It is high enough to hide the network latency, and
-   * low enough not to delay the renewals of this client's session.
+   * This is high enough to hide the network latency, and low enough not to delay the renewals of
+   * this client's session.
    */
   private static final int MAX_CONCURRENT_REQUESTS = 16;
 
   private final SessionContext context;
 
-  /**
-   * The queue entries that were removed but not yet reported in a {@link CrashEvent}. The key is
-   * the random tag that identifies the crashed client; see {@link CrashSocket}.
-   */
+  /** The entries that were removed but not yet reported in a {@link CrashEvent}, by tag. */
   private final Map<String, List<Entry>> removed = new HashMap<>();
 
   private final List<StoreException> failures = new ArrayList<>();
@@ -66,8 +63,8 @@ final class CrashSweep {
   }
 
   /**
-   * Removes every entry whose id begins with one of the tags, which identify crashed clients; see
-   * {@link CrashSocket}. Elections come first, because their failover is the most urgent.
+   * Removes every entry whose id begins with one of the tags. Elections come first, because their
+   * failover is the most urgent.
    *
    * @throws StoreException if a request failed. The other requests have been sent nevertheless
    */
@@ -156,11 +153,7 @@ final class CrashSweep {
     return keys.stream().map(key -> send(() -> request.apply(key))).toList();
   }
 
-  /**
-   * Sends a request from the client's serial executor ({@code Lane}), which gives the request a
-   * timeout. The client is also marked as closed on that executor, so the check here ensures that
-   * no request is sent after the client was closed.
-   */
+  /** Sends a request from the lane, where the client is also marked as closed. */
   private <T> CompletableFuture<T> send(Supplier<CompletionStage<T>> request) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     context.lane.execute(

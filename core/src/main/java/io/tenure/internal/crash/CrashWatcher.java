@@ -33,7 +33,6 @@ public final class CrashWatcher {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final int MAX_NAMES_IN_LOG = 10;
 
-  /** The keys of the two problems that the watcher can report in the client's health. */
   private static final String TTL_APPLIES = "crash directory: the TTL applies";
 
   private static final String FAILING = "crash directory: failing";
@@ -48,10 +47,7 @@ public final class CrashWatcher {
   private volatile boolean isHiding;
   private volatile boolean isHidden;
 
-  /**
-   * The socket files of the crashed clients that may still have queue entries in the store. The key
-   * is the random tag that identifies each client; see {@link CrashSocket}.
-   */
+  /** The socket files of the crashed clients that may still have entries, by tag. */
   private final Map<String, Path> crashed = new HashMap<>();
 
   private boolean isConnected;
@@ -101,9 +97,9 @@ public final class CrashWatcher {
   }
 
   /**
-   * Returns the 32-digit id of a new session. Its last 24 digits are the random tag of this
-   * client's {@link CrashSocket} and a counter. The ids of the session's entries begin with those
-   * digits, which lets other clients find the entries after a crash.
+   * Returns the 32-digit id of a new session. Its last 24 digits are this client's tag and a
+   * counter. The ids of the session's entries begin with those digits, which lets other clients
+   * find the entries after a crash.
    */
   public String newSessionId() {
     return "00000000" + socket.tag() + HexFormat.of().toHexDigits(sessions.getAndIncrement());
@@ -195,10 +191,10 @@ public final class CrashWatcher {
    * file. Other clients then have to wait until its session expires. This client still removes the
    * entries of other crashed clients.
    *
-   * <p>This method must be called before the client creates a cell (a stored value) that is bound
-   * to a lease. After a crash, only the expiry of the session deletes such a cell. If another
-   * client got the lock earlier, it could overwrite the cell, and the store would delete that new
-   * value when the old session expires.
+   * <p>This method must be called before the client creates a cell that is bound to a lease. After
+   * a crash, only the expiry of the session deletes such a cell. If another client got the lock
+   * earlier, it could overwrite the cell, and the store would delete that new value when the old
+   * session expires.
    *
    * @throws CoordinationException if the socket's file cannot be deleted
    */

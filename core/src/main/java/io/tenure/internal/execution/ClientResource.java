@@ -1,22 +1,18 @@
 package io.tenure.internal.execution;
 
 import io.tenure.LeaderLatch;
-import io.tenure.internal.support.Lane;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A resource that is closed together with its client. All methods are called in the client's {@link
- * Lane}, which runs one task at a time.
- */
+/** A resource that is closed together with its client. All methods are called on the lane. */
 public interface ClientResource {
   /**
    * Begins a graceful shutdown, in which running work gets time to stop. By default there is
-   * nothing to wait for. The future completes on the client's serial executor ({@link Lane}) when
-   * the shutdown has finished, and never fails.
+   * nothing to wait for. The future completes on the lane when the shutdown has finished, and never
+   * fails.
    */
   default CompletableFuture<Void> drain() {
     return CompletableFuture.completedFuture(null);
@@ -33,10 +29,7 @@ public interface ClientResource {
   /** A graceful shutdown in progress, and its time limit. */
   record Draining(CompletableFuture<Void> done, long boundNanos) {}
 
-  /**
-   * The open resources of one client. Only the client's serial executor ({@link Lane}) may use this
-   * class.
-   */
+  /** The open resources of one client. Only the lane may use this class. */
   final class Registry {
     private final Set<ClientResource> parts = new LinkedHashSet<>();
     private volatile boolean closed;

@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 
 /**
- * The runtime of one client: its settings, serial executor ({@link Lane}), timers, events and
- * callbacks. The subclass {@code SessionContext} adds the access to the store, and its subclass
- * {@code QueueContext} adds the contenders for locks and elections.
+ * The runtime of one client: its settings, lane, timers, events and callbacks. The subclass {@code
+ * SessionContext} adds the access to the store, and its subclass {@code QueueContext} adds the
+ * contenders for locks and elections.
  */
 public class Context {
   /**
@@ -62,15 +62,15 @@ public class Context {
     return after(pauseNanos, attempt);
   }
 
-  /** Runs a task on the client's serial executor ({@link Lane}) after a delay. */
+  /** Runs a task on the lane after a delay. */
   public Scheduler.Cancellable after(long delayNanos, Runnable task) {
     return scheduler.schedule(() -> lane.execute(task), delayNanos);
   }
 
   /**
-   * Runs a task on the client's serial executor ({@link Lane}) when a deadline has passed. If the
-   * process pauses between reading the clock and setting the timer, the timer would be late by that
-   * pause. This method therefore reads the clock again, and sets a new timer if necessary.
+   * Runs a task on the lane when a deadline has passed. If the process pauses between reading the
+   * clock and setting the timer, the timer would be late by that pause. This method therefore reads
+   * the clock again, and sets a new timer if necessary.
    *
    * @param remainingNanos returns the remaining time for a given reading of the ticker
    */
@@ -104,8 +104,7 @@ public class Context {
   }
 
   /**
-   * Blocks a user's thread until the client's serial executor ({@link Lane}) has completed a
-   * future.
+   * Blocks a user's thread until the lane has completed a future.
    *
    * @throws CoordinationException if the future failed
    */

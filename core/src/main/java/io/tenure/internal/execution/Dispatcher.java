@@ -1,7 +1,6 @@
 package io.tenure.internal.execution;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.tenure.internal.support.Lane;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.Scheduler;
 import java.util.ArrayDeque;
@@ -20,8 +19,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs user code on the user's executor. User code never runs on the client's serial executor
- * ({@link Lane}) or on a thread of the store's client library.
+ * Runs user code on the user's executor. User code never runs on the lane or on a thread of the
+ * store's client library.
  *
  * <p>The executor and the thread factory are user code as well and may block, so a separate thread
  * calls them. If the executor rejects a callback or runs it in the calling thread, the callback

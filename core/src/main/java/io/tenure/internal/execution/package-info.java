@@ -9,10 +9,9 @@
  * </pre>
  *
  * <p>All state of the packages {@code session}, {@code queue} and {@code recipe} is confined to the
- * client's {@link io.tenure.internal.support.Lane}, a serial executor that runs one task at a time
- * in a submitting thread. The code of those packages is therefore sequential, needs no locks, and
- * must never block. User code may block, so only the {@link
- * io.tenure.internal.execution.Dispatcher} calls it, outside the lane. A {@link
+ * client's {@linkplain io.tenure.internal.support.Lane lane}. The code of those packages is
+ * therefore sequential, needs no locks, and must never block. User code may block, so only the
+ * {@link io.tenure.internal.execution.Dispatcher} calls it, outside the lane. A {@link
  * io.tenure.internal.execution.Context} holds the lane and the dispatcher, together with the clock,
  * the timers and the settings.
  *

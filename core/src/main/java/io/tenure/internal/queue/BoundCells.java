@@ -12,8 +12,7 @@ import java.util.Optional;
 /**
  * Tracks the cells (values in the store) that were created through {@code Cells.boundTo(lease)},
  * and deletes them when that lease ends. A failed deletion is not retried, because the store also
- * deletes these cells when the session ends. Only the client's serial executor ({@code Lane}) may
- * use this class.
+ * deletes these cells when the session ends. Only the lane may use this class.
  */
 public final class BoundCells {
   private static final ClientLog log = ClientLog.of("io.tenure.BoundCells");

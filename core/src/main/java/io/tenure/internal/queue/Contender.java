@@ -57,8 +57,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The contender keeps an entry in the store's queue until the entry is granted. If the session
  * ends or the entry is deleted while the contender waits, it enqueues a new entry. The grant
- * creates one {@link HeldLease}, and the contender ends with that lease. Only the client's serial
- * executor ({@code Lane}) may use this class.
+ * creates one {@link HeldLease}, and the contender ends with that lease. Only the lane may use this
+ * class.
  */
 public final class Contender implements SessionKeeper.User, EntryOwner, LocalQueue.Member {
   /**
@@ -96,7 +96,7 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
 
   /**
    * Receives the events of a contender, on behalf of a lock or a latch. All methods run on the
-   * client's serial executor ({@code Lane}).
+   * lane.
    */
   public interface Listener {
     /** Reports that the lease was granted. This method is called at most once. */
@@ -302,7 +302,7 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
 
   /**
    * Handles the end of the lease. An empty {@code loss} means that it was released. This method
-   * runs once, on the client's serial executor ({@code Lane}).
+   * runs once, on the lane.
    */
   void ended(HeldLease ended, Optional<LossReason> loss) {
     context.held.decrementAndGet();

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * Presents the entries of {@code lockAll}, one for each name, as a single entry to their contender.
  * One atomic write creates the entries, and they are allowed, lost and removed together. Only the
- * client's serial executor ({@code Lane}) may use this class.
+ * lane may use this class.
  *
  * <p>The entries share a revision, and each waits only for entries with smaller revisions.
  * Contenders therefore cannot deadlock, whatever names they have in common.

@@ -5,8 +5,7 @@ import io.tenure.spi.StoreException;
 
 /**
  * Receives the reports of a {@link QueueEntry}. The owner is the entry's {@link Contender}, or an
- * {@link EntryGroup} in the case of {@code lockAll}. All methods run on the client's serial
- * executor ({@code Lane}).
+ * {@link EntryGroup} in the case of {@code lockAll}. All methods run on the lane.
  */
 interface EntryOwner {
   /** Reports that the entry's queue allows it to hold the lock. The report may be repeated. */

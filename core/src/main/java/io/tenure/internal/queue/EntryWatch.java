@@ -13,10 +13,10 @@ import java.util.function.Function;
  * A watch on one queue entry, which is either the client's own entry or an entry that the client
  * waits for. The watch ends when the entry is deleted or the watch fails. The owner is notified of
  * that once, and never after {@link #close}. Any thread may call the methods of {@link
- * EntryListener}. Only the client's serial executor ({@code Lane}) may call the other methods.
+ * EntryListener}. Only the lane may call the other methods.
  */
 final class EntryWatch implements EntryListener {
-  /** Gets the events of a watch, on the client's serial executor ({@code Lane}). */
+  /** Gets the events of a watch, on the lane. */
   interface Owner {
     /** A watched entry was deleted. */
     void deleted(Entry entry);
@@ -98,9 +98,9 @@ final class EntryWatch implements EntryListener {
   }
 
   /**
-   * Queues the event on the client's serial executor ({@code Lane}) instead of handling it
-   * directly. A backend may report an event from within the call that starts or closes a watch, and
-   * the owner must not be called in the middle of that call.
+   * Queues the event on the lane instead of handling it directly. A backend may report an event
+   * from within the call that starts or closes a watch, and the owner must not be called in the
+   * middle of that call.
    */
   private void report(Runnable event) {
     context.lane.execute(

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *     +----lost, or deadline passed------> LOST
  *
  * The state alone does not tell whether the lease is held, because that also depends on the clock.
- * When a lease ends, the state changes first. The client's serial executor (Lane) then applies the
+ * When a lease ends, the state changes first. The lane then applies the
  * loss policy, reports the end, notifies the contender, and removes the entry from the store's
  * queue. The last step does nothing if the session has ended: see step 9 in Contender.
  */
@@ -289,8 +289,8 @@ public final class HeldLease implements Lease {
   }
 
   /**
-   * Ends the lease as lost, and removes its entry if the session still exists. Only the client's
-   * serial executor ({@code Lane}) may call this method.
+   * Ends the lease as lost, and removes its entry if the session still exists. Only the lane may
+   * call this method.
    */
   public void lose(LossReason why) {
     if (endAsLost(why)) {
@@ -357,8 +357,7 @@ public final class HeldLease implements Lease {
   }
 
   /**
-   * Returns the cells that are deleted when this lease ends. Only the client's serial executor
-   * ({@code Lane}) may call this method.
+   * Returns the cells that are deleted when this lease ends. Only the lane may call this method.
    */
   public BoundCells boundCells() {
     if (boundCells == null) {
@@ -370,8 +369,7 @@ public final class HeldLease implements Lease {
   /**
    * Returns a future that completes when the lease's entries have been removed from the store. If
    * the session has ended, the future completes at once, and the entries are removed later together
-   * with the session. The future completes on the client's serial executor ({@code Lane}) and never
-   * fails.
+   * with the session. The future completes on the lane and never fails.
    */
   public CompletableFuture<Void> entriesRemoved() {
     synchronized (entry) {

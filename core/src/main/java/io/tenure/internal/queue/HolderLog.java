@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Logs which lock holder or leader this client is waiting for, so that a healthy standby does not
- * look like a replica that never connected. Only the client's serial executor ({@code Lane}) may
- * use this class.
+ * look like a replica that never connected. Only the lane may use this class.
  *
  * <p>The log gets one line for each holder. A candidate in an election may wait for months, so it
  * logs the leader at once, which costs one extra read of the queue. Most callers of a lock wait

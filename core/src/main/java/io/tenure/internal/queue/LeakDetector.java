@@ -62,10 +62,7 @@ public final class LeakDetector {
     return handle;
   }
 
-  /**
-   * Looks for leaks and deadlocks once. Only the client's serial executor ({@code Lane}) may call
-   * this method.
-   */
+  /** Looks for leaks and deadlocks once. Only the lane may call this method. */
   void check() {
     for (Object dropped = unreachable.poll(); dropped != null; dropped = unreachable.poll()) {
       ((Tracker) dropped).handleDropped();

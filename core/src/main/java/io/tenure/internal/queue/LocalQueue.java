@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The contenders of one client for one name, in the order of their arrival. Only the client's
- * serial executor ({@code Lane}) may use this class.
+ * The contenders of one client for one name, in the order of their arrival. Only the lane may use
+ * this class.
  */
 final class LocalQueue<C extends LocalQueue.Member> {
   /**

@@ -15,8 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * The queues of contenders inside one client. A contender enters the store's queue only when the
  * {@link GrantRule} would let it share the lock with this client's earlier contenders. Callers that
  * exclude each other within one client therefore wait here, and not in the store. Any thread may
- * call {@link #size}, but only the client's serial executor ({@code Lane}) may call the other
- * methods.
+ * call {@link #size}, but only the lane may call the other methods.
  */
 public final class LocalQueues implements ClientResource {
   private final Map<QueueName, LocalQueue<Contender>> queues = new HashMap<>();

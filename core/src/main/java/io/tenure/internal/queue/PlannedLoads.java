@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Counts the shards that this client has assigned to each replica, across all the sharded tasks for
  * which this client makes the assignment. The assignment of one task's shards is called its plan.
- * Only the client's serial executor ({@code Lane}) may use this class.
+ * Only the lane may use this class.
  *
  * <p>A task's plan depends on the plans of the other tasks, so every task plans again after any
  * plan has changed. This replanning cannot go on forever, because a task moves a shard only to a
@@ -38,8 +38,8 @@ public final class PlannedLoads {
   @FunctionalInterface
   public interface Task {
     /**
-     * Computes the assignment of this task's shards again. This method is called on the client's
-     * serial executor ({@code Lane}) after the assignment of any task has changed.
+     * Computes the assignment of this task's shards again. This method is called on the lane after
+     * the assignment of any task has changed.
      */
     void planAgain();
   }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Tracks the entries ahead of a waiting entry in a lock's queue. It watches the entries that block
  * the waiting entry. When a watched entry is deleted and the watches alone cannot show that the
  * lock may be granted, it reads the queue again. An entry that gets the lock immediately needs no
- * instance. Only the client's serial executor ({@code Lane}) may use this class.
+ * instance. Only the lane may use this class.
  */
 final class Predecessors implements EntryWatch.Owner {
   /**

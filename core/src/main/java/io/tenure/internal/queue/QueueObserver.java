@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Watches a queue for one observer, restarts the watch when it fails, and delivers the changes.
- * Only the client's serial executor ({@code Lane}) may access the state of this class, except for
- * the value that is delivered to the user.
+ * Only the lane may access the state of this class, except for the value that is delivered to the
+ * user.
  *
  * @param <T> what the observer sees of a queue
  */
@@ -197,8 +197,7 @@ public final class QueueObserver<T> implements ClientResource, Subscription {
   }
 
   /**
-   * Reads the entries of a queue as candidates with their tokens. Its futures complete on the
-   * client's serial executor ({@code Lane}).
+   * Reads the entries of a queue as candidates with their tokens. Its futures complete on the lane.
    */
   public static final class QueueReader {
     static final String NO_TOKEN = "the queue has an entry with an invalid revision";

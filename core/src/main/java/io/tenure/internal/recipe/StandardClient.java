@@ -41,8 +41,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Implements the client. It creates locks, latches and cells that share one {@link QueueContext},
- * and closes that context.
+ * Creates locks, latches and cells that share one {@link QueueContext}, and closes that context.
  */
 public final class StandardClient implements CoordinationClient, SetupWarnings {
   private static final ClientLog log = ClientLog.of("io.tenure.StandardClient");
@@ -101,10 +100,6 @@ public final class StandardClient implements CoordinationClient, SetupWarnings {
     return inLane(context.localQueues::leases);
   }
 
-  /**
-   * Reads state on the client's serial executor ({@code Lane}), which alone may access that state,
-   * and waits for the result. The wait is brief, because the executor's tasks are short.
-   */
   private <T> T inLane(Supplier<T> read) {
     CompletableFuture<T> result = new CompletableFuture<>();
     context.lane.execute(() -> result.complete(read.get()));

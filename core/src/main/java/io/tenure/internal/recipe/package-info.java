@@ -1,21 +1,17 @@
 /**
- * Implements the interfaces of {@link io.tenure} that users call: locks, latches, tasks, jobs and
- * cells. Each such feature is called a recipe.
+ * Implements the interfaces of {@link io.tenure} that users call. Each feature is a <i>recipe</i>
+ * with a package of its own, and {@code StandardClient} creates them.
  *
  * <pre>
- *   StandardClient --&gt; QueuedLock --&gt; a LockCall for each call --------------+
- *                 --&gt; QueuedLatch --&gt; Candidacy: one term after the other --+--&gt; Contender
- *                 |       +--&gt; LatchTask: runs work in each term
- *                 |              +--&gt; ScheduledWork, ShardedTask
- *                 --&gt; StoreCells: reads and writes values, optionally guarded by a lease
- *                 --&gt; QueueElection: lets observers follow an election
+ *   StandardClient --&gt; job --&gt; task --&gt; election --+--&gt; Contender
+ *                  --&gt; lock -----------------------+
+ *                  --&gt; cell
  * </pre>
  *
  * <p>A recipe starts contenders and reacts to their events. It never reads the store's queue to
- * decide who holds a lock. A term is one period of leadership, from a grant to the end of that
- * lease.
+ * decide who holds a lock.
  *
- * <p>This package is internal to Tenure and may change with every release.
+ * <p>This package and those below it are internal to Tenure and may change with every release.
  */
 @NullMarked
 package io.tenure.internal.recipe;

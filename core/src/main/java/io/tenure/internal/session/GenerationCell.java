@@ -18,8 +18,8 @@ public final class GenerationCell {
   private GenerationCell() {}
 
   /**
-   * Reads the generation, which is 0 if no operator has ever set it. Only the client's serial
-   * executor ({@code Lane}) may call this method.
+   * Reads the generation, which is 0 if no operator has ever set it. Only the lane may call this
+   * method.
    */
   public static void read(
       SessionContext context, IntConsumer then, Consumer<StoreException> failed) {

@@ -19,7 +19,7 @@ import java.util.function.IntConsumer;
  * Remembers the highest generation that this client has read. The generation forms the high bits of
  * each fencing token. A store that loses its data also loses the generation, and tokens would then
  * go backwards. The client therefore writes its generation back, and never uses a lower generation.
- * Only the client's serial executor ({@code Lane}) may use this class.
+ * Only the lane may use this class.
  */
 final class KnownGeneration {
   private static final ClientLog log = ClientLog.of("io.tenure.SessionKeeper");

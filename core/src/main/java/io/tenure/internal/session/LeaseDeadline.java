@@ -8,10 +8,9 @@ package io.tenure.internal.session;
  * arrive late and out of order. The deadline only moves forward, and it stops moving once it has
  * passed or was ended. A lease that was seen to end is therefore never held again.
  *
- * <p>Only the client's serial executor ({@code Lane}) moves the deadline, but any thread may read
- * it. A reader that finds the deadline passed marks it as ended. Without that flag, an executor
- * task that read the clock and was then paused could still extend the deadline, and the lease would
- * be held again.
+ * <p>Only the lane moves the deadline, but any thread may read it. A reader that finds the deadline
+ * passed marks it as ended. Without that flag, an executor task that read the clock and was then
+ * paused could still extend the deadline, and the lease would be held again.
  */
 public final class LeaseDeadline {
   /**

@@ -20,7 +20,7 @@ import java.util.Set;
 
 /**
  * An open session, with its deadline and its entries. Any thread may read the final and volatile
- * fields, but only the client's serial executor ({@code Lane}) may use the other fields.
+ * fields, but only the lane may use the other fields.
  */
 public final class LiveSession {
   public final StoreSession store;
@@ -80,8 +80,8 @@ public final class LiveSession {
   }
 
   /**
-   * Sends the heartbeats of one session, and notices when its deadline passes. Only the client's
-   * serial executor ({@code Lane}) may use this class.
+   * Sends the heartbeats of one session, and notices when its deadline passes. Only the lane may
+   * use this class.
    *
    * <p>The clock is read before each heartbeat is sent, and only an answer moves the deadline.
    */
@@ -189,13 +189,13 @@ public final class LiveSession {
    * keys, so a new key for each acquisition would make a lock slower with every use.
    *
    * <p>An id is reused only if every request for its entry was answered. A late request could
-   * otherwise recreate a removed entry, or remove the next entry with that id. Only the client's
-   * serial executor ({@code Lane}) may use this class.
+   * otherwise recreate a removed entry, or remove the next entry with that id. Only the lane may
+   * use this class.
    */
   public static final class SessionEntries {
     /**
      * The callbacks through which a session notifies one of its queue entries. All methods run on
-     * the client's serial executor ({@code Lane}).
+     * the lane.
      */
     public interface Member {
       /** The session has ended. */

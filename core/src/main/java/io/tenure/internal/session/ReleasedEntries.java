@@ -12,8 +12,7 @@ import java.util.Optional;
  * Recognizes a queue entry that this client had removed, but that exists again because the store
  * was restored from a backup. Entry ids are reused, and enqueuing with an existing id returns the
  * existing entry. Without this check, the next acquisition would adopt the restored entry with its
- * old fencing token, or wait behind it. Only the client's serial executor ({@code Lane}) may use
- * this class.
+ * old fencing token, or wait behind it. Only the lane may use this class.
  */
 public final class ReleasedEntries {
   /**

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * either, because they must never wait. A request that fails with {@link StoreException.InUse} has
  * already waited in the backend, and is retried at once.
  *
- * <p>All methods and callbacks run on the client's serial executor ({@code Lane}). A callback never
- * runs from within the method that causes it.
+ * <p>All methods and callbacks run on the lane. A callback never runs from within the method that
+ * causes it.
  */
 public final class RetryGate {
   /**

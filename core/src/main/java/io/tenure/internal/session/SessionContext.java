@@ -34,7 +34,7 @@ public abstract class SessionContext extends Context {
 
   /**
    * Runs periodic checks whenever a heartbeat is due, so that they need no timer of their own. This
-   * method runs on the client's serial executor ({@code Lane}).
+   * method runs on the lane.
    */
   public abstract void heartbeatDue();
 

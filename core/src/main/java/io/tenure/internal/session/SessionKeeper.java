@@ -46,10 +46,7 @@ import org.jspecify.annotations.Nullable;
 public final class SessionKeeper {
   private static final ClientLog log = ClientLog.of("io.tenure.SessionKeeper");
 
-  /**
-   * A caller that waits for a session. All methods run on the client's serial executor ({@code
-   * Lane}).
-   */
+  /** A caller that waits for a session. All methods run on the lane. */
   public interface User {
     void sessionReady(LiveSession session);
 
@@ -342,8 +339,7 @@ public final class SessionKeeper {
 
   /**
    * Ends the session, and closes it and all former sessions in the store. The future completes on
-   * the client's serial executor ({@code Lane}) when the store has confirmed the closing, and never
-   * fails.
+   * the lane when the store has confirmed the closing, and never fails.
    */
   public CompletableFuture<Void> close() {
     if (closing == null) {
@@ -369,8 +365,7 @@ public final class SessionKeeper {
   /**
    * Closes former sessions in the store, and retries until the result is definite. A store restarts
    * a session's TTL after an outage, so the entries of an unclosed session would block other
-   * clients and this client's next session for another TTL. Only the client's serial executor
-   * ({@code Lane}) may use this class.
+   * clients and this client's next session for another TTL. Only the lane may use this class.
    */
   public static final class SessionCloser {
     private static final ClientLog log = ClientLog.of("io.tenure.SessionCloser");
@@ -427,8 +422,8 @@ public final class SessionKeeper {
     }
 
     /**
-     * Returns a future that completes on the client's serial executor ({@code Lane}) when all
-     * registered sessions are closed. It never fails.
+     * Returns a future that completes on the lane when all registered sessions are closed. It never
+     * fails.
      */
     CompletableFuture<Void> allClosed() {
       return CompletableFuture.allOf(open.toArray(CompletableFuture<?>[]::new));

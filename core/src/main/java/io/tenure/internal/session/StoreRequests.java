@@ -16,9 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests to the store. Each request ends exactly once, on the client's serial executor
- * ({@link Lane}), with a result or a {@link StoreException}. A request that times out has the
- * outcome {@code UNKNOWN}.
+ * Sends requests to the store. Each request ends exactly once, on the lane, with a result or a
+ * {@link StoreException}. A request that times out has the outcome {@code UNKNOWN}.
  */
 public final class StoreRequests {
   private final Lane lane;
@@ -50,10 +49,9 @@ public final class StoreRequests {
   }
 
   /**
-   * Sends a request. Only the client's serial executor ({@link Lane}) may call this method.
+   * Sends a request. Only the lane may call this method.
    *
-   * @param late receives an answer that arrives after the timeout. It runs on the client's serial
-   *     executor ({@link Lane})
+   * @param late receives an answer that arrives after the timeout. It runs on the lane
    */
   <T extends @Nullable Object> void call(
       Supplier<CompletionStage<T>> request,
@@ -66,15 +64,14 @@ public final class StoreRequests {
 
   /**
    * Fails all unanswered requests. They might wait forever, because their timeouts no longer fire
-   * after the client has been closed. Only the client's serial executor ({@link Lane}) may call
-   * this method.
+   * after the client has been closed. Only the lane may call this method.
    */
   public void close() {
     closed = true;
     List.copyOf(open).forEach(PendingRequest::clientClosed);
   }
 
-  /** One pending request. Only the client's serial executor ({@link Lane}) may use this class. */
+  /** One pending request. Only the lane may use this class. */
   private final class PendingRequest<T extends @Nullable Object> {
     private final Consumer<T> done;
     private final Consumer<StoreException> failed;

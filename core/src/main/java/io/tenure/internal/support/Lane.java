@@ -15,13 +15,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The serial executor that runs all state changes of one client, one task at a time and without a
- * dedicated thread or a lock.
+ * A serial executor that runs one task at a time, without a dedicated thread or a lock.
  *
- * <p>Only tasks of this executor access the mutable state of the client's sessions, queue entries,
- * latches and removals, so the code that changes that state is plain sequential code. If a task is
- * added while another task is running, the running thread executes both. Tasks must therefore be
- * short, must not block, and must not call user code.
+ * <p>State that only a lane's tasks access needs no synchronization. If a task is added while
+ * another task is running, the running thread executes both. Tasks must therefore be short, must
+ * not block, and must not call user code.
  */
 public final class Lane implements Executor {
   private static final ClientLog log = ClientLog.of("io.tenure.Lane");

@@ -34,10 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads and writes the cells of a namespace, which are small versioned values in the store. A write
- * can be guarded by a lease, so that it succeeds only while the lease is held.
- */
+/** Reads and writes the cells of a namespace. */
 public final class StoreCells implements Cells {
   private final QueueContext context;
   private final @Nullable HeldLease guard;
@@ -191,8 +188,7 @@ public final class StoreCells implements Cells {
   }
 
   /**
-   * One atomic write of cells, with or without a lease. Only the client's serial executor ({@code
-   * Lane}) may use this class.
+   * One atomic write of cells, with or without a lease.
    *
    * @param <T> the type of the result
    */
@@ -250,8 +246,8 @@ public final class StoreCells implements Cells {
     }
 
     private void sendGuarded(HeldLease lease) {
-      // Check the lease in the same task of the client's serial executor that sends the write. This
-      // client then cannot remove the lease's queue entry between the check and the request.
+      // Check the lease in the lane's task that sends the write. This client then cannot remove the
+      // lease's queue entry between the check and the request.
       try {
         lease.ensureHeld(Duration.ZERO);
       } catch (LeaseLostException e) {
@@ -289,8 +285,7 @@ public final class StoreCells implements Cells {
         guard.entry().deleted();
         holderGone(guard);
       } else {
-        // The backend's answer does not match the request. Fail the request, because the caller
-        // would otherwise wait for a result forever.
+        // An answer that does not match the request must fail it, or the caller would wait forever.
         failed(
             new StoreException(
                 Outcome.UNKNOWN,

@@ -24,9 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a leader latch in its election until the latch is closed. A {@link Contender} competes for
- * only one term of leadership, so this class starts a new contender whenever the previous contender
- * has left. It pauses first if the store refused the previous contender or if the latch asks for a
- * pause. Only the client's serial executor ({@code Lane}) may use this class.
+ * only one term, so this class starts a new contender whenever the previous contender has left. It
+ * pauses first if the store refused the previous contender or if the latch asks for a pause.
  */
 final class Candidacy implements Contender.Listener {
   private static final ClientLog log = ClientLog.of(LeaderLatch.class);
@@ -40,14 +39,11 @@ final class Candidacy implements Contender.Listener {
 
   /**
    * The {@code key=value} lines with which {@link Fitness} tells other clients about this
-   * candidate's fitness. They are appended to the payload of the candidate's entry.
+   * candidate's fitness.
    */
   private String fitnessLines = "";
 
-  /**
-   * The line with which a scheduled job announces that it obeys the commands of operators, such as
-   * a pause. It is appended to the payload of the candidate's entry.
-   */
+  /** The line with which a scheduled job announces that it obeys the commands of operators. */
   private String commandsLine = "";
 
   private Runnable onWake = () -> {};
@@ -56,10 +52,7 @@ final class Candidacy implements Contender.Listener {
   /** Why the store refused the current contender, or null. */
   private @Nullable CoordinationException refusal;
 
-  /**
-   * How long to wait before rejoining the election after the current contender has left. The field
-   * {@code pause} is the timer for that wait.
-   */
+  /** How long to wait before rejoining the election after the current contender has left. */
   private long pauseNanos;
 
   private Scheduler.Cancellable pause = () -> {};
@@ -94,8 +87,8 @@ final class Candidacy implements Contender.Listener {
   }
 
   /**
-   * Announces in the candidate's queue entry that it supports operators' commands, such as pausing
-   * a job. Call this before {@link #begin}.
+   * Announces in the candidate's queue entry that it supports operators' commands. Call this before
+   * {@link #begin}.
    *
    * @param wake runs when an operator may have stored a new command
    */
@@ -109,7 +102,6 @@ final class Candidacy implements Contender.Listener {
     onWake.run();
   }
 
-  /** Enters the election. The latch calls this method when it starts. */
   void begin() {
     if (fitness != null) {
       fitness.begin();
@@ -117,7 +109,6 @@ final class Candidacy implements Contender.Listener {
     enter();
   }
 
-  /** Passes a new view of the queue to {@link Fitness}, which compares the candidates. */
   void compare(List<Candidate> queue) {
     if (fitness != null) {
       fitness.compare(queue);

@@ -27,15 +27,9 @@ import java.util.function.IntSupplier;
 
 /**
  * Polls the user's fitness function for one candidate, keeps the candidate out of the queue while
- * it is unfit, and lets fitter candidates overtake it. Only the client's serial executor ({@code
- * Lane}) may use this class.
+ * it is unfit, and lets fitter candidates overtake it.
  */
 final class Fitness {
-  /**
-   * The metadata keys that a candidate publishes. {@code VALUE} holds its fitness. {@code ASKS}
-   * holds the revision of a less fit candidate's queue entry, and asks that candidate to give up
-   * its place.
-   */
   static final String VALUE = "fitness";
 
   static final String ASKS = "asks";
@@ -59,18 +53,12 @@ final class Fitness {
   private volatile boolean closed;
   private List<Candidate> queue = List.of();
 
-  /**
-   * The latest result of the fitness function, or 0 while the candidate is unfit. The field {@code
-   * problem} says why the candidate is unfit.
-   */
+  /** The latest result of the fitness function, or 0 while the candidate is unfit. */
   private int value;
 
   private String problem = "";
 
-  /**
-   * The revision that identifies the queue entry of the less fit candidate that this candidate
-   * should overtake, or 0 if there is none.
-   */
+  /** The revision of the entry that this candidate should overtake, or 0 if there is none. */
   private long ahead;
 
   private long aheadSinceNanos;
@@ -108,7 +96,6 @@ final class Fitness {
     overdue = context.after(ttlNanos, () -> unfit(late, Optional.empty()));
   }
 
-  /** Calls the user's fitness function, on the thread that is reserved for it. */
   private void poll() {
     if (closed) {
       return;

@@ -23,9 +23,7 @@ final class LeadershipFutures {
   private final String what;
   private final Supplier<Optional<Lease>> present;
 
-  /**
-   * Only the client's serial executor ({@code Lane}) uses this set and the field {@code closed}.
-   */
+  /** Only the lane uses this set and the field {@code closed}. */
   private final Set<CompletableFuture<Lease>> waiting = new LinkedHashSet<>();
 
   private boolean closed;
@@ -42,7 +40,6 @@ final class LeadershipFutures {
     this.present = present;
   }
 
-  /** Allows callers to wait. */
   void start() {
     started = true;
   }
@@ -134,18 +131,10 @@ final class LeadershipFutures {
     context.lane.execute(() -> waiting.remove(future));
   }
 
-  /**
-   * Completes all waiting futures, because a term has begun. Only the client's serial executor
-   * ({@code Lane}) may call this method.
-   */
   void elected(Lease lease) {
     takeAll().forEach(future -> future.complete(lease));
   }
 
-  /**
-   * Fails all waiting futures, because the latch is closed and will never lead again. Only the
-   * client's serial executor ({@code Lane}) may call this method.
-   */
   void close() {
     closed = true;
     takeAll().forEach(future -> future.completeExceptionally(Failures.closedLatch(what)));

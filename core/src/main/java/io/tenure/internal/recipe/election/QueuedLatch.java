@@ -35,15 +35,12 @@ import org.jspecify.annotations.Nullable;
  *   while STARTED:  standby --granted--> leading --lost--> standby
  *                                           +--resign: drain, release--> standby
  *
- * A resignation takes these steps in order: the listeners get a limited time to stop their work
- * (the drain), the lease is released, the listeners are notified, the queue entry is removed, and
- * the latch enters the election again. If the lease is lost instead, there is no drain.
+ * A resignation takes these steps in order: the listeners drain, the lease is released, the
+ * listeners are notified, the queue entry is removed, and the latch enters the election again. If
+ * the lease is lost instead, there is no drain.
  */
 
-/**
- * Implements a latch on top of a {@link Candidacy}. Only the client's serial executor ({@code
- * Lane}) changes its state.
- */
+/** Implements a latch on top of a {@link Candidacy}. */
 public final class QueuedLatch implements LeaderLatch, ClientResource {
   public static final long DEFAULT_DRAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -70,13 +67,13 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
 
   /**
    * Completes when the resignation that is in progress has finished. It is null unless the latch
-   * has begun to resign from its current term of leadership.
+   * has begun to resign from its current term.
    */
   private @Nullable CompletableFuture<Void> resignation;
 
   /**
-   * The lease from the latch's previous term of leadership, whose queue entry may not have been
-   * removed from the store yet.
+   * The lease from the latch's previous term, whose queue entry may not have been removed from the
+   * store yet.
    */
   private @Nullable HeldLease departing;
 
@@ -129,48 +126,37 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
   }
 
   /**
-   * Announces that this latch supports operators' commands, such as pausing a job. The action
-   * {@code wake} runs on the client's serial executor ({@code Lane}) when an operator may have
-   * stored a command. Call this before {@link #start}.
+   * Announces that this latch supports operators' commands. The action {@code wake} runs on the
+   * lane when an operator may have stored a command. Call this before {@link #start}.
    */
   public void acceptCommands(Runnable wake) {
     context.lane.execute(() -> candidacy.acceptCommands(wake));
   }
 
   /**
-   * Sets the action that runs on the client's serial executor ({@code Lane}) each time that the
-   * fitness function takes this candidate out of the election.
+   * Sets the action that runs on the lane each time that the fitness function takes this candidate
+   * out of the election.
    */
   public void onUnfit(Runnable action) {
     onUnfit = action;
   }
 
-  /** Resigns, because the fitness function has taken this candidate out of the election. */
   void becameUnfit() {
     resignInLane();
     onUnfit.run();
   }
 
-  /**
-   * Returns whether the fitness function keeps this candidate out of the election. Only the
-   * client's serial executor ({@code Lane}) may call this method.
-   */
+  /** Returns whether the fitness function keeps this candidate out of the election. */
   public boolean isUnfit() {
     return candidacy.isUnfit();
   }
 
-  /**
-   * Returns the revision of this candidate's entry, if it is in the store's queue. Only the
-   * client's serial executor ({@code Lane}) may call this method.
-   */
+  /** Returns the revision of this candidate's entry, if it is in the store's queue. */
   public OptionalLong revision() {
     return candidacy.revision();
   }
 
-  /**
-   * Returns a future that completes on the client's serial executor ({@code Lane}) when this latch
-   * has ended.
-   */
+  /** Returns a future that completes on the lane when this latch has ended. */
   public CompletableFuture<Void> closed() {
     return closed;
   }
@@ -197,7 +183,6 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
     }
   }
 
-  /** Begins a term with the lease that was just granted. */
   void granted(HeldLease lease) {
     leading = lease;
     listeners.elected(lease);
@@ -209,7 +194,7 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
     leading = null;
     // The lease may be lost while a resignation is still waiting for the listeners to stop their
     // work. Forget that resignation, so that it is not mistaken for a resignation from the next
-    // term of leadership.
+    // term.
     resignation = null;
     departing = lease;
     listeners.ended(lease, loss);
@@ -303,10 +288,7 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
     }
   }
 
-  /**
-   * Resigns, and enters the election again only after a pause. Only the client's serial executor
-   * ({@code Lane}) may call this method.
-   */
+  /** Resigns, and enters the election again only after a pause. */
   public void resignFor(long nanos) {
     candidacy.pauseBeforeNext(nanos);
     resignInLane();
@@ -316,10 +298,6 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
     return waiting.isStarted();
   }
 
-  /**
-   * Returns whether a resignation from the current term has begun. Only the client's serial
-   * executor ({@code Lane}) may call this method.
-   */
   public boolean isResigning() {
     return resignation != null;
   }
@@ -381,10 +359,7 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
     }
   }
 
-  /**
-   * Begins a graceful shutdown. The future completes on the client's serial executor ({@code Lane})
-   * and never fails.
-   */
+  /** Begins a graceful shutdown. The future completes on the lane and never fails. */
   public CompletableFuture<Void> closeAsync() {
     context.lane.execute(this::closeInLane);
     return closed;

@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes a latch's {@link Standing}. It starts watching the queue at the first call, so a latch
- * whose standing is never read costs nothing. Only the client's serial executor ({@code Lane}) may
- * use this class.
+ * whose standing is never read costs nothing.
  */
 final class StandingReader {
   private final QueueContext context;

@@ -15,9 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The listeners of one latch. Only the client's serial executor ({@code Lane}) may use this class.
- */
+/** The listeners of one latch. */
 public final class TermListeners {
   private static final ClientLog log = ClientLog.of("io.tenure.TermListeners");
 
@@ -25,7 +23,7 @@ public final class TermListeners {
 
   /**
    * Listeners that were added while the latch was resigning. The resignation does not wait for them
-   * to stop any work, so they get no notifications until the current term of leadership has ended.
+   * to stop any work, so they get no notifications until the current term has ended.
    */
   private final Set<TermListener> joining = new LinkedHashSet<>();
 
@@ -46,9 +44,6 @@ public final class TermListeners {
     }
   }
 
-  /**
-   * Returns the listeners that a resignation must notify, and wait for while they stop their work.
-   */
   Collection<TermListener> present() {
     return present;
   }
@@ -87,20 +82,14 @@ public final class TermListeners {
     all.forEach(TermListener::removed);
   }
 
-  /**
-   * Receives the start and end of each term, on behalf of a user's listener or a task. All methods
-   * run on the client's serial executor ({@code Lane}).
-   */
+  /** Receives the start and end of each term, on behalf of a user's listener or a task. */
   public interface TermListener {
     void elected(HeldLease lease);
 
-    /**
-     * Reports that the latch is about to resign. The future completes when this listener has
-     * stopped its work.
-     */
+    /** The future completes when this listener has stopped its work. */
     CompletableFuture<Void> resigning(HeldLease lease);
 
-    /** Reports that the term has ended. An empty {@code loss} means that the lease was released. */
+    /** An empty {@code loss} means that the lease was released. */
     void ended(HeldLease lease, Optional<LossReason> loss);
 
     /** Returns a future that completes when all notifications so far have been processed. */
@@ -113,16 +102,9 @@ public final class TermListeners {
     void removed();
   }
 
-  /**
-   * The graceful end of a term, in which the listeners get a limited time to stop their work while
-   * the lease is still held.
-   */
   static final class Drain {
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
-    /**
-     * Begins the drain. Only the client's serial executor ({@code Lane}) may call this constructor.
-     */
     Drain(
         QueueContext context,
         HeldLease lease,
@@ -154,8 +136,7 @@ public final class TermListeners {
 
     /**
      * Returns a future that completes when all listeners have stopped their work or the time limit
-     * has passed. The future completes on the client's serial executor ({@code Lane}) and never
-     * fails.
+     * has passed. The future completes on the lane and never fails.
      */
     CompletableFuture<Void> drained() {
       return drained;

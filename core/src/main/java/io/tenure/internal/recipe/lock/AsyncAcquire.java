@@ -25,7 +25,7 @@ final class AsyncAcquire<T> {
   private final String caller;
   private final CompletableFuture<T> result = new CompletableFuture<>();
 
-  /** The current attempt. Only the client's serial executor ({@code Lane}) uses this field. */
+  /** The current attempt. Only the lane uses this field. */
   private @Nullable LockCall call;
 
   private AsyncAcquire(

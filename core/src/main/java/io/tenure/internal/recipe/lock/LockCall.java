@@ -11,19 +11,16 @@ import io.tenure.spi.StoreException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * One attempt to acquire a lock. It has a contender, a timeout, and a future that gets exactly one
- * result. Only the client's serial executor ({@code Lane}) may use this class.
- */
+/** One attempt to acquire a lock. */
 final class LockCall implements Contender.Listener {
   private final QueueContext context;
   private final WaitTimeout timeout;
   private final Contender contender;
 
   /**
-   * The result of the attempt. Users must never see this future, because it completes on the
-   * client's serial executor ({@code Lane}), where their callbacks must not run. If the lock is
-   * granted after the caller has cancelled this future, the lease is released at once.
+   * Users must never see this future, because it completes on the lane, where their callbacks must
+   * not run. If the lock is granted after the caller has cancelled this future, the lease is
+   * released at once.
    */
   final CompletableFuture<Optional<HeldLease>> result = new CompletableFuture<>();
 
