@@ -5,6 +5,7 @@ import io.tenure.Versioned;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -92,6 +93,20 @@ public interface StoreConnection extends AutoCloseable {
    */
   default Duration pendingExpiry(QueueName queue) {
     return Duration.ZERO;
+  }
+
+  /**
+   * Waits for the end of a quarantine that the user has chosen to wait out. A quarantine is a time
+   * in which a store that may have lost data accepts no writes. The core calls this method before
+   * it opens a session, and when a caller's timeout has passed, because timeouts begin only when
+   * the quarantine is over.
+   *
+   * @return completes when no such quarantine is known to last, which includes an outage, and never
+   *     fails. The result is the time since a quarantine last held this connection back, or empty
+   *     if none has. By default the stage is complete and empty
+   */
+  default CompletionStage<Optional<Duration>> awaitQuarantine() {
+    return CompletableFuture.completedFuture(Optional.empty());
   }
 
   /**

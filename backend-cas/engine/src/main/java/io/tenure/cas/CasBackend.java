@@ -84,6 +84,7 @@ public final class CasBackend implements Backend {
 
   /** The settings of a {@link CasBackend}. A builder is not thread-safe. */
   public static final class Builder {
+    private static final Duration MIN_POLL_INTERVAL = Duration.ofMillis(10);
     private static final int MIN_RECORD_BYTES = 128 * 1024;
     private static final int MAX_RECORD_BYTES = 64 * 1024 * 1024;
 
@@ -94,6 +95,8 @@ public final class CasBackend implements Backend {
     private Duration maxTtl = Settings.MAX_TTL;
     private Duration quarantine = Duration.ZERO;
     private boolean quarantinesEmptyStore;
+    private boolean waitsOutQuarantine;
+    private Duration maxPollInterval = Settings.DEFAULT_POLL_INTERVAL;
 
     private Builder(String store, CasDriver.Factory drivers) {
       this.store = store;
@@ -133,7 +136,8 @@ public final class CasBackend implements Backend {
      * the sum of both durations. By then, every lease that the store has forgotten has ended.
      *
      * <p>Clients with different durations can share a store, and they wait for the longest
-     * quarantine that the store has recorded.
+     * quarantine that the store has recorded. If other clients have ended a quarantine earlier, a
+     * client waits out the rest of its own by itself.
      *
      * @param maxTtl the longest TTL that a client may use, from a second to a day
      * @param oldPrimaryTimeout for how long a replaced server may still accept writes, up to a day.
@@ -161,6 +165,36 @@ public final class CasBackend implements Backend {
     }
 
     /**
+     * Makes calls wait for the end of a quarantine, and lets their timeouts begin only then. A
+     * program that has only one chance, such as a cron job, needs this setting, because the
+     * quarantine passes only while a client runs. Reads do not wait.
+     *
+     * @return this builder
+     */
+    public Builder waitOutQuarantine() {
+      waitsOutQuarantine = true;
+      return this;
+    }
+
+    /**
+     * Sets the longest time between two polls of a holder, an observer or the first waiter. A
+     * longer time saves requests, but delays hand-overs and revocations. A client that waits still
+     * polls at least eight times per TTL, so that it finds dead holders in time.
+     *
+     * @param interval from 10 ms to a day; 400 ms by default
+     * @return this builder
+     */
+    public Builder maxPollInterval(Duration interval) {
+      if (requireNonNull(interval, "interval").compareTo(MIN_POLL_INTERVAL) < 0
+          || interval.compareTo(Settings.MAX_TTL) > 0) {
+        throw new IllegalArgumentException(
+            "maxPollInterval must be from 10 ms to one day, but is " + interval);
+      }
+      maxPollInterval = interval;
+      return this;
+    }
+
+    /**
      * Creates the backend. This method does no I/O.
      *
      * @return the backend
@@ -168,7 +202,14 @@ public final class CasBackend implements Backend {
     public CasBackend build() {
       return new CasBackend(
           new Settings(
-              store, singleRecord, maxRecordBytes, maxTtl, quarantine, quarantinesEmptyStore),
+              store,
+              singleRecord,
+              maxRecordBytes,
+              maxTtl,
+              quarantine,
+              quarantinesEmptyStore,
+              waitsOutQuarantine,
+              maxPollInterval),
           drivers);
     }
 

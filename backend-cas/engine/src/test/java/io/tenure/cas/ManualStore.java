@@ -40,6 +40,8 @@ final class ManualStore {
   final Records records = new Records();
   boolean notifies;
   int server;
+  Duration clockOffset = Duration.ZERO;
+  int largestRequest;
   Runnable beforeDelete = () -> {};
   Runnable duringNextSwap = () -> {};
   Duration swapTime = Duration.ZERO;
@@ -172,6 +174,7 @@ final class ManualStore {
   private final class Driver implements CasDriver {
     @Override
     public Map<String, Stored> read(Map<String, Long> knownTags) {
+      largestRequest = Math.max(largestRequest, knownTags.size());
       return records.read(knownTags);
     }
 
@@ -196,6 +199,7 @@ final class ManualStore {
 
     @Override
     public void create(Map<String, Stored> added) {
+      largestRequest = Math.max(largestRequest, added.size());
       records.create(added);
     }
 
@@ -207,7 +211,7 @@ final class ManualStore {
 
     @Override
     public Server server() {
-      return new Server("server-" + server, START.plusNanos(nowNanos));
+      return new Server("server-" + server, START.plus(clockOffset).plusNanos(nowNanos));
     }
 
     @Override

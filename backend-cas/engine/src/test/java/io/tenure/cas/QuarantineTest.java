@@ -4,12 +4,20 @@ import static io.tenure.cas.Answers.answer;
 import static io.tenure.cas.Answers.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.Expected;
+import io.tenure.cas.CasDriver.Stored;
 import io.tenure.internal.cas.Keys;
 import io.tenure.internal.cas.Row;
 import io.tenure.internal.cas.Settings;
+import io.tenure.spi.Detail;
+import io.tenure.spi.Mutation;
+import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What clients do when a store may have lost writes. */
@@ -20,7 +28,12 @@ class QuarantineTest {
   private final ManualStore store = new ManualStore();
 
   private static boolean canUse(ManualStore.Client client) {
-    return !client.connection.get("cell").toCompletableFuture().isCompletedExceptionally();
+    Mutation write = new Mutation("cell", Expected.absent(), Optional.empty(), false);
+    return !client
+        .connection
+        .write(List.of(write))
+        .toCompletableFuture()
+        .isCompletedExceptionally();
   }
 
   /** Asserts that the store is closed to a client for exactly this time from now on. */
@@ -72,14 +85,17 @@ class QuarantineTest {
       assertThat(canUse(brief)).isFalse();
       store.advance(SHORT.dividedBy(4));
       assertThat(canUse(brief)).isEqualTo(i == 3);
+      brief.crash();
     }
   }
 
   @Test
   void aClientWithAnOlderSettingWaitsForTheLongerLeasesOfNewerClients() {
     ManualStore.Client older = admitted(SHORT);
-    store.client(ManualStore.quarantined(LONG)).session();
-
+    store.advance(LONG.multipliedBy(2));
+    ManualStore.Client newer = store.client(ManualStore.quarantined(LONG));
+    newer.session();
+    newer.crash();
     store.server++;
     assertWaits(older, LONG);
 
@@ -132,6 +148,240 @@ class QuarantineTest {
 
     assertThat(holder.session.ended().toCompletableFuture().getNow(null))
         .hasMessageContaining("has gone back");
+  }
+
+  private ManualStore.Client strict() {
+    return store.client(ManualStore.quarantined(SHORT));
+  }
+
+  private void flush() {
+    store.records.restore(Map.of());
+  }
+
+  /** Rewrites the layout as a client of the first release does, which knows no last pause. */
+  private void dropLastPause() {
+    store.put(Keys.LAYOUT, store.text(Keys.LAYOUT).replaceAll("lastPause.*\n", ""));
+  }
+
+  /** Restores a snapshot that lacks the client's last write, so that it has proof of a loss. */
+  private void loseWriteOf(ManualStore.Client client) {
+    Map<String, Stored> snapshot = store.records.snapshot();
+    assertThat(canUse(client)).isTrue();
+    store.records.restore(snapshot);
+  }
+
+  private static boolean lives(StoreSession session) {
+    return !session.ended().toCompletableFuture().isDone();
+  }
+
+  @Test
+  void theErrorNamesTheWaysOut() {
+    assertThat(failure(strict().connection.openSession()))
+        .hasMessageContainingAll(
+            "waitOutQuarantine=true", "tenure.allow-two-holders-after-data-loss");
+  }
+
+  @Test
+  void anIdleClientWithoutASessionSitsThePauseOut() {
+    admitted(SHORT);
+    store.server++;
+
+    store.advance(SHORT.plusSeconds(16));
+
+    assertThat(canUse(strict())).isTrue();
+  }
+
+  @Test
+  void aClientThatHasSentNothingLeavesTheStoreAlone() {
+    ManualStore.Client unused = strict();
+
+    store.advance(LONG);
+
+    assertThat(unused.requests).isZero();
+  }
+
+  @Test
+  void readsWorkDuringThePauseAndShowTheTimeThatIsLeft() {
+    Contender holder = new Contender(admitted(SHORT));
+    holder.client.crash();
+    store.put(Keys.of(false).bucketOf(Row.CELL + "cell"), null);
+    store.server++;
+    StoreConnection reader = strict().connection;
+
+    assertThat(answer(reader.read(Contender.QUEUE, Detail.NAMES)).entries())
+        .containsExactly(holder.entry);
+    store.advance(Duration.ofSeconds(5));
+
+    assertThat(answer(reader.get("cell"))).isEmpty();
+    assertThat(answer(reader.queues("test/lock"))).containsExactly("x");
+    assertThat(reader.problems()).singleElement().asString().contains("for 15 more seconds");
+  }
+
+  @Test
+  void aRestoredSnapshotStartsAPauseForAllClients() {
+    ManualStore.Client client = admitted(SHORT);
+    loseWriteOf(client);
+    canUse(client);
+    canUse(client);
+
+    assertWaits(strict(), SHORT);
+  }
+
+  @Test
+  void aSessionThatTheStoreHasLostIsProofOfALoss() {
+    ManualStore.Client client = admitted(SHORT);
+    Map<String, Stored> snapshot = store.records.snapshot();
+    StoreSession session = client.session();
+    store.records.restore(snapshot);
+
+    failure(session.heartbeat());
+
+    assertThat(canUse(client)).isFalse();
+  }
+
+  @Test
+  void aSnapshotFromTheEndOfAnEarlierPauseStartsAWholePause() {
+    ManualStore.Client client = strict();
+    canUse(client);
+    store.advance(SHORT.minusSeconds(1));
+    Map<String, Stored> snapshot = store.records.snapshot();
+    store.advance(Duration.ofSeconds(1));
+    store.records.restore(snapshot);
+
+    assertWaits(client, SHORT);
+  }
+
+  @Test
+  void aFailbackStartsAPause() {
+    ManualStore.Client client = admitted(SHORT);
+    Map<String, Stored> firstServer = store.records.snapshot();
+    store.server++;
+    assertWaits(client, SHORT);
+
+    store.server--;
+    store.records.restore(firstServer);
+
+    assertWaits(client, SHORT);
+  }
+
+  @Test
+  void aClientThatNoticesALossLateStartsNoSecondPause() {
+    ManualStore.Client early = admitted(SHORT);
+    ManualStore.Client late = strict();
+    assertThat(canUse(late)).isTrue();
+    late.crash(); // Only its timers stop.
+    loseWriteOf(early);
+    assertWaits(early, SHORT);
+    StoreSession session = early.session();
+
+    assertThat(canUse(late)).isFalse();
+
+    assertThat(canUse(late)).isTrue();
+    store.advance(LONG);
+    assertThat(lives(session)).isTrue();
+  }
+
+  @Test
+  void aStricterClientWaitsAloneAfterAClientWithoutAQuarantineHasEndedThePause() {
+    admitted(SHORT).crash();
+    flush();
+    StoreSession lenient = store.client().session();
+
+    assertWaits(strict(), SHORT);
+
+    store.advance(LONG);
+    assertThat(lives(lenient)).isTrue();
+  }
+
+  @Test
+  void aStricterClientWaitsOnlyForTheDifference() {
+    admitted(SHORT).crash();
+
+    assertWaits(store.client(ManualStore.quarantined(LONG)), LONG.minus(SHORT));
+  }
+
+  @Test
+  void shortLivedClientsAddUpTheTimesThatTheyWaitAlone() {
+    ManualStore.Client lenient = store.client();
+    assertThat(canUse(lenient)).isTrue();
+    lenient.crash();
+
+    shortLivedClientsAddUpTheirWaits();
+  }
+
+  @Test
+  void aRaisedMaxTtlCostsNoWaitLongAfterThePause() {
+    StoreSession running = admitted(SHORT).session();
+    store.advance(LONG.multipliedBy(2));
+
+    store.client(ManualStore.quarantined(LONG)).session();
+
+    store.advance(LONG);
+    assertThat(lives(running)).isTrue();
+  }
+
+  @Test
+  void aLayoutOfTheFirstReleaseStartsNoPause() {
+    StoreSession running = admitted(SHORT).session();
+    dropLastPause();
+
+    assertThat(canUse(store.client(ManualStore.quarantined(LONG)))).isTrue();
+
+    store.advance(LONG);
+    assertThat(lives(running)).isTrue();
+  }
+
+  @Test
+  void proofOfALossStartsAPauseOnALayoutOfTheFirstRelease() {
+    admitted(SHORT).crash();
+    dropLastPause();
+    ManualStore.Client client = strict();
+    assertThat(canUse(client)).isTrue();
+    loseWriteOf(client);
+    canUse(client);
+    canUse(client);
+
+    assertWaits(strict(), SHORT);
+  }
+
+  @Test
+  void aLateClientWaitsAloneIfAClientOfTheFirstReleaseHasEndedThePause() {
+    ManualStore.Client late = admitted(SHORT);
+    late.crash();
+    store.server++;
+    ManualStore.Client early = admitted(SHORT);
+    dropLastPause();
+    StoreSession session = early.session();
+
+    assertWaits(late, SHORT);
+
+    assertThat(lives(session)).isTrue();
+  }
+
+  @Test
+  void aLossThatANewClientTookForAFirstUseStillStartsAPause() {
+    Settings durable = new Settings("the store", false, 1 << 20, SHORT, SHORT, false);
+    ManualStore.Client running = store.client(durable);
+    assertThat(canUse(running)).isTrue();
+    store.advance(Duration.ofSeconds(1));
+    flush();
+    assertThat(canUse(store.client(durable))).isTrue();
+    canUse(running);
+    canUse(running);
+
+    assertWaits(store.client(durable), SHORT);
+  }
+
+  @Test
+  void aPauseGetsAGreaterStampEvenIfTheServersClockIsBehind() {
+    ManualStore.Client client = admitted(SHORT);
+    store.clockOffset = Duration.ofDays(-1);
+    store.server++;
+    assertWaits(client, SHORT);
+
+    loseWriteOf(client);
+
+    assertWaits(client, SHORT);
   }
 
   @Test

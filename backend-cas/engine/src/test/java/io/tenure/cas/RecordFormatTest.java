@@ -21,6 +21,7 @@ import io.tenure.spi.WriteOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,7 +54,10 @@ class RecordFormatTest {
     answer(session.enqueue(Contender.QUEUE, new EntrySpec(session.id(), "w", BYTES)));
     answer(client.connection.write(put("test/cell/c", BYTES)));
 
-    assertThat(store.text("layout")).isEqualTo(LAYOUT);
+    assertThat(store.text("layout"))
+        .matches(
+            Pattern.quote(LAYOUT)
+                + "lastPause=1767225600000000-[0-9a-f]{32}-new\nlastPauseAgeMillis=0\n");
     assertThat(store.text("sessions/" + session.id())).isEqualTo(SESSION_RECORD);
     assertThat(store.text(CELL_KEY)).isEqualTo(CELL_BUCKET);
     assertThat(store.text(QUEUE_KEY))
@@ -87,7 +91,7 @@ class RecordFormatTest {
   void aQuarantineInFormatOneIsContinued() {
     store.put("layout", LAYOUT + "pause=" + SESSION + "\npauseMillis=42000\nelapsedMillis=30000\n");
 
-    assertThat(failure(store.client().connection.get("c")))
+    assertThat(failure(store.client().connection.openSession()))
         .hasMessageContaining("for 12 more seconds");
   }
 
@@ -159,6 +163,8 @@ class RecordFormatTest {
   void theBuilderNamesWhatIsAllowed() {
     CasBackend.Builder builder = CasBackend.builder("the store", client -> store.records);
 
+    assertThatThrownBy(() -> builder.maxPollInterval(Duration.ZERO))
+        .hasMessage("maxPollInterval must be from 10 ms to one day, but is PT0S");
     assertThatThrownBy(() -> builder.maxRecordBytes(1))
         .hasMessage("maxRecordBytes must be from 128 KiB to 64 MiB, but is 1 bytes");
     assertThatThrownBy(() -> builder.quarantine(Duration.ZERO, Duration.ZERO))

@@ -40,6 +40,15 @@ final class Records implements CasDriver {
     return tagOf(key) == expectedTag && records.remove(key) != null;
   }
 
+  Map<String, Stored> snapshot() {
+    return Map.copyOf(records);
+  }
+
+  void restore(Map<String, Stored> snapshot) {
+    records.clear();
+    records.putAll(snapshot);
+  }
+
   private long tagOf(String key) {
     return records.containsKey(key) ? records.get(key).tag() : -1;
   }

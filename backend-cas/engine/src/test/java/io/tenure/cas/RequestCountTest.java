@@ -3,6 +3,7 @@ package io.tenure.cas;
 import static io.tenure.cas.Answers.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.cas.Settings;
 import io.tenure.spi.Detail;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.QueueName;
@@ -47,6 +48,38 @@ class RequestCountTest {
 
     assertThat(leader.client.requests).isBetween(100, 400);
     assertThat(standby.client.requests).isBetween(100, 400);
+  }
+
+  @Test
+  void settingUpAndListingNeedNoLargeRequest() {
+    Contender holder = new Contender(store.client());
+    assertThat(store.largestRequest).isEqualTo(64);
+
+    assertThat(answer(holder.client.connection.queues("test/lock"))).containsExactly("x");
+    assertThat(store.largestRequest).isEqualTo(128);
+  }
+
+  @Test
+  void aLongerPollIntervalSavesRequests() {
+    new Contender(store.client());
+    Settings thrifty =
+        new Settings(
+            "the store",
+            false,
+            1 << 20,
+            Settings.MAX_TTL,
+            Duration.ZERO,
+            false,
+            false,
+            Duration.ofMinutes(1));
+    Contender standby = new Contender(store.client(thrifty));
+    store.advance(Duration.ofSeconds(20));
+    standby.client.requests = 0;
+
+    store.advance(Duration.ofSeconds(100));
+
+    // These are 40 heartbeats, eight polls per TTL, and the periodic cleanup.
+    assertThat(standby.client.requests).isBetween(93, 115);
   }
 
   @Test

@@ -46,7 +46,12 @@ final class JdbcAddress {
   private static final Pattern SECURITY =
       Pattern.compile("(?i).*(ssl|tls|cert|keystore|truststore).*");
   private static final Set<String> SETTINGS =
-      Set.of("maxttl", "oldprimarytimeout", "allowtwoholdersafterdataloss", "schema");
+      Set.of(
+          "maxttl",
+          "oldprimarytimeout",
+          "allowtwoholdersafterdataloss",
+          "waitoutquarantine",
+          "schema");
 
   private final Product product;
   private final Driver driver;
@@ -257,14 +262,17 @@ final class JdbcAddress {
       case "maxttl" -> builder.maxTtl(SettingText.duration(name, value));
       case "oldprimarytimeout" -> builder.oldPrimaryTimeout(SettingText.duration(name, value));
       case "schema" -> builder.schema(value);
-      default -> {
-        if (value.equalsIgnoreCase("true")) {
-          builder.allowTwoHoldersAfterDataLoss();
-        } else if (!value.equalsIgnoreCase("false")) {
-          throw new IllegalArgumentException(
-              "%s must be true or false, but is '%s'".formatted(name, Printable.line(value)));
-        }
-      }
+      case "waitoutquarantine" -> ifTrue(name, value, builder::waitOutQuarantine);
+      default -> ifTrue(name, value, builder::allowTwoHoldersAfterDataLoss);
+    }
+  }
+
+  private static void ifTrue(String name, String value, Runnable setting) {
+    if (value.equalsIgnoreCase("true")) {
+      setting.run();
+    } else if (!value.equalsIgnoreCase("false")) {
+      throw new IllegalArgumentException(
+          "%s must be true or false, but is '%s'".formatted(name, Printable.line(value)));
     }
   }
 

@@ -139,6 +139,7 @@ public final class JdbcBackend implements Backend {
     private Duration oldPrimaryTimeout = Duration.ofSeconds(12);
     private boolean hasFailovers;
     private boolean allowsTwoHolders;
+    private boolean waitsOutQuarantine;
 
     private Builder(@Nullable JdbcAddress address, @Nullable DataSource source) {
       this.address = address;
@@ -241,6 +242,18 @@ public final class JdbcBackend implements Backend {
     }
 
     /**
+     * Makes calls wait for the end of a quarantine, and lets their timeouts begin only then. A
+     * program that has only one chance, such as a cron job, needs this setting, because the
+     * quarantine passes only while a client runs. Reads do not wait.
+     *
+     * @return this builder
+     */
+    public Builder waitOutQuarantine() {
+      waitsOutQuarantine = true;
+      return this;
+    }
+
+    /**
      * Creates the backend. This method does no I/O.
      *
      * @return the backend
@@ -253,6 +266,9 @@ public final class JdbcBackend implements Backend {
               address == null ? "SQL database" : address.product().title(), database);
       if (hasFailovers && !allowsTwoHolders) {
         engine.quarantine(maxTtl, oldPrimaryTimeout);
+      }
+      if (waitsOutQuarantine) {
+        engine.waitOutQuarantine();
       }
       return new JdbcBackend(engine.build(), address == null ? "DataSource" : address.toString());
     }

@@ -36,7 +36,8 @@ final class RedisAddress {
           "root",
           "sentinelMaster",
           "sentinelPassword",
-          "sentinelUser");
+          "sentinelUser",
+          "waitOutQuarantine");
 
   private final boolean tls;
   private final List<Endpoint> servers;

@@ -61,8 +61,8 @@ public final class RedisBackend implements Backend {
    *     {@code rediss://…} for TLS. Separate several Sentinels or nodes of a Redis Cluster with
    *     commas. The parameter {@code sentinelMaster} says that the hosts are Sentinels, and names
    *     the primary that they monitor. The other parameters are {@code sentinelUser}, {@code
-   *     sentinelPassword}, {@code root}, {@code maxTtl}, {@code oldPrimaryTimeout} and {@code
-   *     allowTwoHoldersAfterDataLoss}
+   *     sentinelPassword}, {@code root}, {@code maxTtl}, {@code oldPrimaryTimeout}, {@code
+   *     waitOutQuarantine} and {@code allowTwoHoldersAfterDataLoss}
    * @return a builder
    * @throws IllegalArgumentException if the address is invalid. The message never contains a
    *     password
@@ -104,12 +104,14 @@ public final class RedisBackend implements Backend {
     private Duration maxTtl = Duration.ofSeconds(30);
     private Duration oldPrimaryTimeout = Duration.ofSeconds(12);
     private boolean allowsTwoHolders;
+    private boolean waitsOutQuarantine;
 
     private Builder(RedisAddress address) {
       this.address = address;
       login = address.login();
       sentinelLogin = address.sentinelLogin();
       allowsTwoHolders = address.isEnabled("allowTwoHoldersAfterDataLoss");
+      waitsOutQuarantine = address.isEnabled("waitOutQuarantine");
       address.parameter("root").ifPresent(this::root);
       address.duration("maxTtl").ifPresent(this::maxTtl);
       address.duration("oldPrimaryTimeout").ifPresent(this::oldPrimaryTimeout);
@@ -223,6 +225,18 @@ public final class RedisBackend implements Backend {
     }
 
     /**
+     * Makes calls wait for the end of a quarantine, and lets their timeouts begin only then. A
+     * program that has only one chance, such as a cron job, needs this setting, because the
+     * quarantine passes only while a client runs. Reads do not wait.
+     *
+     * @return this builder
+     */
+    public Builder waitOutQuarantine() {
+      waitsOutQuarantine = true;
+      return this;
+    }
+
+    /**
      * Creates the backend. This method does no I/O.
      *
      * @return the backend
@@ -245,6 +259,9 @@ public final class RedisBackend implements Backend {
               "Redis", client -> new RedisDriver(settings, finder, client.requestTimeout()));
       if (!allowsTwoHolders) {
         engine.quarantine(maxTtl, oldPrimaryTimeout).quarantineEmptyStore();
+      }
+      if (waitsOutQuarantine) {
+        engine.waitOutQuarantine();
       }
       return new RedisBackend(settings, engine.build());
     }

@@ -2,6 +2,7 @@ package io.tenure.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreAddress;
@@ -45,6 +46,12 @@ class RedisAddressTest {
     assertThat(settings.oldPrimaryTimeout()).contains(Duration.ofSeconds(5));
     assertThat(backend.traits().maxTtl()).isEqualTo(Duration.ofMinutes(1));
     assertThat(backend + " " + settings).doesNotContain("p@ss", "other");
+  }
+
+  @Test
+  void waitOutQuarantineMustBeTrueOrFalse() {
+    assertThatThrownBy(() -> RedisBackend.connect("redis://cache?waitOutQuarantine=yes"))
+        .hasMessage("waitOutQuarantine must be true or false, but is 'yes'");
   }
 
   @Test

@@ -46,7 +46,7 @@ public record BlockingStore(StoreConnection connection, Scheduler scheduler, Dur
 
   public <T> T read(Supplier<CompletionStage<T>> request) throws InterruptedException {
     try {
-      return await(request);
+      return answer(request);
     } catch (StoreException e) {
       if (e.outcome() == StoreException.Outcome.REFUSED) {
         throw e;
@@ -86,6 +86,14 @@ public record BlockingStore(StoreConnection connection, Scheduler scheduler, Dur
 
   /** Sends a request that may change the store, and waits for the answer. */
   public <T> T await(Supplier<CompletionStage<T>> request) throws InterruptedException {
+    CompletableFuture<?> quarantine = connection.awaitQuarantine().toCompletableFuture();
+    if (!quarantine.isDone()) {
+      scheduler.await(quarantine, Long.MAX_VALUE);
+    }
+    return answer(request);
+  }
+
+  private <T> T answer(Supplier<CompletionStage<T>> request) throws InterruptedException {
     try {
       CompletableFuture<T> answer = request.get().toCompletableFuture();
       if (!scheduler.await(answer, timeout.toNanos())) {

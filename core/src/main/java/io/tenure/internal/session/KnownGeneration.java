@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.tenure.Expected;
 import io.tenure.Versioned;
+import io.tenure.internal.support.Backoff;
 import io.tenure.internal.support.Causes;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.Mutation;
@@ -12,6 +13,7 @@ import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.WriteOutcome;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
@@ -24,8 +26,15 @@ import java.util.function.IntConsumer;
 final class KnownGeneration {
   private static final ClientLog log = ClientLog.of("io.tenure.SessionKeeper");
 
+  /** The pause is short, so that the generation is back soon after a quarantine. */
+  private static final long MAX_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final SessionContext context;
   private int highest;
+  private boolean guarding;
+
+  /** Whether the store has refused the last write-back, which no repeated check would change. */
+  private boolean refused;
 
   KnownGeneration(SessionContext context) {
     this.context = context;
@@ -47,13 +56,38 @@ final class KnownGeneration {
   }
 
   /**
-   * Writes the highest known generation back if the store has lost it. This happens right away,
-   * without waiting until this client opens another session, because other clients need the
-   * generation for their tokens too.
+   * Keeps the highest known generation in the store while this client has no session, because other
+   * clients need it for their tokens too. It retries until the generation is there, and then checks
+   * it once per TTL. The end of the next session starts the checks again.
    */
-  void restoreIfLost() {
-    if (highest > 0) {
-      read(generation -> {}, e -> log.debug("the generation cannot be checked", e));
+  void guard() {
+    if (highest > 0 && !guarding) {
+      guarding = true;
+      check(Backoff.forRetries(context.scheduler, MAX_RETRY_NANOS));
+    }
+  }
+
+  private void check(Backoff backoff) {
+    if (context.resources.isClosed()) {
+      return;
+    }
+    read(
+        generation -> checkLater(backoff),
+        e -> {
+          if (Failures.isRefusal(e)) {
+            log.debug("the generation cannot be checked", e);
+            checkLater(backoff);
+          } else {
+            context.retry("generation: check", backoff, e, () -> check(backoff));
+          }
+        });
+  }
+
+  private void checkLater(Backoff backoff) {
+    backoff.reset();
+    guarding = !refused && context.sessions.current().isEmpty();
+    if (guarding) {
+      context.after(context.config.ttlNanos(), () -> check(backoff));
     }
   }
 
@@ -68,6 +102,7 @@ final class KnownGeneration {
     context.calls.call(
         () -> context.store.write(List.of(write)),
         outcome -> {
+          refused = false;
           if (outcome instanceof WriteOutcome.Applied) {
             log.warn("the store had lost the generation {}, which is now restored", highest);
             then.accept(highest);
@@ -76,7 +111,8 @@ final class KnownGeneration {
           }
         },
         e -> {
-          if (e.outcome() != Outcome.REFUSED) {
+          refused = e.outcome() == Outcome.REFUSED;
+          if (!refused) {
             failed.accept(e);
             return;
           }

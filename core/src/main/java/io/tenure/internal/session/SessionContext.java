@@ -2,9 +2,14 @@ package io.tenure.internal.session;
 
 import io.tenure.internal.execution.ClientConfig;
 import io.tenure.internal.execution.Context;
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.Traits;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +49,19 @@ public abstract class SessionContext extends Context {
    */
   public boolean isOutage(long timeoutNanos, @Nullable StoreException newest) {
     return newest != null || timeoutNanos >= config.requestTimeoutNanos();
+  }
+
+  /**
+   * Runs a task on the lane once {@link StoreConnection#awaitQuarantine} has completed, and passes
+   * it the result. On most stores the task runs within this call.
+   */
+  public void afterQuarantine(Consumer<Optional<Duration>> task) {
+    CompletableFuture<Optional<Duration>> over = store.awaitQuarantine().toCompletableFuture();
+    if (over.isDone()) {
+      task.accept(over.join());
+    } else {
+      Stages.afterwards(over, () -> lane.execute(() -> task.accept(over.join())));
+    }
   }
 
   /**

@@ -71,6 +71,7 @@ public final class SessionKeeper {
 
   private volatile boolean needed;
   private boolean opening;
+  private boolean awaitsQuarantine;
   private volatile @Nullable StoreException newestFailure;
   private Scheduler.@Nullable Cancellable nextOpening;
   private @Nullable CompletableFuture<Void> closing;
@@ -159,6 +160,17 @@ public final class SessionKeeper {
   }
 
   private void open() {
+    if (!awaitsQuarantine) {
+      awaitsQuarantine = true;
+      context.afterQuarantine(
+          since -> {
+            awaitsQuarantine = false;
+            openNow();
+          });
+    }
+  }
+
+  private void openNow() {
     // Do nothing if an attempt to open a session is pending or its retry is scheduled, so that a
     // new caller does not start a second series of attempts.
     boolean underway = opening || nextOpening != null;
@@ -305,7 +317,6 @@ public final class SessionKeeper {
     Optional<LossReason> reason = Failures.endOfSession(e);
     if (reason.isPresent() && isOpen(session)) {
       end(session, reason.get(), Optional.of(e));
-      knownGeneration.restoreIfLost();
     }
     return reason.isPresent();
   }
@@ -322,6 +333,7 @@ public final class SessionKeeper {
             : LeaseDeadline.reserveNanos(timing.ttl().toNanos(), timing.safetyMargin().toNanos());
     CompletableFuture<Void> closed = closer.begin();
     context.after(delayNanos, () -> closer.close(session.store, closed));
+    knownGeneration.guard();
   }
 
   private void finish(LiveSession session, LossReason reason, Optional<Throwable> cause) {

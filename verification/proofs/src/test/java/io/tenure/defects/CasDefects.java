@@ -34,9 +34,9 @@ final class CasDefects {
               .inSchedules("LOCK", "CAS", Set.of(), "no wake-up is lost"),
           defect(
                   "THE_QUARANTINE_LASTS_HALF_A_TTL",
-                  "StoreLayout",
-                  "new Sighting(pause.id(), length,",
-                  "new Sighting(pause.id(), length.dividedBy(2),")
+                  "Quarantine",
+                  "return rule.silence(PAUSE);",
+                  "return rule.silence(PAUSE).multipliedBy(2);")
               .inSchedules("LOCK", "CAS_FAILOVER", Set.of("PARTITION"), UNSAFE),
           defect(
                   "TOKENS_IGNORE_THE_CLOCK_OF_THE_STORE",

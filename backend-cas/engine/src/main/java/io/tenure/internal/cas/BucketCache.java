@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -25,10 +26,16 @@ import org.jspecify.annotations.Nullable;
  * unless the store itself has lost writes.
  */
 final class BucketCache {
+  /** A busy client reads at least this often, so that it sees pauses and turns. */
+  static final int MAX_SWAPS_WITHOUT_READ = 16;
+
+  private static final long MAX_NANOS_WITHOUT_READ = TimeUnit.MILLISECONDS.toNanos(100);
+
   private final Context context;
   private final Requests requests;
   private final StoreLayout layout;
   private final Peers peers;
+  private final Turns turns;
 
   /** The open sessions of this client, by their ids. */
   private final Map<String, CasSession> sessions;
@@ -51,6 +58,8 @@ final class BucketCache {
 
   private Listener listener = (key, bucket, changed, requestNumber) -> {};
   private long lastRequest;
+  private int swapsSinceRead;
+  private long lastReadNanos;
 
   /** A copy, with the number and the sending time of the request that read or wrote it. */
   record Copy(long tag, Bucket bucket, long requestNumber, long sentNanos) {}
@@ -68,11 +77,13 @@ final class BucketCache {
       Requests requests,
       StoreLayout layout,
       Peers peers,
+      Turns turns,
       Map<String, CasSession> sessions) {
     this.context = context;
     this.requests = requests;
     this.layout = layout;
     this.peers = peers;
+    this.turns = turns;
     this.sessions = sessions;
   }
 
@@ -98,6 +109,21 @@ final class BucketCache {
     return outdated.contains(key) ? null : copies.get(key);
   }
 
+  /** Demands a read before the bucket is used again. */
+  void distrust(String key) {
+    outdated.add(key);
+  }
+
+  boolean isReadOverdue() {
+    return swapsSinceRead >= MAX_SWAPS_WITHOUT_READ
+        && context.ticker.read() - lastReadNanos >= MAX_NANOS_WITHOUT_READ;
+  }
+
+  long tagOf(String key) {
+    Copy copy = copies.get(key);
+    return copy == null ? 0 : copy.tag();
+  }
+
   /** Returns the last known content of a bucket, however old it is. */
   Bucket content(String key) {
     Copy copy = copies.get(key);
@@ -106,7 +132,7 @@ final class BucketCache {
 
   /**
    * Reads buckets and the records of other clients' sessions in one request. The same request reads
-   * the {@link LayoutRecord} and the records of this client's own sessions.
+   * the layout, the turn and the records of this client's own sessions.
    */
   CompletableFuture<Boolean> read(Set<String> buckets, List<String> others) {
     List<CasSession> own = List.copyOf(sessions.values());
@@ -114,6 +140,7 @@ final class BucketCache {
     Map<String, Long> knownTags = new HashMap<>();
     Map<String, Copy> known = new HashMap<>();
     knownTags.put(Keys.LAYOUT, layoutTag);
+    knownTags.put(Keys.TURN, 0L);
     for (String key : buckets) {
       Copy copy = copies.get(key);
       knownTags.put(key, copy == null ? 0 : copy.tag());
@@ -130,6 +157,9 @@ final class BucketCache {
         .thenCompose(
             found -> {
               layout.verify(found.get(Keys.LAYOUT), layoutTag);
+              turns.observe(found.get(Keys.TURN));
+              swapsSinceRead = 0;
+              lastReadNanos = sentNanos;
               Map<String, Copy> fresh = new LinkedHashMap<>();
               for (String key : buckets) {
                 Stored stored = requirePresent(key, found.get(key));
@@ -177,6 +207,7 @@ final class BucketCache {
   CompletableFuture<Boolean> swap(NavigableMap<String, Bucket> changed) {
     long number = ++lastRequest;
     long sentNanos = context.ticker.read();
+    swapsSinceRead++;
     List<Swap> swaps = new ArrayList<>(changed.size());
     changed.forEach(
         (key, bucket) -> {

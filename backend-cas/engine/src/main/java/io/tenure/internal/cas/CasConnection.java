@@ -21,8 +21,10 @@ import io.tenure.spi.Ticker;
 import io.tenure.spi.WriteOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -75,8 +77,11 @@ public final class CasConnection implements StoreConnection {
   @Override
   public CompletionStage<QueueView> read(QueueName queue, Detail detail) {
     String name = Row.nameOf(queue);
-    return engine.committer.onNames(
-        List.of(name), change -> change.checkedBucketOf(name).view(queue, detail));
+    return engine.browser.ifPaused(
+        engine.committer.onNames(
+            List.of(name), change -> change.checkedBucketOf(name).view(queue, detail)),
+        name,
+        bucket -> bucket.view(queue, detail));
   }
 
   @Override
@@ -87,7 +92,11 @@ public final class CasConnection implements StoreConnection {
 
   @Override
   public CompletionStage<Optional<Versioned>> get(String key) {
-    return engine.committer.onNames(List.of(Row.CELL + key), change -> Operations.get(change, key));
+    String name = Row.CELL + key;
+    return engine.browser.ifPaused(
+        engine.committer.onNames(List.of(name), change -> Operations.get(change, key)),
+        name,
+        bucket -> bucket.rows(name).stream().findFirst().map(Row::toCell));
   }
 
   @Override
@@ -112,6 +121,16 @@ public final class CasConnection implements StoreConnection {
   }
 
   @Override
+  public CompletionStage<Optional<Duration>> awaitQuarantine() {
+    if (!context.settings.waitsOutQuarantine()) {
+      return StoreConnection.super.awaitQuarantine();
+    }
+    CompletableFuture<Optional<Duration>> answer = new CompletableFuture<>();
+    context.lane.execute(() -> engine.layout.awaitQuarantine(answer));
+    return answer;
+  }
+
+  @Override
   public List<String> problems() {
     return Stream.concat(engine.layout.problems().stream(), driver.problems().stream()).toList();
   }
@@ -123,17 +142,17 @@ public final class CasConnection implements StoreConnection {
   @Override
   public CompletionStage<List<String>> queues(String directory) {
     String prefix = Row.QUEUE + (directory.isEmpty() ? "" : directory + "/");
-    List<String> keys = context.keys.queueBuckets();
-    return engine.committer.onBuckets(
-        keys,
-        change ->
-            keys.stream()
-                .flatMap(key -> change.peek(key).rows().stream())
-                .map(Row::name)
-                .filter(name -> name.startsWith(prefix) && name.indexOf('/', prefix.length()) < 0)
-                .map(name -> name.substring(prefix.length()))
-                .distinct()
-                .toList());
+    Set<String> found = new LinkedHashSet<>();
+    return engine
+        .browser
+        .scan(
+            context.keys.queueBuckets(),
+            bucket ->
+                bucket.rows().stream()
+                    .map(Row::name)
+                    .filter(it -> it.startsWith(prefix) && it.indexOf('/', prefix.length()) < 0)
+                    .forEach(name -> found.add(name.substring(prefix.length()))))
+        .thenApply(scanned -> List.copyOf(found));
   }
 
   @Override
@@ -179,6 +198,7 @@ public final class CasConnection implements StoreConnection {
           engine.watches.failObservers(
               new StoreException(Outcome.NOT_DONE, "the connection is closed"));
           context.close();
+          engine.layout.close();
         });
     driver.close();
     if (interrupted) {

@@ -99,6 +99,10 @@ final class CasSession implements StoreSession {
   void recordIsGone() {
     engine.peers.markDead(id);
     end(gone());
+    // If the store has lost the record, the session's buckets have gone back too. Read them before
+    // this client's next session can be granted a lock.
+    Stages.afterwards(
+        engine.committer.onBuckets(engine.cache.bucketsOf(id), change -> true), () -> {});
   }
 
   private StoreException gone() {

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** The new content of the buckets that one swap is going to replace. This class does no I/O. */
 final class Change {
@@ -30,7 +31,25 @@ final class Change {
    */
   private final Set<String> sessionsToCheck = new LinkedHashSet<>();
 
-  Change(Context context, BucketCache cache, Peers peers, long storeMicros) {
+  private final Predicate<String> isHeldBack;
+  private int edits;
+
+  /** Ends a step that wants to change a bucket that may not be written now. */
+  static final class HeldBack extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    HeldBack() {
+      super(null, null, false, false);
+    }
+  }
+
+  Change(
+      Context context,
+      BucketCache cache,
+      Peers peers,
+      long storeMicros,
+      Predicate<String> isHeldBack) {
+    this.isHeldBack = isHeldBack;
     this.context = context;
     this.cache = cache;
     this.peers = peers;
@@ -39,6 +58,10 @@ final class Change {
 
   NavigableMap<String, Bucket> changed() {
     return changed;
+  }
+
+  int edits() {
+    return edits;
   }
 
   Set<String> sessionsToCheck() {
@@ -167,6 +190,10 @@ final class Change {
   }
 
   private Bucket put(String key, long number, List<Row> rows) {
+    if (isHeldBack.test(key)) {
+      throw new HeldBack();
+    }
+    edits++;
     Bucket bucket = new Bucket(number, rows);
     changed.put(key, bucket);
     return bucket;

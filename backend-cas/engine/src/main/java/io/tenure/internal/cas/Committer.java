@@ -2,7 +2,6 @@ package io.tenure.internal.cas;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.tenure.internal.support.Backoff;
 import io.tenure.internal.support.Causes;
 import io.tenure.internal.support.Stages;
 import io.tenure.spi.Scheduler;
@@ -14,8 +13,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -35,8 +38,6 @@ final class Committer {
    */
   private static final long TRUST_NANOS = Duration.ofMillis(50).toNanos();
 
-  private static final long MAX_BACKOFF_NANOS = Duration.ofMillis(50).toNanos();
-
   /**
    * How long to delay the next batch after a large and slow batch, so that the callers that were
    * just answered can submit their next requests and join it.
@@ -52,9 +53,10 @@ final class Committer {
   private final StoreLayout layout;
   private final BucketCache cache;
   private final Peers peers;
+  private final Contention contention;
+  private final Postponed postponed;
   private final Deque<Step<?>> waiting = new ArrayDeque<>();
   private final List<Step<?>> batch = new ArrayList<>();
-  private int conflicts;
   private boolean busy;
 
   /**
@@ -65,58 +67,23 @@ final class Committer {
 
   private int expectedSteps;
 
-  private static final class Step<T> {
-    final Collection<String> keys;
-    final Function<Change, T> work;
-    final CompletableFuture<T> answer = new CompletableFuture<>();
-
-    /** The number of the last request that was sent before this step was submitted. */
-    long afterRequest;
-
-    /**
-     * Whether a swap that includes this step may have been applied, so that a failure must be
-     * reported with an unknown outcome.
-     */
-    boolean inDoubt;
-
-    Step(Collection<String> keys, Function<Change, T> work) {
-      this.keys = keys;
-      this.work = work;
-    }
-
-    /**
-     * Applies this step to the pending change. Returns an action that completes the caller's
-     * future, to be run once the change is in the store.
-     */
-    Runnable apply(Change change) {
-      try {
-        T result = change.atomically(keys, work);
-        return () -> answer.complete(result);
-      } catch (StoreException e) {
-        return () -> answer.completeExceptionally(e);
-      }
-    }
-
-    Outcome outcome() {
-      return inDoubt ? Outcome.UNKNOWN : Outcome.NOT_DONE;
-    }
-  }
-
-  Committer(Context context, StoreLayout layout, BucketCache cache, Peers peers) {
+  Committer(Context context, StoreLayout layout, BucketCache cache, Peers peers, Turns turns) {
     this.context = context;
     this.layout = layout;
     this.cache = cache;
     this.peers = peers;
+    this.contention = new Contention(context, turns, this::rested);
+    this.postponed = new Postponed(context);
   }
 
   /**
    * Like {@link #onBuckets}, but selects the buckets by the {@linkplain Row#name() names} of the
-   * queues, cells or sessions that they hold.
+   * queues, cells or sessions that they hold, and keeps the order of the writes.
    */
   <T> CompletableFuture<T> onNames(Collection<String> names, Function<Change, T> work) {
     List<String> keys = new ArrayList<>(names.size());
     names.forEach(name -> keys.add(context.keys.bucketOf(name)));
-    return onBuckets(keys, work);
+    return submit(new Step<>(keys, true, work));
   }
 
   /**
@@ -125,10 +92,14 @@ final class Committer {
    * @param work may be applied several times, and must use only the given buckets
    */
   <T> CompletableFuture<T> onBuckets(Collection<String> keys, Function<Change, T> work) {
-    Step<T> step = new Step<>(keys, work);
+    return submit(new Step<>(keys, false, work));
+  }
+
+  private <T> CompletableFuture<T> submit(Step<T> step) {
     context.lane.execute(
         () -> {
           step.afterRequest = cache.lastRequest();
+          step.submittedNanos = context.ticker.read();
           context.limit(step.answer, step::outcome);
           // Drop the queued operations that have already timed out, so that they do not pile up
           // while the driver hangs.
@@ -149,10 +120,18 @@ final class Committer {
     return step.answer;
   }
 
+  private void rested(String key) {
+    cache.distrust(key);
+    postponed.wake();
+    if (!busy) {
+      startBatch();
+    }
+  }
+
   private void startBatch() {
     linger = null;
     batch.clear();
-    conflicts = 0;
+    postponed.resume(waiting);
     Set<String> keys = new HashSet<>();
     while (!waiting.isEmpty() && batch.size() < MAX_STEPS) {
       keys.addAll(waiting.element().keys);
@@ -182,12 +161,19 @@ final class Committer {
    * answers the batch or tries again.
    */
   private CompletableFuture<Runnable> advance() {
+    // A step that has timed out as not done while the layout was checked must stay undone.
+    if (batch.stream().anyMatch(step -> step.answer.isDone())) {
+      return completedFuture(this::attempt);
+    }
     if (batch.stream()
         .anyMatch(step -> step.keys.stream().anyMatch(key -> cache.usable(key) == null))) {
       return readThenRetry(unproved(Set.of()), List.of());
     }
-    Change change = new Change(context, cache, peers, layout.storeMicros());
+    Change change = new Change(context, cache, peers, layout.storeMicros(), this::isHeldBack);
     List<Runnable> answers = applySteps(change);
+    if (batch.isEmpty()) {
+      return completedFuture(this::attempt);
+    }
     Set<String> unproved = unproved(change.changed().keySet());
     long afterRequest = batch.get(batch.size() - 1).afterRequest;
     List<String> sessions =
@@ -202,38 +188,54 @@ final class Committer {
     if (change.changed().isEmpty()) {
       return completedFuture(() -> finish(answers, 0));
     }
+    return swap(change.changed(), answers);
+  }
+
+  private CompletableFuture<Runnable> swap(
+      NavigableMap<String, Bucket> changed, List<Runnable> answers) {
     batch.forEach(step -> step.inDoubt = true);
     long sentNanos = context.ticker.read();
     return cache
-        .swap(change.changed())
-        .thenApply(
+        .swap(changed)
+        .thenCompose(
             swapped -> {
               long roundTripNanos = context.ticker.read() - sentNanos;
-              return swapped
-                  ? () -> finish(answers, roundTripNanos)
-                  : () -> backOff(roundTripNanos);
+              if (!swapped) {
+                return lost(changed.keySet(), roundTripNanos);
+              }
+              contention.won(changed.keySet());
+              return completedFuture(() -> finish(answers, roundTripNanos));
             });
   }
 
+  private boolean isHeldBack(String key) {
+    return contention.rests(key) || postponed.reserves(key);
+  }
+
   /**
-   * Applies as many of the batch's operations as fit into the size limit of one request, and leaves
-   * the other operations to the next batch.
+   * Applies as many of the batch's steps as fit into the size limit of one request, and leaves the
+   * others to the next batch. It postpones the steps that would write a resting bucket.
    */
   private List<Runnable> applySteps(Change change) {
     List<Runnable> answers = new ArrayList<>(batch.size());
     long bytes = 0;
     Set<String> counted = new HashSet<>();
-    for (Step<?> step : batch) {
-      answers.add(step.apply(change));
+    while (answers.size() < batch.size() && bytes <= context.settings.maxRecordBytes()) {
+      Step<?> step = batch.get(answers.size());
+      Runnable answer = step.apply(change);
+      if (answer == null) {
+        postponed.add(batch.remove(answers.size()));
+        continue;
+      }
+      answers.add(answer);
       for (String key : step.keys) {
         Bucket changed = change.changed().get(key);
         bytes += changed != null && counted.add(key) ? changed.size() : 0;
       }
-      if (bytes > context.settings.maxRecordBytes()) {
-        break;
-      }
     }
-    shrinkBatchTo(answers.size());
+    while (batch.size() > answers.size()) {
+      waiting.addFirst(batch.remove(batch.size() - 1));
+    }
     return answers;
   }
 
@@ -252,7 +254,7 @@ final class Committer {
             copy != null
                 && (copy.requestNumber() > step.afterRequest
                     || (toBeSwapped.contains(key) && nowNanos - copy.sentNanos() < TRUST_NANOS));
-        if (!isProved) {
+        if (!isProved || (cache.isReadOverdue() && toBeSwapped.contains(key))) {
           keys.add(key);
         }
       }
@@ -264,26 +266,39 @@ final class Committer {
     return cache.read(keys, sessions).thenApply(read -> this::attempt);
   }
 
-  private void backOff(long roundTripNanos) {
+  /**
+   * Handles a swap that has failed. A swap of several buckets fails as a whole, so a read finds the
+   * contended buckets, and only their steps wait.
+   */
+  private CompletableFuture<Runnable> lost(Set<String> swapped, long roundTripNanos) {
     batch.forEach(step -> step.inDoubt = false);
-    if (++conflicts == 1) {
-      attempt();
-      return;
+    if (swapped.size() == 1) {
+      contention.lost(swapped, swapped, roundTripNanos);
+      return completedFuture(this::postponeAndRetry);
     }
-    // Halve the batch after repeated conflicts. A compare-and-swap of several buckets fails as a
-    // whole, so one contended bucket would otherwise keep failing the unrelated operations in its
-    // batch.
-    shrinkBatchTo((batch.size() + 1) / 2);
-    long pauseNanos =
-        Backoff.afterConflict(
-            roundTripNanos, Math.min(conflicts, 5), MAX_BACKOFF_NANOS, context.scheduler.random());
-    context.after(pauseNanos, this::attempt);
+    Map<String, Long> expected = new LinkedHashMap<>();
+    swapped.forEach(key -> expected.put(key, cache.tagOf(key)));
+    return cache
+        .read(swapped, List.of())
+        .thenApply(
+            read -> {
+              expected.entrySet().removeIf(it -> it.getValue() == cache.tagOf(it.getKey()));
+              contention.lost(
+                  swapped, expected.isEmpty() ? swapped : expected.keySet(), roundTripNanos);
+              return this::attempt;
+            });
   }
 
-  private void shrinkBatchTo(int size) {
-    while (batch.size() > size) {
-      waiting.addFirst(batch.remove(batch.size() - 1));
+  /** Saves the read that would only show again that the batch's writes have to wait. */
+  private void postponeAndRetry() {
+    for (Iterator<Step<?>> steps = batch.iterator(); steps.hasNext(); ) {
+      Step<?> step = steps.next();
+      if (step.writes && step.keys.stream().anyMatch(this::isHeldBack)) {
+        steps.remove();
+        postponed.add(step);
+      }
     }
+    attempt();
   }
 
   /**

@@ -25,6 +25,7 @@ final class Engine {
   final BucketCache cache;
   final Committer committer;
   final Watches watches;
+  final Browser browser;
 
   /** The sessions that have a record and have neither ended nor been closed, by their ids. */
   final Map<String, CasSession> live = new LinkedHashMap<>();
@@ -40,9 +41,11 @@ final class Engine {
     this.requests = new Requests(context, driver, this::dataLost);
     this.layout = new StoreLayout(context, requests, this::notified);
     this.peers = new Peers(context, requests, layout);
-    this.cache = new BucketCache(context, requests, layout, peers, live);
-    this.committer = new Committer(context, layout, cache, peers);
+    Turns turns = new Turns(context, requests);
+    this.cache = new BucketCache(context, requests, layout, peers, turns, live);
+    this.committer = new Committer(context, layout, cache, peers, turns);
     this.watches = new Watches(context, layout, cache, peers, committer);
+    this.browser = new Browser(context, requests, layout);
     this.nextToVisit = (int) (context.scheduler.random() * context.keys.buckets().size());
   }
 
@@ -74,8 +77,11 @@ final class Engine {
   private void cleanUp() {
     context.after(CLEANUP_NANOS, this::cleanUp);
     peers.forgetOld();
+    watches.forgetUnwatched();
     cache.evictUnusedSince(lastRequestAtCleanup, watches::isWatched);
     lastRequestAtCleanup = cache.lastRequest();
+    // A failure needs no report, because the client's next request or heartbeat reports an outage.
+    Stages.afterwards(layout.look(), () -> {});
     if (live.isEmpty()) {
       return;
     }
@@ -85,8 +91,7 @@ final class Engine {
       nextToVisit = (nextToVisit + 1) % all.size();
       keys.add(all.get(nextToVisit));
     }
-    // A failure of this cleanup needs no report, because failing heartbeats already report an
-    // outage of the store.
+
     Stages.afterwards(visit(keys), () -> {});
   }
 

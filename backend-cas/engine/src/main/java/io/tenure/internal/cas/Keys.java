@@ -14,6 +14,7 @@ import java.util.zip.CRC32;
  */
 public final class Keys {
   public static final String LAYOUT = "layout";
+  public static final String TURN = "turn";
   public static final String SESSIONS = "sessions/";
 
   private static final int QUEUE_BUCKETS = 1_024;

@@ -12,17 +12,29 @@ import java.util.Optional;
  * @param server the identity of the server on which this record was written
  * @param quarantine the longest quarantine that a client with a session has asked for
  * @param pause present while the store is being set up or is in quarantine
+ * @param lastPause the pause that ended last. Older clients drop it when they write the layout
  */
-record LayoutRecord(String buckets, String server, Duration quarantine, Optional<Pause> pause) {
+record LayoutRecord(
+    String buckets,
+    String server,
+    Duration quarantine,
+    Optional<Pause> pause,
+    Optional<LastPause> lastPause) {
+
   /**
-   * A period in which no client may use the store, because the store is being set up or may have
-   * lost writes.
+   * A period in which no client may write to the store.
    *
-   * @param id tells this pause apart from earlier pauses
    * @param length how long the pause lasts, which is zero for a first use without a quarantine
    * @param elapsed how much of the pause clients have already waited
    */
-  record Pause(String id, Duration length, Duration elapsed) {}
+  record Pause(PauseId id, Duration length, Duration elapsed) {}
+
+  /**
+   * A pause that has ended.
+   *
+   * @param age how much time has at least passed since the pause began
+   */
+  record LastPause(PauseId id, Duration age) {}
 
   static LayoutRecord decode(byte[] value) {
     Fields fields = new Fields(Keys.LAYOUT, value);
@@ -30,12 +42,22 @@ record LayoutRecord(String buckets, String server, Duration quarantine, Optional
         fields.has("pause")
             ? Optional.of(
                 new Pause(
-                    fields.text("pause"),
+                    new PauseId(fields.text("pause")),
                     fields.millis("pauseMillis"),
                     fields.millis("elapsedMillis")))
             : Optional.empty();
+    Optional<LastPause> lastPause =
+        fields.has("lastPause")
+            ? Optional.of(
+                new LastPause(
+                    new PauseId(fields.text("lastPause")), fields.millis("lastPauseAgeMillis")))
+            : Optional.empty();
     return new LayoutRecord(
-        fields.text("buckets"), fields.text("server"), fields.millis("quarantineMillis"), pause);
+        fields.text("buckets"),
+        fields.text("server"),
+        fields.millis("quarantineMillis"),
+        pause,
+        lastPause);
   }
 
   byte[] encode() {
@@ -44,14 +66,37 @@ record LayoutRecord(String buckets, String server, Duration quarantine, Optional
     text.append("\nquarantineMillis=").append(quarantine.toMillis()).append('\n');
     pause.ifPresent(
         it -> {
-          text.append("pause=").append(it.id());
+          text.append("pause=").append(it.id().text());
           text.append("\npauseMillis=").append(it.length().toMillis());
           text.append("\nelapsedMillis=").append(it.elapsed().toMillis()).append('\n');
+        });
+    lastPause.ifPresent(
+        it -> {
+          text.append("lastPause=").append(it.id().text());
+          text.append("\nlastPauseAgeMillis=").append(it.age().toMillis()).append('\n');
         });
     return text.toString().getBytes(UTF_8);
   }
 
-  LayoutRecord with(Duration newQuarantine, Optional<Pause> newPause) {
-    return new LayoutRecord(buckets, server, newQuarantine, newPause);
+  /** Returns the stamp of the present or last pause, or 0 if an older client has left none. */
+  long stamp() {
+    return pause
+        .map(Pause::id)
+        .or(() -> lastPause.map(LastPause::id))
+        .map(PauseId::stamp)
+        .orElse(0L);
+  }
+
+  LayoutRecord withQuarantine(Duration longest) {
+    return new LayoutRecord(buckets, server, longest, pause, lastPause);
+  }
+
+  LayoutRecord during(Pause present) {
+    return new LayoutRecord(
+        buckets, server, present.length(), Optional.of(present), Optional.empty());
+  }
+
+  LayoutRecord after(LastPause last) {
+    return new LayoutRecord(buckets, server, quarantine, Optional.empty(), Optional.of(last));
   }
 }

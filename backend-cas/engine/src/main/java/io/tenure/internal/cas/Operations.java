@@ -100,7 +100,7 @@ final class Operations {
   }
 
   static Optional<Versioned> get(Change change, String key) {
-    return cell(change, key).map(row -> new Versioned(row.bytes(), row.number()));
+    return cell(change, key).map(Row::toCell);
   }
 
   private static Optional<Row> cell(Change change, String key) {

@@ -40,12 +40,15 @@ final class QueueWatch implements Subscription {
     this.onEnd = onEnd;
   }
 
-  void show(Bucket bucket, long requestNumber) {
+  /** Returns whether the observer was given a new view. */
+  boolean show(Bucket bucket, long requestNumber) {
     List<Row> rows = bucket.rows(name);
-    if (requestNumber > afterRequest && !over.get() && !rows.equals(shown)) {
+    boolean isNews = requestNumber > afterRequest && !over.get() && !rows.equals(shown);
+    if (isNews) {
       shown = rows;
       onView.accept(bucket.view(queue, detail));
     }
+    return isNews;
   }
 
   void fail(Throwable cause) {

@@ -2,6 +2,7 @@ package io.tenure.internal.cas;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.tenure.Versioned;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntryName;
@@ -38,6 +39,10 @@ public record Row(String name, long number, String session, String entry, String
 
   byte[] bytes() {
     return content.getBytes(ISO_8859_1);
+  }
+
+  Versioned toCell() {
+    return new Versioned(bytes(), number);
   }
 
   int size() {

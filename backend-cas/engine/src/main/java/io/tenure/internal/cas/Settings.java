@@ -10,9 +10,14 @@ public record Settings(
     int maxRecordBytes,
     Duration maxTtl,
     Duration quarantine,
-    boolean quarantinesEmptyStore) {
+    boolean quarantinesEmptyStore,
+    boolean waitsOutQuarantine,
+    Duration maxPollInterval) {
   public static final Duration MIN_TTL = Duration.ofSeconds(1);
   public static final Duration MAX_TTL = Duration.ofDays(1);
+
+  /** With this interval, an idle client sends fewer than four requests a second. */
+  public static final Duration DEFAULT_POLL_INTERVAL = Duration.ofMillis(400);
 
   static final int MAX_WRITES_AT_ONCE = 64;
 
@@ -25,6 +30,24 @@ public record Settings(
    * the predecessor has not been renewed for a third of the TTL.
    */
   private static final double EXPIRY_FACTOR = 1.75;
+
+  public Settings(
+      String store,
+      boolean singleRecord,
+      int maxRecordBytes,
+      Duration maxTtl,
+      Duration quarantine,
+      boolean quarantinesEmptyStore) {
+    this(
+        store,
+        singleRecord,
+        maxRecordBytes,
+        maxTtl,
+        quarantine,
+        quarantinesEmptyStore,
+        false,
+        DEFAULT_POLL_INTERVAL);
+  }
 
   public Traits traits() {
     return new Traits(

@@ -4,13 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.tenure.cas.CasBackend;
 import io.tenure.cas.CasDriver.Stored;
-import io.tenure.internal.support.ExpiryRule;
-import io.tenure.internal.support.ExpiryRule.Sighting;
-import io.tenure.internal.support.ExpiryRule.Verdict;
-import io.tenure.internal.support.Warnings;
-import io.tenure.spi.ClientLog;
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.Printable;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
@@ -26,26 +21,26 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets the store up, and keeps this client away from it during a quarantine.
- *
- * <p>Setup and quarantine follow the same steps. A client that finds no {@link LayoutRecord}, a
- * missing bucket, or a server other than the recorded server writes a pause into the layout record.
- * All clients wait for the length of that pause, and then one of them creates the missing buckets
- * and ends the pause. Clients measure the pause with the {@link ExpiryRule}, as if it were the TTL
- * of a session that is never renewed. So no wall clock is involved, and short-lived clients add up
- * their waits.
+ * Reads and writes the layout as the {@link Quarantine} decides, and lets steps through only when
+ * the store may be used. Setting the store up is a pause too, at whose end the buckets are created.
  */
 final class StoreLayout {
-  private static final ClientLog log = ClientLog.of(CasBackend.class);
   private static final long CLOCK_REFRESH_NANOS = Duration.ofMinutes(1).toNanos();
-  private static final Duration MIN_NOTED_PROGRESS = Duration.ofMillis(500);
-  private static final String QUARANTINE = "quarantine";
+
+  /** This delay keeps a store that reports a loss at every request from causing a busy loop. */
+  private static final long RECHECK_NANOS = Duration.ofMillis(250).toNanos();
+
+  /** A driver may need a request for each record, and must finish within the request timeout. */
+  private static final int BUCKETS_PER_CREATE = 64;
 
   private final Context context;
   private final Requests requests;
   private final Consumer<String> onNotification;
-  private final ExpiryRule<String> pauses;
-  private final Warnings warnings = new Warnings(CasBackend.class);
+  private final Quarantine quarantine;
+  private final PauseWatch pauseWatch;
+
+  /** The latest call of {@link #prepare} that needed requests. Callers share it while it runs. */
+  private CompletableFuture<Boolean> preparation = completedFuture(true);
 
   private @Nullable String server;
   private long clockMicros;
@@ -57,8 +52,6 @@ final class StoreLayout {
    * and out of quarantine.
    */
   private @Nullable Tagged usable;
-
-  private boolean wasEverUsable;
 
   /**
    * The key of one bucket that is read together with the layout record when the store is next
@@ -72,7 +65,8 @@ final class StoreLayout {
     this.context = context;
     this.requests = requests;
     this.onNotification = onNotification;
-    this.pauses = new ExpiryRule<>(context.ticker);
+    this.quarantine = new Quarantine(context);
+    this.pauseWatch = new PauseWatch(context, this::prepareInBackground);
     this.sampleBucket = context.keys.buckets().get(0);
   }
 
@@ -90,18 +84,69 @@ final class StoreLayout {
   }
 
   List<String> problems() {
-    return warnings.sentences();
+    return pauseWatch.problems();
   }
 
-  /**
-   * Completes when the store is set up and may be used. During a quarantine, it fails with the
-   * outcome {@code NOT_DONE}.
-   */
+  /** Completes when the store may be used, or fails with {@link Paused}. */
   CompletableFuture<Boolean> prepare() {
     boolean knowsServer =
         server != null && context.ticker.read() - clockReadNanos < CLOCK_REFRESH_NANOS;
-    return (knowsServer ? completedFuture(true) : askServer())
-        .thenCompose(asked -> usable == null ? check() : completedFuture(true));
+    if (knowsServer && usable != null) {
+      return completedFuture(true);
+    }
+    if (preparation.isDone()) {
+      preparation =
+          (knowsServer ? completedFuture(true) : askServer())
+              .thenCompose(asked -> usable == null ? check() : completedFuture(true));
+      Stages.whenDone(preparation, prepared -> pauseWatch.usable(), this::notPrepared);
+    }
+    return preparation;
+  }
+
+  private void notPrepared(Throwable failure) {
+    if (failure instanceof Paused pause) {
+      pauseWatch.paused(pause);
+    } else {
+      pauseWatch.release();
+    }
+  }
+
+  private void prepareInBackground() {
+    Stages.afterwards(prepare(), () -> {});
+  }
+
+  /** Answers once no pause holds this client back, or the store cannot be checked. */
+  void awaitQuarantine(CompletableFuture<Optional<Duration>> answer) {
+    pauseWatch.await(answer);
+    if (usable != null || context.isClosed()) {
+      pauseWatch.release();
+    } else {
+      prepareInBackground();
+    }
+  }
+
+  /**
+   * Reads the layout, so that even an idle client notices a loss of data and sits the pause out. It
+   * also notes the age of the last pause. A client that has never reached the store sends nothing.
+   */
+  CompletableFuture<Boolean> look() {
+    if (!quarantine.knowsStore()) {
+      return completedFuture(true);
+    }
+    return prepare()
+        .thenCompose(prepared -> readUsable())
+        .thenCompose(
+            present ->
+                quarantine
+                    .aged(present.layout())
+                    .map(aged -> replace(present.tag(), aged))
+                    .orElse(completedFuture(true)));
+  }
+
+  private CompletableFuture<Tagged> readUsable() {
+    return requests
+        .read(false, Map.of(Keys.LAYOUT, 0L))
+        .thenApply(found -> requireUsable(found.get(Keys.LAYOUT), 0));
   }
 
   private CompletableFuture<Boolean> askServer() {
@@ -137,29 +182,38 @@ final class StoreLayout {
   }
 
   private CompletableFuture<Boolean> check(@Nullable Stored stored, boolean hasBuckets) {
-    Duration own = context.settings.quarantine();
+    String id = requireNonNull(server);
     if (stored == null) {
-      boolean mayHaveLostLeases = wasEverUsable || context.settings.quarantinesEmptyStore();
-      byte[] first = paused(mayHaveLostLeases ? own : Duration.ZERO).encode();
+      byte[] first = quarantine.first(id, storeMicros()).encode();
       return requests
           .create(false, Map.of(Keys.LAYOUT, context.tagged(first)))
           .thenCompose(done -> check());
     }
+    long tag = stored.tag();
     LayoutRecord layout = decode(stored);
-    if (!layout.server().equals(server) || (!hasBuckets && layout.pause().isEmpty())) {
-      return replace(stored.tag(), paused(max(own, layout.quarantine())))
+    Quarantine.Verdict verdict = quarantine.judge(tag, layout, hasBuckets, id, storeMicros());
+    if (verdict instanceof Quarantine.Begin begin) {
+      return replace(tag, begin.next()).thenCompose(done -> check());
+    }
+    if (verdict instanceof Quarantine.Wait wait) {
+      return wait.noted()
+          .map(noted -> replace(tag, noted))
+          .orElse(completedFuture(true))
+          .thenCompose(done -> failedFuture(new Paused(context.settings, wait.left())));
+    }
+    if (verdict instanceof Quarantine.End end) {
+      return createBuckets(0)
+          .thenCompose(created -> replace(tag, end.next()))
           .thenCompose(done -> check());
     }
-    if (layout.pause().isPresent()) {
-      return sitOut(stored.tag(), layout, layout.pause().get());
-    }
-    if (!warnings.sentences().isEmpty()) {
-      log.info("the quarantine of {} is over", context.settings.store());
-      warnings.clear(QUARANTINE);
-    }
-    usable = new Tagged(stored.tag(), layout);
-    wasEverUsable = true;
+    use(tag, layout);
     return completedFuture(true);
+  }
+
+  private Tagged use(long tag, LayoutRecord layout) {
+    quarantine.used(tag, layout);
+    usable = new Tagged(tag, layout);
+    return usable;
   }
 
   private LayoutRecord decode(Stored stored) {
@@ -174,50 +228,15 @@ final class StoreLayout {
     return layout;
   }
 
-  private LayoutRecord paused(Duration length) {
-    LayoutRecord.Pause pause =
-        new LayoutRecord.Pause(context.scheduler.uniqueId(), length, Duration.ZERO);
-    return new LayoutRecord(
-        context.keys.counts(), requireNonNull(server), length, Optional.of(pause));
-  }
-
-  private CompletableFuture<Boolean> sitOut(
-      long tag, LayoutRecord layout, LayoutRecord.Pause pause) {
-    Settings settings = context.settings;
-    boolean isFirstUse =
-        pause.length().isZero() && !settings.quarantinesEmptyStore() && !wasEverUsable;
-    Duration length = isFirstUse ? Duration.ZERO : max(pause.length(), settings.quarantine());
-    if (pauses.observe(QUARANTINE, new Sighting(pause.id(), length, pause.elapsed()))
-        == Verdict.DEAD) {
-      // The pause is over, so no session from before it is still alive. Those sessions may have
-      // recorded a longer quarantine in the layout record. That value is no longer needed, and is
-      // replaced by this client's own setting.
-      return createBuckets()
-          .thenCompose(
-              created -> replace(tag, layout.with(settings.quarantine(), Optional.empty())))
-          .thenCompose(done -> check());
-    }
-    Duration elapsed = pauses.silence(QUARANTINE);
-    String reason =
-        ("%s is in quarantine for %d more seconds, because it is new, has restarted, has failed"
-                + " over or has lost records. No lock is granted until every lease that the store"
-                + " may have forgotten has ended")
-            .formatted(settings.store(), length.minus(elapsed).plusMillis(999).toSeconds());
-    warnings.report(QUARANTINE, reason);
-    boolean isNews =
-        length.compareTo(pause.length()) > 0
-            || elapsed.minus(pause.elapsed()).compareTo(MIN_NOTED_PROGRESS) >= 0;
-    LayoutRecord noted =
-        layout.with(length, Optional.of(new LayoutRecord.Pause(pause.id(), length, elapsed)));
-    return (isNews ? replace(tag, noted) : completedFuture(true))
-        .thenCompose(done -> failedFuture(new StoreException(Outcome.NOT_DONE, reason)));
-  }
-
-  private CompletableFuture<Boolean> createBuckets() {
+  private CompletableFuture<Boolean> createBuckets(int from) {
+    List<String> keys = context.keys.buckets();
+    int to = Math.min(from + BUCKETS_PER_CREATE, keys.size());
     byte[] empty = Bucket.EMPTY.encode();
-    Map<String, Stored> buckets = new TreeMap<>();
-    context.keys.buckets().forEach(key -> buckets.put(key, context.tagged(empty)));
-    return requests.create(false, buckets);
+    Map<String, Stored> page = new TreeMap<>();
+    keys.subList(from, to).forEach(key -> page.put(key, context.tagged(empty)));
+    return requests
+        .create(false, page)
+        .thenCompose(created -> to < keys.size() ? createBuckets(to) : completedFuture(true));
   }
 
   private CompletableFuture<Boolean> replace(long tag, LayoutRecord next) {
@@ -234,16 +253,13 @@ final class StoreLayout {
     if (usable != null && usable.layout().quarantine().compareTo(own) >= 0) {
       return completedFuture(true);
     }
-    return requests
-        .read(false, Map.of(Keys.LAYOUT, 0L))
+    return readUsable()
         .thenCompose(
-            found -> {
-              Tagged present = requireUsable(found.get(Keys.LAYOUT), 0);
-              return present.layout().quarantine().compareTo(own) >= 0
-                  ? completedFuture(true)
-                  : replace(present.tag(), present.layout().with(own, Optional.empty()))
-                      .thenCompose(done -> recordQuarantine());
-            });
+            present ->
+                present.layout().quarantine().compareTo(own) >= 0
+                    ? completedFuture(true)
+                    : replace(present.tag(), present.layout().withQuarantine(own))
+                        .thenCompose(done -> recordQuarantine()));
   }
 
   long knownTag() {
@@ -271,10 +287,10 @@ final class StoreLayout {
     }
     if (stored.tag() != askedTag) {
       LayoutRecord layout = decode(stored);
-      if (layout.pause().isPresent() || !layout.server().equals(server)) {
-        throw requests.reportDataLoss("another client has found a new server or missing records");
+      if (quarantine.isInterrupted(layout) || !layout.server().equals(server)) {
+        throw requests.reportDataLoss("its layout shows a new server or another quarantine");
       }
-      usable = new Tagged(stored.tag(), layout);
+      return use(stored.tag(), layout);
     }
     return usable;
   }
@@ -287,14 +303,18 @@ final class StoreLayout {
     sampleBucket = bucket;
   }
 
-  /** Forgets everything about the server after a loss of data. */
+  /** Forgets everything about the server after a loss of data, and checks the store again. */
   void reset() {
+    if (usable != null) {
+      quarantine.dataLost();
+    }
     server = null;
     usable = null;
     notifies = false;
+    pauseWatch.checkAfter(RECHECK_NANOS);
   }
 
-  private static Duration max(Duration first, Duration second) {
-    return first.compareTo(second) > 0 ? first : second;
+  void close() {
+    pauseWatch.release();
   }
 }

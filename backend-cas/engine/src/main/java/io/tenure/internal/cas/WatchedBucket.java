@@ -1,44 +1,39 @@
 package io.tenure.internal.cas;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /** The watches on one bucket, and how often they need the bucket to be polled. */
 final class WatchedBucket {
-  /**
-   * The usual upper limit of the pause between two polls. With this pause, an idle client sends
-   * fewer than four requests a second.
-   */
-  static final long MAX_PAUSE_NANOS = Duration.ofMillis(400).toNanos();
-
-  private static final long MIN_WAITER_PAUSE_NANOS = Duration.ofMillis(1).toNanos();
   private static final long MIN_OBSERVER_PAUSE_NANOS = Duration.ofMillis(10).toNanos();
-
-  /**
-   * The pause between polls is the time that a waiter has waited, divided by this number. Polling
-   * therefore delays a hand-over by at most an eighth of that time.
-   */
-  private static final int PAUSES_PER_WAIT = 8;
-
   private static final int MIN_POLLS_PER_TTL = 8;
 
   final Set<EntryWatch> owners = new LinkedHashSet<>();
   final Set<EntryWatch> waiters = new LinkedHashSet<>();
   final Set<QueueWatch> observers = new LinkedHashSet<>();
 
-  /** When a watched queue last changed, or a waiter or an observer was added. */
-  long movedNanos;
+  private final long maxPauseNanos;
+
+  /** The pace in each queue, which outlasts a watch that the core closes only to start it again. */
+  private final Map<String, Pace> paces = new HashMap<>();
+
+  /** When an observer last got a new view. */
+  private long observedChangeNanos;
 
   long polledNanos;
-  long pauseNanos = MAX_PAUSE_NANOS;
+  long pauseNanos;
 
-  WatchedBucket(long nowNanos) {
-    movedNanos = nowNanos;
+  WatchedBucket(long nowNanos, long maxPauseNanos) {
+    this.maxPauseNanos = maxPauseNanos;
+    observedChangeNanos = nowNanos;
     polledNanos = nowNanos;
+    pauseNanos = maxPauseNanos;
   }
 
   int size() {
@@ -50,12 +45,16 @@ final class WatchedBucket {
    * that a waiter whose entry was removed together with its predecessor learns of its own removal,
    * and is not granted the lock.
    */
-  void show(Bucket bucket, boolean changed, long requestNumber) {
+  void show(Bucket bucket, boolean changed, long requestNumber, long nowNanos) {
     if (changed) {
       owners.forEach(watch -> watch.show(bucket));
       waiters.forEach(watch -> watch.show(bucket));
     }
-    observers.forEach(watch -> watch.show(bucket, requestNumber));
+    for (QueueWatch watch : observers) {
+      if (watch.show(bucket, requestNumber)) {
+        observedChangeNanos = nowNanos;
+      }
+    }
   }
 
   /**
@@ -80,24 +79,25 @@ final class WatchedBucket {
     return sessions;
   }
 
-  /**
-   * Computes the pause until the next poll of the bucket. The pause grows with the time for which
-   * the watched queues have not changed, and with the number of entries ahead of this client's
-   * first waiter.
-   */
-  void planPause(Bucket bucket, Peers peers, boolean storeNotifies) {
-    long adaptiveNanos = Math.min((polledNanos - movedNanos) / PAUSES_PER_WAIT, MAX_PAUSE_NANOS);
+  /** Computes the pause until the next poll of the bucket. */
+  void planPause(Bucket bucket, Peers peers, boolean storeNotifies, long nowNanos) {
     long pause = peers.shorterTtlNanos(Row.NONE) / MIN_POLLS_PER_TTL;
     if (!owners.isEmpty()) {
-      pause = Math.min(pause, MAX_PAUSE_NANOS);
+      pause = Math.min(pause, maxPauseNanos);
     }
     if (!observers.isEmpty()) {
-      pause = Math.min(pause, Math.max(adaptiveNanos, MIN_OBSERVER_PAUSE_NANOS));
+      long quietNanos = (polledNanos - observedChangeNanos) / Pace.PAUSES_PER_WAIT;
+      pause =
+          Math.min(pause, Math.min(maxPauseNanos, Math.max(quietNanos, MIN_OBSERVER_PAUSE_NANOS)));
     }
-    if (!waiters.isEmpty()) {
-      long firstNanos =
-          storeNotifies ? MAX_PAUSE_NANOS : Math.max(adaptiveNanos, MIN_WAITER_PAUSE_NANOS);
-      pause = Math.min(pause, firstNanos * (1 + minPosition(bucket)));
+    for (Pace pace : paces(bucket, nowNanos)) {
+      long longestNanos = Math.min(maxPauseNanos, pause);
+      pause =
+          Math.min(
+              pause,
+              storeNotifies
+                  ? longestNanos * (1 + pace.ahead())
+                  : pace.pauseNanos(polledNanos, longestNanos));
     }
     if (!waiters.isEmpty() || !observers.isEmpty()) {
       for (String session : sessionsToCheck(bucket, peers)) {
@@ -107,18 +107,34 @@ final class WatchedBucket {
     pauseNanos = pause;
   }
 
-  /** Returns how many entries are ahead of the foremost watched entry. */
-  private int minPosition(Bucket bucket) {
-    Set<Long> watched = new HashSet<>();
-    waiters.forEach(watch -> watched.add(watch.entry.order()));
-    Map<String, Integer> lengths = new HashMap<>();
-    int min = Integer.MAX_VALUE;
+  /** Updates and returns the pace of the foremost waiter in each queue. */
+  private List<Pace> paces(Bucket bucket, long nowNanos) {
+    Map<String, Long> foremost = new HashMap<>();
+    waiters.forEach(
+        it -> foremost.merge(Row.nameOf(it.entry.queue()), it.entry.order(), Math::min));
+    Map<String, Integer> ahead = new HashMap<>();
     for (Row row : bucket.rows()) {
-      int position = lengths.merge(row.name(), 1, Integer::sum) - 1;
-      if (watched.contains(row.number())) {
-        min = Math.min(min, position);
+      if (row.number() < foremost.getOrDefault(row.name(), 0L)) {
+        ahead.merge(row.name(), 1, Integer::sum);
       }
     }
-    return min == Integer.MAX_VALUE ? 0 : min;
+    List<Pace> updated = new ArrayList<>();
+    foremost.forEach(
+        (name, order) -> {
+          int count = ahead.getOrDefault(name, 0);
+          Pace known = paces.get(name);
+          Pace pace =
+              known == null ? new Pace(order, count, nowNanos) : known.seen(order, count, nowNanos);
+          paces.put(name, pace);
+          updated.add(pace);
+        });
+    return updated;
+  }
+
+  /** Forgets the pace in the queues in which this client no longer waits. */
+  void forgetUnwatched() {
+    Set<String> watched = new HashSet<>();
+    waiters.forEach(watch -> watched.add(Row.nameOf(watch.entry.queue())));
+    paces.keySet().retainAll(watched);
   }
 }

@@ -5,6 +5,7 @@ import io.tenure.internal.support.Stages;
 import io.tenure.spi.Scheduler;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -32,6 +33,9 @@ final class Watches {
    * content.
    */
   private final Set<String> unplanned = new LinkedHashSet<>();
+
+  /** The buckets whose last watch has ended lately, and may be started again. */
+  private final Map<String, WatchedBucket> unwatched = new HashMap<>();
 
   private final Set<String> notified = new HashSet<>();
   private Scheduler.@Nullable Cancellable timer;
@@ -63,10 +67,7 @@ final class Watches {
     context.lane.execute(
         () -> {
           String key = keyOf(watch);
-          update(
-              key,
-              watched -> (watch.isOwn ? watched.owners : watched.waiters).add(watch),
-              !watch.isOwn);
+          update(key, watched -> (watch.isOwn ? watched.owners : watched.waiters).add(watch));
           watch.show(cache.content(key));
           watch.session.endReason().ifPresent(watch::failed);
         });
@@ -78,7 +79,7 @@ final class Watches {
     context.lane.execute(
         () -> {
           watch.afterRequest = cache.lastRequest();
-          update(context.keys.bucketOf(watch.name), watched -> watched.observers.add(watch), true);
+          update(context.keys.bucketOf(watch.name), watched -> watched.observers.add(watch));
           Stages.whenDone(
               committer.onNames(List.of(watch.name), change -> change.checkedBucketOf(watch.name)),
               read -> {},
@@ -92,17 +93,13 @@ final class Watches {
         () ->
             update(
                 keyOf(watch),
-                watched -> (watch.isOwn ? watched.owners : watched.waiters).remove(watch),
-                false));
+                watched -> (watch.isOwn ? watched.owners : watched.waiters).remove(watch)));
   }
 
   void remove(QueueWatch watch) {
     context.lane.execute(
         () ->
-            update(
-                context.keys.bucketOf(watch.name),
-                watched -> watched.observers.remove(watch),
-                false));
+            update(context.keys.bucketOf(watch.name), watched -> watched.observers.remove(watch)));
   }
 
   private String keyOf(EntryWatch watch) {
@@ -110,26 +107,40 @@ final class Watches {
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // Only the lane writes the count.
-  private void update(String key, Consumer<WatchedBucket> update, boolean isMovement) {
+  private void update(String key, Consumer<WatchedBucket> update) {
     long nowNanos = context.ticker.read();
-    WatchedBucket watched = buckets.computeIfAbsent(key, absent -> new WatchedBucket(nowNanos));
+    WatchedBucket watched = buckets.computeIfAbsent(key, absent -> reuseOrCreate(key, nowNanos));
     int before = watched.size();
     update.accept(watched);
     count += watched.size() - before;
     if (watched.size() == 0) {
       buckets.remove(key);
+      unwatched.put(key, watched);
     } else if (watched.size() > before) {
-      watched.movedNanos = isMovement ? nowNanos : watched.movedNanos;
       planSoon(key);
     }
+  }
+
+  private WatchedBucket reuseOrCreate(String key, long nowNanos) {
+    WatchedBucket earlier = unwatched.remove(key);
+    if (earlier == null) {
+      return new WatchedBucket(nowNanos, context.settings.maxPollInterval().toNanos());
+    }
+    earlier.polledNanos = nowNanos;
+    return earlier;
+  }
+
+  /** Frees what is known about the queues that are no longer watched. */
+  void forgetUnwatched() {
+    unwatched.clear();
+    buckets.values().forEach(WatchedBucket::forgetUnwatched);
   }
 
   private void show(String key, Bucket bucket, boolean changed, long requestNumber) {
     WatchedBucket watched = buckets.get(key);
     if (watched != null) {
-      watched.show(bucket, changed, requestNumber);
+      watched.show(bucket, changed, requestNumber, context.ticker.read());
       if (changed && !(watched.waiters.isEmpty() && watched.observers.isEmpty())) {
-        watched.movedNanos = context.ticker.read();
         planSoon(key);
       }
     }
@@ -149,7 +160,7 @@ final class Watches {
     for (String key : unplanned) {
       WatchedBucket watched = buckets.get(key);
       if (watched != null) {
-        watched.planPause(cache.content(key), peers, layout.notifies());
+        watched.planPause(cache.content(key), peers, layout.notifies(), context.ticker.read());
         pollNoLaterThan(watched.polledNanos + watched.pauseNanos);
       }
     }
@@ -214,7 +225,7 @@ final class Watches {
     due.forEach(
         (key, watched) -> {
           watched.polledNanos = sentNanos;
-          watched.planPause(cache.content(key), peers, layout.notifies());
+          watched.planPause(cache.content(key), peers, layout.notifies(), context.ticker.read());
         });
     pollAgain();
   }
@@ -227,7 +238,7 @@ final class Watches {
     long nowNanos = context.ticker.read();
     for (WatchedBucket watched : due.values()) {
       watched.polledNanos = nowNanos;
-      watched.pauseNanos = WatchedBucket.MAX_PAUSE_NANOS;
+      watched.pauseNanos = Settings.DEFAULT_POLL_INTERVAL.toNanos();
       watched.observers.forEach(watch -> watch.fail(failure));
       if (failure.outcome() == Outcome.REFUSED) {
         watched.waiters.forEach(watch -> watch.failed(failure));

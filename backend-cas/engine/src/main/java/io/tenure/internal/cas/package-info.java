@@ -13,11 +13,14 @@
  *       record is gone, and any client may then <i>sweep</i> its rows out of the buckets.
  *   <li>The <i>layout</i> is the record that describes the store as a whole.
  *   <li>The <i>quarantine</i> is the time for which no lock is granted after the store may have
- *       lost writes. A <i>pause</i> is one such period, as the layout records it.
+ *       lost writes. A <i>pause</i> is one such period, as the layout records it. Its <i>stamp</i>
+ *       is a number that is greater than the stamps of the pauses before it.
  *   <li>A <i>step</i> is a function that reads and changes buckets on behalf of one request, and a
  *       <i>batch</i> is the steps that share one swap.
  *   <li>A <i>request number</i> orders this client's reads and swaps of buckets. Only a request
  *       that was sent after a step was submitted can prove that a copy is current for that step.
+ *   <li>A <i>turn</i> is a record with which a client that keeps losing its swaps asks the others
+ *       to leave some buckets alone. A bucket <i>rests</i> while this client holds its writes back.
  *   <li>A <i>channel</i> is the name under which a client receives the keys of changed buckets, on
  *       a store with publish and subscribe.
  * </ul>
@@ -28,13 +31,14 @@
  *   <li>{@code CasConnection} or {@code CasSession} turns the request into a step.
  *   <li>{@code Committer} applies all waiting steps to the copies in {@code BucketCache}, and swaps
  *       the changed buckets in one request. After a conflict it reads them and applies the steps
- *       again.
+ *       again, when {@code Contention} allows it.
  *   <li>If an answer depends on another client's row, {@code Peers} reads that client's session,
  *       and ends the session if it is dead.
  *   <li>{@code Watches} shows each new copy to the waiters and observers, and polls for them.
  * </ol>
  *
- * <p>{@code StoreLayout} lets requests through only when the store is set up and not in quarantine.
+ * <p>{@code StoreLayout} lets steps through only when the store is set up and not in quarantine.
+ * {@code Browser} answers the reads in the meantime.
  *
  * <p>All state belongs to the connection's lane unless a comment says otherwise, and nothing blocks
  * except {@code ThreadedDriver}. The simulation replaces that class, the clock and the timers, and

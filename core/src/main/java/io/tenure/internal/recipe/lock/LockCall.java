@@ -44,13 +44,29 @@ final class LockCall implements Contender.Listener {
       return;
     }
     if (timeout != WaitTimeout.NONE) {
-      timer = context.after(timeout.nanos(), this::timeOut);
+      timer = context.after(timeout.nanos(), this::timeOutAfterQuarantine);
     }
     contender.enter();
   }
 
   private String what() {
     return contender.terms.what();
+  }
+
+  /** Times out unless a quarantine that the user waits out has used up a part of the timeout. */
+  private void timeOutAfterQuarantine() {
+    context.afterQuarantine(
+        since -> {
+          long leftNanos = since.map(it -> timeout.nanos() - it.toNanos()).orElse(0L);
+          if (settled || awaitsExpiry) {
+            return;
+          }
+          if (leftNanos > 0) {
+            timer = context.after(leftNanos, this::timeOutAfterQuarantine);
+          } else {
+            timeOut();
+          }
+        });
   }
 
   private void timeOut() {

@@ -84,7 +84,9 @@ public class DriverFixture implements BackendFixture {
     records.close();
     Eventually.eventually(
         TIMEOUT.plus(Eventually.BOUND),
-        () -> assertThat(janitor.get("fixture").toCompletableFuture()).succeedsWithin(TIMEOUT));
+        () ->
+            assertThat(janitor.visit(Keys.of(true).buckets().get(0)).toCompletableFuture())
+                .succeedsWithin(TIMEOUT));
   }
 
   @Override

@@ -55,6 +55,9 @@ final class TappedDriver implements CasDriver {
       if (swaps.get(0).key().startsWith(Keys.SESSIONS)) {
         return count(driver.swap(swaps), sessions);
       }
+      if (swaps.get(0).key().equals(Keys.LAYOUT)) {
+        return driver.swap(swaps);
+      }
       runningSwaps.readLock().lock();
       try {
         return count(driver.swap(swaps), buckets);

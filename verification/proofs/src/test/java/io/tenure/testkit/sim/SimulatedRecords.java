@@ -188,7 +188,9 @@ final class SimulatedRecords {
         return false;
       }
       write(Collections.singletonMap(key, null));
-      mirror.ended(key.substring(Keys.SESSIONS.length()), replica);
+      if (key.startsWith(Keys.SESSIONS)) {
+        mirror.ended(key.substring(Keys.SESSIONS.length()), replica);
+      }
       return true;
     }
   }

@@ -1,0 +1,86 @@
+package io.tenure.internal.cas;
+
+import io.tenure.internal.support.Backoff;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Decides which buckets rest, so that this client does not write them for a moment. A bucket rests
+ * after repeated conflicts, and during another client's turn. A client that keeps losing claims a
+ * turn itself.
+ */
+final class Contention {
+  private static final long MAX_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final int MAX_DOUBLINGS = 5;
+  private static final int LOSSES_BEFORE_CLAIM = 3;
+
+  /** Equally near clients settle their conflicts within this time, without the cost of a turn. */
+  private static final long NANOS_BEFORE_CLAIM = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private final Context context;
+  private final Turns turns;
+  private final Consumer<String> onRested;
+  private final Map<String, Losses> losses = new HashMap<>();
+  private final Set<String> resting = new HashSet<>();
+
+  /** The swaps of a bucket that this client has lost in a row. */
+  private record Losses(int count, long firstNanos) {}
+
+  Contention(Context context, Turns turns, Consumer<String> onRested) {
+    this.context = context;
+    this.turns = turns;
+    this.onRested = onRested;
+  }
+
+  /** Tells whether a bucket rests, and lets it rest if another client has the turn for it. */
+  boolean rests(String key) {
+    turns.yieldNanos(key).ifPresent(nanos -> rest(key, nanos));
+    return resting.contains(key);
+  }
+
+  /**
+   * Notes a swap that has failed.
+   *
+   * @param swapped all buckets of the swap
+   * @param contended those that other clients have changed
+   */
+  void lost(Set<String> swapped, Collection<String> contended, long roundTripNanos) {
+    long nowNanos = context.ticker.read();
+    for (String key : contended) {
+      Losses before = losses.getOrDefault(key, new Losses(0, nowNanos));
+      int count = before.count() + 1;
+      losses.put(key, new Losses(count, before.firstNanos()));
+      if (count >= LOSSES_BEFORE_CLAIM && nowNanos - before.firstNanos() >= NANOS_BEFORE_CLAIM) {
+        turns.claim(swapped, roundTripNanos);
+      }
+      if (count > 1) {
+        int doublings = turns.isOwn(key) ? 0 : Math.min(count, MAX_DOUBLINGS);
+        double random = context.scheduler.random();
+        rest(key, Backoff.afterConflict(roundTripNanos, doublings, MAX_BACKOFF_NANOS, random));
+      }
+    }
+  }
+
+  void won(Set<String> swapped) {
+    if (!losses.isEmpty()) {
+      swapped.forEach(losses::remove);
+    }
+    turns.won(swapped);
+  }
+
+  private void rest(String key, long nanos) {
+    if (resting.add(key)) {
+      context.after(
+          nanos,
+          () -> {
+            resting.remove(key);
+            onRested.accept(key);
+          });
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package io.tenure.internal.cas;
+
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** A step, with what {@link Committer} knows about its attempts. */
+final class Step<T> {
+  final Collection<String> keys;
+  final CompletableFuture<T> answer = new CompletableFuture<>();
+
+  /** Whether later writes to the same buckets must wait for this step. Polls keep no order. */
+  final boolean keepsOrder;
+
+  private final Function<Change, T> work;
+
+  /** The number of the last request that was sent before this step was submitted. */
+  long afterRequest;
+
+  long submittedNanos;
+
+  /** Whether the last attempt changed a bucket. */
+  boolean writes;
+
+  /** Whether a swap that includes this step may have been applied. */
+  boolean inDoubt;
+
+  Step(Collection<String> keys, boolean keepsOrder, Function<Change, T> work) {
+    this.keys = keys;
+    this.keepsOrder = keepsOrder;
+    this.work = work;
+  }
+
+  /**
+   * Applies this step to a change.
+   *
+   * @return the action that answers the caller once the change is in the store, or null if the step
+   *     must wait for a bucket that may not be written now
+   */
+  @Nullable Runnable apply(Change change) {
+    int editsBefore = change.edits();
+    try {
+      T result = change.atomically(keys, work);
+      writes = change.edits() > editsBefore;
+      return () -> answer.complete(result);
+    } catch (Change.HeldBack e) {
+      writes = true;
+      return null;
+    } catch (StoreException e) {
+      writes = false;
+      return () -> answer.completeExceptionally(e);
+    }
+  }
+
+  Outcome outcome() {
+    return inDoubt ? Outcome.UNKNOWN : Outcome.NOT_DONE;
+  }
+}

@@ -1,0 +1,91 @@
+package io.tenure.defects;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The scenarios for the compare-and-swap engine fail if the code that they protect is broken. */
+@Tag("full")
+class CasScenarioDefectTest {
+  /** A change of the source, and the test that must fail with it, by its class and method. */
+  record Defect(String name, SourceChange change, String test) {
+    @Override
+    public String toString() {
+      return name;
+    }
+  }
+
+  static Stream<Defect> defects() {
+    return Stream.of(
+        new Defect(
+            "AN_IDLE_CLIENT_DOES_NOT_LOOK_AT_THE_STORE",
+            engine("StoreLayout", "if (!quarantine.knowsStore())", "if (true)"),
+            "CasRecoveryTest.aJobThatIsDueLongAfterAFailoverGetsItsLock"),
+        new Defect(
+            "THE_PAUSE_USES_UP_THE_TIMEOUT",
+            SourceChange.core(
+                "internal/recipe/lock/LockCall.java", "if (leftNanos > 0)", "if (false)"),
+            "CasRecoveryTest.aTimeoutThatBeganAfterThePauseStillEnds"),
+        new Defect(
+            "PROOF_OF_A_LOSS_STARTS_NO_PAUSE",
+            engine("Quarantine", "requiredStamp = usedStamp + 1;", ""),
+            "CasRecoveryTest.aClientWithProofOfALossGrantsNothingWhileALostLeaseIsHeld"),
+        new Defect(
+            "A_BUSY_CLIENT_NEVER_READS",
+            engine("BucketCache", "swapsSinceRead++;", ""),
+            "CasRecoveryTest.aBusyClientStopsGrantingSoonAfterAnotherClientHasBegunAPause"),
+        new Defect(
+            "A_FINISHED_PAUSE_IS_TRUSTED",
+            engine("Quarantine", "if (age.compareTo(own) >= 0 ||", "if (true ||"),
+            "CasRecoveryTest.aToolWithoutAQuarantineDoesNotEndThePauseOfOthers"),
+        new Defect(
+            "THE_GENERATION_IS_WRITTEN_BACK_ONLY_ONCE",
+            SourceChange.core(
+                "internal/session/KnownGeneration.java",
+                "context.retry(\"generation: check\", backoff, e, () -> check(backoff));",
+                ""),
+            "CasRecoveryTest.aClientWithoutASessionWritesTheGenerationBackAfterEveryLoss"),
+        new Defect(
+            "NO_TURN_IS_CLAIMED",
+            engine("Contention", "turns.claim(swapped, roundTripNanos);", ""),
+            "CasContentionTest.aDistantClientGetsItsTurn"),
+        new Defect(
+            "A_CONTENDED_BUCKET_NEVER_RESTS",
+            engine("Contention", "if (count > 1)", "if (false)"),
+            "CasContentionTest.aContendedBucketDoesNotHoldUpOtherBuckets"),
+        new Defect(
+            "A_STEP_THAT_HAS_TIMED_OUT_IS_APPLIED",
+            engine(
+                "Committer",
+                "if (batch.stream().anyMatch(step -> step.answer.isDone()))",
+                "if (false)"),
+            "CasContentionTest.aWriteThatIsReportedAsNotDoneStaysUndone"));
+  }
+
+  private static SourceChange engine(String type, String find, String replacement) {
+    return new SourceChange(
+        "backend-cas/engine", "io/tenure/internal/cas/" + type + ".java", find, replacement);
+  }
+
+  @ParameterizedTest
+  @MethodSource("defects")
+  void isCaughtByAnAssertionOfItsTest(Defect defect) throws ReflectiveOperationException {
+    String[] parts = defect.test().split("\\.");
+    Class<?> type =
+        new PatchedClasses(CompiledClasses.changed(List.of(defect.change())))
+            .loadClass("io.tenure.testkit.sim." + parts[0]);
+    Constructor<?> constructor = type.getDeclaredConstructor();
+    Method test = type.getDeclaredMethod(parts[1]);
+    constructor.setAccessible(true);
+    test.setAccessible(true);
+
+    assertThatThrownBy(() -> test.invoke(constructor.newInstance()))
+        .hasCauseInstanceOf(AssertionError.class);
+  }
+}

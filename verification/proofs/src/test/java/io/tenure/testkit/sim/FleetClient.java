@@ -1,0 +1,188 @@
+package io.tenure.testkit.sim;
+
+import io.tenure.CoordinationClient;
+import io.tenure.DistributedLock;
+import io.tenure.Lease;
+import io.tenure.cas.CasDriver;
+import io.tenure.internal.cas.AsyncDriver;
+import io.tenure.internal.cas.CasConnection;
+import io.tenure.internal.cas.Settings;
+import io.tenure.spi.Backend;
+import io.tenure.spi.ClientSpec;
+import io.tenure.spi.Scheduler;
+import io.tenure.spi.StoreConnection;
+import io.tenure.spi.Traits;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+
+/** A process of a {@link CasFleet}, with the real core and the real engine. */
+final class FleetClient implements Backend {
+  final CoordinationClient client;
+  Duration roundTrip;
+  boolean isCutOff;
+  long requests;
+  StoreConnection connection;
+  private final CasFleet fleet;
+  private final Settings settings;
+  private boolean crashed;
+
+  FleetClient(CasFleet fleet, Duration roundTrip, Settings settings) {
+    this.fleet = fleet;
+    this.roundTrip = roundTrip;
+    this.settings = settings;
+    client =
+        CoordinationClient.builder(this)
+            .candidate("client-" + fleet.random.nextInt(1_000_000))
+            .ticker(fleet.loop::nowNanos)
+            .scheduler(new Timers())
+            .instantSource(() -> World.START.plus(fleet.now()))
+            .executor(task -> after(Duration.ZERO, task))
+            .build();
+  }
+
+  DistributedLock lock(String name) {
+    return client.lock(name);
+  }
+
+  Lease acquire(String name) {
+    return fleet.await(lock(name).acquireAsync(), Duration.ofMinutes(2));
+  }
+
+  /** Acquires and releases a lock again and again, with a pause after each release. */
+  void keepLocking(String name, Duration hold, Duration pause, Runnable onGrant) {
+    lock(name)
+        .acquireAsync()
+        .thenAccept(
+            lease -> {
+              onGrant.run();
+              after(
+                  hold,
+                  () ->
+                      lease
+                          .releaseAsync()
+                          .thenRun(
+                              () -> after(pause, () -> keepLocking(name, hold, pause, onGrant))));
+            });
+  }
+
+  Scheduler.Cancellable after(Duration delay, Runnable task) {
+    return fleet.loop.after(
+        delay.toNanos(),
+        () -> {
+          if (!crashed) {
+            task.run();
+          }
+        });
+  }
+
+  void crash() {
+    crashed = true;
+  }
+
+  boolean isRunning() {
+    return !crashed;
+  }
+
+  @Override
+  public Traits traits() {
+    return settings.traits();
+  }
+
+  @Override
+  public StoreConnection open(ClientSpec spec) {
+    connection = new CasConnection(settings, spec, new Link(), fleet.loop::nowNanos, new Timers());
+    return connection;
+  }
+
+  /** Sends one request at a time on each of two connections, as the real driver's threads do. */
+  private final class Link implements AsyncDriver {
+    private final long[] freeNanos = new long[2];
+    private CasDriver driver = fleet.new Driver();
+
+    @Override
+    public <T> CompletableFuture<T> call(boolean urgent, Call<T> call) {
+      requests++;
+      int thread = urgent ? 1 : 0;
+      long nowNanos = fleet.loop.nowNanos();
+      long halfNanos = (long) (roundTrip.toNanos() * fleet.random.nextDouble(0.45, 0.55));
+      long arrivalNanos = Math.max(nowNanos, freeNanos[thread]) + halfNanos;
+      freeNanos[thread] = arrivalNanos + halfNanos;
+      CasDriver present = driver;
+      CompletableFuture<T> answer = new CompletableFuture<>();
+      fleet.loop.after(
+          arrivalNanos - nowNanos,
+          () -> after(Duration.ofNanos(halfNanos), arrive(call, present, answer)));
+      return answer;
+    }
+
+    private <T> Runnable arrive(Call<T> call, CasDriver present, CompletableFuture<T> answer) {
+      try {
+        if (isCutOff) {
+          throw new IOException("the client is cut off");
+        }
+        T value = call.on(present);
+        return () -> answer.complete(value);
+      } catch (Exception e) {
+        return () -> answer.completeExceptionally(e);
+      }
+    }
+
+    @Override
+    public void reopen() {
+      driver = fleet.new Driver();
+    }
+
+    @Override
+    public List<String> problems() {
+      return List.of();
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  /** A wait runs the whole fleet, so only the test itself may block. */
+  private final class Timers implements Scheduler {
+    @Override
+    public Cancellable schedule(Runnable task, long delayNanos) {
+      return after(Duration.ofNanos(delayNanos), task);
+    }
+
+    @Override
+    public <T> T await(CompletableFuture<T> future)
+        throws InterruptedException, ExecutionException {
+      if (!await(future, Long.MAX_VALUE)) {
+        throw new AssertionError("a call has not returned within an hour");
+      }
+      return future.get();
+    }
+
+    @Override
+    public boolean await(CompletableFuture<?> future, long boundNanos) {
+      return fleet.runUntil(
+          future::isDone, Duration.ofNanos(Math.min(boundNanos, Duration.ofHours(1).toNanos())));
+    }
+
+    @Override
+    public Executor userCode(Executor thread) {
+      return Runnable::run;
+    }
+
+    @Override
+    public double random() {
+      return fleet.random.nextDouble();
+    }
+
+    @Override
+    public String uniqueId() {
+      return "%016x%016x".formatted(fleet.random.nextLong(), fleet.random.nextLong());
+    }
+
+    @Override
+    public void close() {}
+  }
+}
