@@ -15,7 +15,8 @@ import java.util.function.UnaryOperator;
  * A backend for any store that offers compare-and-swap through a {@link CasDriver}.
  *
  * <pre>{@code
- * Backend backend = CasBackend.create("MongoDB", client -> new MongoDriver(collection));
+ * Backend backend =
+ *     CasBackend.builder("MongoDB", client -> new MongoDriver(collection)).singleRecord().build();
  * CoordinationClient client = CoordinationClient.create(backend);
  * }</pre>
  *

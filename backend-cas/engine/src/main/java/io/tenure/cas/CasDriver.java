@@ -5,6 +5,7 @@ import io.tenure.spi.StoreException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -34,6 +35,7 @@ public interface CasDriver extends AutoCloseable {
   /**
    * Reads records. Each result must include every write that was acknowledged before this call, so
    * a driver must not read from a cache or a replica. The records need not be from the same moment.
+   * The result must never leave out a record that exists, because a missing record ends a session.
    *
    * @param knownTags up to about 1,500 keys, each with the tag that the caller already has, or 0.
    *     If a record still has that tag, the driver may save traffic by returning an empty value. A
@@ -55,10 +57,26 @@ public interface CasDriver extends AutoCloseable {
   boolean swap(List<Swap> swaps) throws Exception;
 
   /**
+   * Like {@link #swap}, but the same atomic request also checks records that it does not change. If
+   * a driver can do that, the backend saves the read before a swap of a record that it last saw
+   * long ago.
+   *
+   * @param swaps as for {@link #swap}
+   * @param checks a few other keys, each with the tag that its record must have, or with 0 if the
+   *     record only has to exist
+   * @return the result; by default empty, which means that the driver has sent nothing
+   * @throws Exception if the request failed
+   */
+  default Optional<Checked> swapChecked(List<Swap> swaps, Map<String, Long> checks)
+      throws Exception {
+    return Optional.empty();
+  }
+
+  /**
    * Creates the records that do not exist yet, and leaves existing records unchanged. The records
    * need not be created atomically.
    *
-   * @param records up to about 1,500 small records, by their keys
+   * @param records up to 64 small records, by their keys
    * @throws Exception if the request failed
    */
   void create(Map<String, Stored> records) throws Exception;
@@ -154,6 +172,15 @@ public interface CasDriver extends AutoCloseable {
    *     after a successful swap. Other drivers ignore the channels
    */
   record Swap(String key, long expectedTag, Stored next, Set<String> channels) {}
+
+  /**
+   * The result of {@link #swapChecked}.
+   *
+   * @param swapped false if nothing was replaced, and the request will not replace anything later
+   * @param present the present content of the records that were to be replaced, which saves a read
+   *     after a conflict. It may always be empty, and must be empty if one of the checks has failed
+   */
+  record Checked(boolean swapped, Map<String, Stored> present) {}
 
   /**
    * What a server says about itself.

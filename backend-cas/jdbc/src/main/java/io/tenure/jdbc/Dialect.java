@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /**
@@ -42,6 +43,14 @@ interface Dialect {
   /** Returns an expression for a record's new content, in a statement that checks its tag. */
   default Sql nextContent(Swap swap) {
     return Sql.of("?", (Object) swap.next().value());
+  }
+
+  /**
+   * Returns a further condition for a swap, which begins with AND and holds if other records pass
+   * their checks. It is empty for an embedded database, where a read costs no round trip.
+   */
+  default Optional<Sql> passes(Map<String, Long> checks) {
+    return Optional.empty();
   }
 
   /** Is called after swaps have succeeded. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNullElse;
 
 import io.tenure.cas.CasDriver;
+import io.tenure.cas.CasDriver.Checked;
 import io.tenure.cas.CasDriver.Server;
 import io.tenure.cas.CasDriver.Stored;
 import io.tenure.cas.CasDriver.Swap;
@@ -14,6 +15,7 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -95,24 +97,38 @@ final class JdbcDriver implements CasDriver {
 
   @Override
   public boolean swap(List<Swap> swaps) throws SQLException {
-    boolean isSwapped = swaps.size() == 1 ? swapOne(swaps.get(0)) : swapSeveral(swaps);
+    return swapIf(swaps, new Sql());
+  }
+
+  @Override
+  public Optional<Checked> swapChecked(List<Swap> swaps, Map<String, Long> checks)
+      throws SQLException {
+    Optional<Sql> condition = dialect.passes(checks);
+    return condition.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Checked(swapIf(swaps, condition.get()), Map.of()));
+  }
+
+  private boolean swapIf(List<Swap> swaps, Sql condition) throws SQLException {
+    boolean isSwapped =
+        swaps.size() == 1 ? swapOne(swaps.get(0), condition) : swapSeveral(swaps, condition);
     if (isSwapped) {
       dialect.afterSwap(swaps);
     }
     return isSwapped;
   }
 
-  private boolean swapOne(Swap swap) throws SQLException {
+  private boolean swapOne(Swap swap, Sql condition) throws SQLException {
     Sql sql =
         dialect
             .begin()
             .add("UPDATE " + table + " SET tag = ?, content = ", swap.next().tag())
             .add(dialect.nextContent(swap));
-    return changeOne(sql, swap.key(), swap.expectedTag());
+    return changeOne(sql, swap.key(), swap.expectedTag(), condition);
   }
 
-  private boolean swapSeveral(List<Swap> swaps) throws SQLException {
-    int changed = updateUnlessConflict(swapAll(swaps));
+  private boolean swapSeveral(List<Swap> swaps, Sql condition) throws SQLException {
+    int changed = updateUnlessConflict(swapAll(swaps).add(condition));
     if (changed > 0 && changed < swaps.size()) {
       throw regressed(
           new StoreException(Outcome.STORE_REGRESSED, "rows of " + table + " were deleted"));
@@ -160,12 +176,13 @@ final class JdbcDriver implements CasDriver {
 
   @Override
   public boolean delete(String key, long expectedTag) throws SQLException {
-    return changeOne(dialect.begin().add("DELETE FROM " + table), key, expectedTag);
+    return changeOne(dialect.begin().add("DELETE FROM " + table), key, expectedTag, new Sql());
   }
 
-  private boolean changeOne(Sql sql, String key, long expectedTag) throws SQLException {
+  private boolean changeOne(Sql sql, String key, long expectedTag, Sql condition)
+      throws SQLException {
     sql.add(" WHERE " + dialect.serverCondition() + " AND name = ? AND tag = ?", key, expectedTag);
-    checkSize(sql);
+    checkSize(sql.add(condition));
     return run(sql::update) == 1;
   }
 

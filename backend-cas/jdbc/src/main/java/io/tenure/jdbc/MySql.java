@@ -8,6 +8,7 @@ import io.tenure.spi.StoreException.Outcome;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -149,6 +150,22 @@ final class MySql implements Dialect {
         .add(")) AS n FROM " + table + " WHERE name IN (")
         .addEach(swaps, ",", swap -> Sql.of("?", swap.key()))
         .add(") FOR UPDATE) AS expected");
+  }
+
+  /** Counts the matching records in a derived table, as {@link #addCount} does. */
+  @Override
+  public Optional<Sql> passes(Map<String, Long> checks) {
+    return Optional.of(
+        Sql.of(" AND " + checks.size() + " = (SELECT n FROM (SELECT COUNT(*) AS n FROM " + table)
+            .add(" WHERE ")
+            .addEach(
+                checks.entrySet(),
+                " OR ",
+                check ->
+                    check.getValue() == 0
+                        ? Sql.of("name = ?", check.getKey())
+                        : Sql.of("(name = ? AND tag = ?)", check.getKey(), check.getValue()))
+            .add(") AS checked)"));
   }
 
   @Override

@@ -85,7 +85,7 @@ abstract class FailoverContract {
     CoordinationClient onBothHosts = client(hosts);
     Lease replicated = onBothHosts.lock("replicated").acquire();
     servers.awaitReplication();
-    String checksum = "SELECT SUM(CRC32(content)) FROM tenure_record WHERE name NOT LIKE 's/%'";
+    String checksum = "SELECT SUM(CRC32(content)) FROM tenure_record WHERE name LIKE 'queues/%'";
     assertThat(asRoot(servers.replica(), checksum)).isEqualTo(asRoot(servers.primary(), checksum));
     servers.stopReplication();
     // This holder never reaches the new primary, so only its deadline ends its lease.

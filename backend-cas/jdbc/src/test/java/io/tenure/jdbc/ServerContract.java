@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tenure.FencingToken;
 import io.tenure.cas.CasDriver;
+import io.tenure.cas.CasDriver.Checked;
 import io.tenure.cas.CasDriver.Stored;
 import io.tenure.cas.CasDriver.Swap;
 import io.tenure.fencing.JdbcFencingGuard;
@@ -153,6 +154,17 @@ abstract class ServerContract extends DriverContract {
             });
 
     assertFails(Outcome.NOT_DONE, "no tenant", () -> driver(JdbcBackend.using(source)));
+  }
+
+  @Test
+  void aCheckedSwapOfSeveralRecordsChecksTheOthersInTheSameStatement() throws Exception {
+    CasDriver driver = driver(JdbcBackend.connect(url));
+    driver.create(Map.of("a", stored(1), "b", stored(2), "c", stored(3)));
+    List<Swap> swaps = List.of(swap("a", 1, 4), swap("b", 2, 5));
+
+    assertThat(driver.swapChecked(swaps, Map.of("c", 9L))).contains(new Checked(false, Map.of()));
+    assertThat(driver.swapChecked(swaps, Map.of("c", 3L))).contains(new Checked(true, Map.of()));
+    assertThat(tags(driver, "a", "b", "c")).containsExactly(4L, 5L, 3L);
   }
 
   @Test

@@ -5,6 +5,7 @@ import static io.tenure.redis.ServerConnection.items;
 import static io.tenure.redis.ServerConnection.text;
 
 import io.tenure.cas.CasDriver;
+import io.tenure.cas.CasDriver.Checked;
 import io.tenure.cas.CasDriver.Stored;
 import io.tenure.cas.CasDriver.Swap;
 import io.tenure.internal.support.Causes;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -47,13 +49,15 @@ final class RedisDriver implements CasDriver {
           keys.add(key);
           headers.add(tag == 0 ? NO_HEADER : RecordFormat.header(tag));
         });
-    List<String> fullKeys = withPrefix(keys);
-    List<?> strings = items(primary.run(Script.READ, fullKeys, headers));
+    return records(keys, primary.run(Script.READ, withPrefix(keys), headers));
+  }
 
+  private Map<String, Stored> records(List<String> keys, @Nullable Object answer) {
+    List<?> strings = items(answer);
     Map<String, Stored> records = new HashMap<>();
     for (int i = 0; i < keys.size(); i++) {
       if (strings.get(i) instanceof byte[] string) {
-        records.put(keys.get(i), RecordFormat.decode(fullKeys.get(i), string));
+        records.put(keys.get(i), RecordFormat.decode(prefix + keys.get(i), string));
       }
     }
     return records;
@@ -61,20 +65,40 @@ final class RedisDriver implements CasDriver {
 
   @Override
   public boolean swap(List<Swap> swaps) {
-    List<String> keys = new ArrayList<>(swaps.size());
+    return DONE.equals(runSwap(swaps, Map.of()));
+  }
+
+  @Override
+  public Optional<Checked> swapChecked(List<Swap> swaps, Map<String, Long> checks) {
+    Object answer = runSwap(swaps, checks);
+    Map<String, Stored> present =
+        answer instanceof List<?>
+            ? records(swaps.stream().map(Swap::key).toList(), answer)
+            : Map.of();
+    return Optional.of(new Checked(DONE.equals(answer), present));
+  }
+
+  private @Nullable Object runSwap(List<Swap> swaps, Map<String, Long> checks) {
+    List<String> keys = new ArrayList<>(swaps.size() + checks.size());
     List<byte[]> arguments = new ArrayList<>();
+    arguments.add(bytes(Integer.toString(swaps.size())));
     for (Swap swap : swaps) {
       keys.add(prefix + swap.key());
       arguments.add(RecordFormat.header(swap.expectedTag()));
       arguments.add(RecordFormat.encode(swap.next()));
     }
+    checks.forEach(
+        (key, tag) -> {
+          keys.add(prefix + key);
+          arguments.add(tag == 0 ? NO_HEADER : RecordFormat.header(tag));
+        });
     for (Swap swap : swaps) {
       for (String channel : swap.channels()) {
         arguments.add(bytes(prefix + channel));
         arguments.add(bytes(swap.key()));
       }
     }
-    return DONE.equals(primary.run(Script.SWAP, keys, arguments));
+    return primary.run(Script.SWAP, keys, arguments);
   }
 
   @Override

@@ -48,22 +48,35 @@ enum Script {
       """),
 
   /**
-   * Replaces records if all of them have their expected headers. The arguments are the expected
-   * header and the new record for each key, followed by pairs of a channel and a message to
-   * publish. The script writes with a single MSET, which cannot fail halfway. It publishes with
-   * pcall, so that a failed notification does not fail the swap.
+   * Replaces the first n keys if all keys have their expected headers. The arguments are n, the
+   * expected header and the new record for each of these keys, the expected header for each further
+   * key, and pairs of a channel and a message to publish. An empty header matches any record. If
+   * there are further keys and all of them match, a conflict returns the first n records.
+   *
+   * <p>The script writes with a single MSET, which cannot fail halfway. It publishes with pcall, so
+   * that a failed notification does not fail the swap.
    */
   SWAP(
       "#!lua",
       """
+      local n = tonumber(ARGV[2])
+      for i = n + 1, #KEYS do
+        local found, expected = header(KEYS[i]), ARGV[n + i + 2]
+        if found == '' or (expected ~= '' and found ~= expected) then return 0 end
+      end
       local writes = {}
-      for i, key in ipairs(KEYS) do
-        if header(key) ~= ARGV[2 * i] then return 0 end
-        writes[2 * i - 1] = key
-        writes[2 * i] = ARGV[2 * i + 1]
+      for i = 1, n do
+        if header(KEYS[i]) ~= ARGV[2 * i + 1] then
+          if n == #KEYS then return 0 end
+          local records = {}
+          for j = 1, n do records[j] = redis.call('get', KEYS[j]) end
+          return records
+        end
+        writes[2 * i - 1] = KEYS[i]
+        writes[2 * i] = ARGV[2 * i + 2]
       end
       redis.call('mset', unpack(writes))
-      for i = 2 * #KEYS + 2, #ARGV, 2 do
+      for i = n + #KEYS + 3, #ARGV, 2 do
         redis.pcall('spublish', ARGV[i], ARGV[i + 1])
       end
       return 1

@@ -46,6 +46,17 @@ class QuarantineTest {
   }
 
   @Test
+  void aProgramWithOnlyOneChanceWaitsOutTheQuarantine() throws InterruptedException {
+    try (StoreServer server = volatileServer().start();
+        CoordinationClient client =
+            CoordinationClient.create(
+                RedisBackend.connect(
+                    server.url() + "?maxTtl=4s&oldPrimaryTimeout=0s&waitOutQuarantine=true"))) {
+      assertThat(client.lock("x").tryAcquire(TTL.minusMillis(100))).isPresent();
+    }
+  }
+
+  @Test
   void theHealthNamesAPrimaryThatWouldOutliveItsReplacement() {
     try (StoreServer primary = volatileServer().start();
         StoreServer replica = volatileServer().start()) {

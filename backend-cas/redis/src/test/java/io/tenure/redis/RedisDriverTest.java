@@ -11,6 +11,7 @@ import static io.tenure.redis.Drivers.volatileServer;
 import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.cas.CasDriver.Checked;
 import io.tenure.cas.CasDriver.Stored;
 import io.tenure.cas.CasDriver.Swap;
 import io.tenure.spi.StoreException.Outcome;
@@ -68,6 +69,14 @@ class RedisDriverTest {
     assertThat(records.get("a").value()).isEmpty();
     assertThat(records.get("b").tag()).isEqualTo(2);
     assertThat(records.get("c").value()).asString().isEqualTo("third");
+  }
+
+  @Test
+  void aCheckedSwapThatLosesReturnsThePresentRecord() {
+    Checked lost = driver.swapChecked(List.of(swap("a", 9, 3)), Map.of("b", 2L)).orElseThrow();
+
+    assertThat(lost.swapped()).isFalse();
+    assertThat(lost.present().get("a").value()).asString().isEqualTo("first");
   }
 
   @Test

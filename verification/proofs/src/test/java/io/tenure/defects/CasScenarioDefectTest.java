@@ -65,7 +65,11 @@ class CasScenarioDefectTest {
                 "Committer",
                 "if (batch.stream().anyMatch(step -> step.answer.isDone()))",
                 "if (false)"),
-            "CasContentionTest.aWriteThatIsReportedAsNotDoneStaysUndone"));
+            "CasContentionTest.aWriteThatIsReportedAsNotDoneStaysUndone"),
+        new Defect(
+            "AN_OLD_COPY_IS_SWAPPED_WITHOUT_THE_LAYOUT",
+            engine("BucketCache", "checks.put(Keys.LAYOUT, layout.knownTag());", ""),
+            "CasOldCopyTest.anOldTagThatMatchesAgainGrantsNothingDuringAnotherClientsPause"));
   }
 
   private static SourceChange engine(String type, String find, String replacement) {

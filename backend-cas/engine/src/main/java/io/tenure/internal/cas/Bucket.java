@@ -75,6 +75,10 @@ public record Bucket(long number, List<Row> rows) {
     return new QueueView(entries, number);
   }
 
+  boolean hasRowsOf(String channel) {
+    return rows.stream().anyMatch(row -> row.session().startsWith(channel));
+  }
+
   /** Returns an upper bound of the stored size in bytes. */
   int size() {
     int size = HEADER.length() + 20;

@@ -2,6 +2,7 @@ package io.tenure.internal.cas;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tenure.cas.CasDriver.Checked;
 import io.tenure.cas.CasDriver.Stored;
 import io.tenure.cas.CasDriver.Swap;
 import io.tenure.internal.support.Stages;
@@ -12,7 +13,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,6 +33,9 @@ final class BucketCache {
   static final int MAX_SWAPS_WITHOUT_READ = 16;
 
   private static final long MAX_NANOS_WITHOUT_READ = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** Copies up to this size are kept, so that a new name usually needs no read. */
+  private static final int MAX_KEPT_BYTES = 1_024;
 
   private final Context context;
   private final Requests requests;
@@ -201,10 +207,14 @@ final class BucketCache {
   }
 
   /**
-   * Atomically replaces buckets in the store. It replaces none, and returns false, if any of them
-   * has changed since this client cached it.
+   * Atomically replaces buckets in the store. It replaces none if any of them has changed since
+   * this client cached it.
+   *
+   * @param checked whether the request must also find the layout unchanged and this client's
+   *     sessions present, as a read would
+   * @return empty if the driver cannot check that, and has sent nothing
    */
-  CompletableFuture<Boolean> swap(NavigableMap<String, Bucket> changed) {
+  CompletableFuture<Optional<Checked>> swap(NavigableMap<String, Bucket> changed, boolean checked) {
     long number = ++lastRequest;
     long sentNanos = context.ticker.read();
     swapsSinceRead++;
@@ -217,10 +227,9 @@ final class BucketCache {
           outdated.add(key);
           unverified.put(key, number);
         });
-    return requests
-        .swap(false, swaps)
+    return send(swaps, checked)
         .whenComplete(
-            (swapped, failure) -> {
+            (result, failure) -> {
               // A write counts as verified once it is found in the store after a heartbeat that
               // followed it. A heartbeat that was sent while this swap was in flight may have
               // reached the store first, and so must not count. The write therefore gets a new
@@ -229,15 +238,34 @@ final class BucketCache {
               changed.keySet().forEach(key -> unverified.put(key, lastRequest));
             })
         .thenApply(
-            swapped -> {
-              if (swapped) {
-                for (Swap swap : swaps) {
-                  Bucket bucket = requireNonNull(changed.get(swap.key()));
-                  publish(swap.key(), new Copy(swap.next().tag(), bucket, number, sentNanos));
+            result -> {
+              Map<String, Copy> fresh = new LinkedHashMap<>();
+              for (Swap swap : result.isPresent() ? swaps : List.<Swap>of()) {
+                String key = swap.key();
+                Stored present = result.get().present().get(key);
+                if (result.get().swapped()) {
+                  Bucket bucket = requireNonNull(changed.get(key));
+                  fresh.put(key, new Copy(swap.next().tag(), bucket, number, sentNanos));
+                } else if (present != null) {
+                  Bucket bucket = decode(key, present, copies.get(key));
+                  fresh.put(key, new Copy(present.tag(), bucket, number, sentNanos));
                 }
               }
-              return swapped;
+              fresh.forEach(this::publish);
+              return result;
             });
+  }
+
+  private CompletableFuture<Optional<Checked>> send(List<Swap> swaps, boolean checked) {
+    if (!checked) {
+      return requests
+          .swap(false, swaps)
+          .thenApply(done -> Optional.of(new Checked(done, Map.of())));
+    }
+    Map<String, Long> checks = new TreeMap<>();
+    checks.put(Keys.LAYOUT, layout.knownTag());
+    sessions.keySet().forEach(session -> checks.put(Keys.session(session), 0L));
+    return requests.swapChecked(swaps, checks);
   }
 
   private void publish(String key, Copy copy) {
@@ -280,8 +308,8 @@ final class BucketCache {
 
   /**
    * Drops the cached buckets that have not been read or written since the given request, so that a
-   * client does not keep the whole store in memory. A bucket stays if it is watched, has rows of
-   * this client, or has a write that is not verified yet.
+   * client does not keep the whole store in memory. A bucket stays if it is small, is watched, has
+   * rows of this client, or has a write that is not verified yet.
    */
   void evictUnusedSince(long requestNumber, Predicate<String> isWatched) {
     copies
@@ -291,8 +319,8 @@ final class BucketCache {
                 entry.getValue().requestNumber() <= requestNumber
                     && !unverified.containsKey(entry.getKey())
                     && !isWatched.test(entry.getKey())
-                    && entry.getValue().bucket().rows().stream()
-                        .noneMatch(row -> row.session().startsWith(context.channel)));
+                    && entry.getValue().bucket().size() > MAX_KEPT_BYTES
+                    && !entry.getValue().bucket().hasRowsOf(context.channel));
   }
 
   void forgetAll() {

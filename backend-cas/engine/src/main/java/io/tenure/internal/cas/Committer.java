@@ -1,17 +1,19 @@
 package io.tenure.internal.cas;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.tenure.internal.cas.BucketCache.Copy;
 import io.tenure.internal.support.Causes;
 import io.tenure.internal.support.Stages;
 import io.tenure.spi.Scheduler;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -33,12 +35,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Committer {
   /**
-   * A cached bucket that is older than this limit is read again before a compare-and-swap, because
-   * another client has probably changed the bucket, and the swap would then fail.
-   */
-  private static final long TRUST_NANOS = Duration.ofMillis(50).toNanos();
-
-  /**
    * How long to delay the next batch after a large and slow batch, so that the callers that were
    * just answered can submit their next requests and join it.
    */
@@ -55,6 +51,7 @@ final class Committer {
   private final Peers peers;
   private final Contention contention;
   private final Postponed postponed;
+  private final OldCopies oldCopies;
   private final Deque<Step<?>> waiting = new ArrayDeque<>();
   private final List<Step<?>> batch = new ArrayList<>();
   private boolean busy;
@@ -73,6 +70,7 @@ final class Committer {
     this.cache = cache;
     this.peers = peers;
     this.contention = new Contention(context, turns, this::rested);
+    this.oldCopies = new OldCopies(context);
     this.postponed = new Postponed(context);
   }
 
@@ -182,29 +180,52 @@ final class Committer {
             .filter(session -> peers.needsRead(session, afterRequest))
             .limit(MAX_SESSIONS_PER_READ)
             .toList();
-    if (!unproved.isEmpty() || !sessions.isEmpty()) {
-      return readThenRetry(unproved, sessions);
+    Map<String, Copy> old = new HashMap<>();
+    for (String key : unproved) {
+      if (change.changed().containsKey(key)) {
+        old.put(key, requireNonNull(cache.usable(key)));
+      }
+    }
+    boolean needsRead =
+        !sessions.isEmpty()
+            || old.size() < unproved.size()
+            || !old.values().stream().allMatch(oldCopies::isWorthASwap)
+            || (cache.isReadOverdue() && !change.changed().isEmpty());
+    if (needsRead) {
+      return readThenRetry(unproved, sessions)
+          .thenApply(
+              retry -> {
+                old.forEach((key, copy) -> oldCopies.learn(copy, copy.tag() == cache.tagOf(key)));
+                return retry;
+              });
     }
     if (change.changed().isEmpty()) {
       return completedFuture(() -> finish(answers, 0));
     }
-    return swap(change.changed(), answers);
+    return swap(change.changed(), old.values(), answers);
   }
 
   private CompletableFuture<Runnable> swap(
-      NavigableMap<String, Bucket> changed, List<Runnable> answers) {
+      NavigableMap<String, Bucket> changed, Collection<Copy> old, List<Runnable> answers) {
+    Map<String, Long> expected = new LinkedHashMap<>();
+    changed.keySet().forEach(key -> expected.put(key, cache.tagOf(key)));
     batch.forEach(step -> step.inDoubt = true);
     long sentNanos = context.ticker.read();
     return cache
-        .swap(changed)
+        .swap(changed, !old.isEmpty())
         .thenCompose(
-            swapped -> {
+            result -> {
               long roundTripNanos = context.ticker.read() - sentNanos;
-              if (!swapped) {
-                return lost(changed.keySet(), roundTripNanos);
+              oldCopies.learn(old, result);
+              if (result.isPresent() && result.get().swapped()) {
+                contention.won(changed.keySet());
+                return completedFuture(() -> finish(answers, roundTripNanos));
               }
-              contention.won(changed.keySet());
-              return completedFuture(() -> finish(answers, roundTripNanos));
+              batch.forEach(step -> step.inDoubt = false);
+              // The failure of an old copy is no sign of contention.
+              return old.isEmpty()
+                  ? lost(expected, roundTripNanos)
+                  : completedFuture(this::attempt);
             });
   }
 
@@ -240,21 +261,19 @@ final class Committer {
   }
 
   /**
-   * Returns the buckets whose cached copies are not known to be current, and so must be read before
-   * the batch can be written or answered. A recent copy of a bucket that is about to be swapped
-   * needs no read, because the swap fails if the copy is outdated.
+   * Returns the buckets whose cached copies are not known to be current. A recent copy of a bucket
+   * that is about to be swapped needs no read, because the swap fails if the copy is outdated.
    */
   private Set<String> unproved(Set<String> toBeSwapped) {
-    long nowNanos = context.ticker.read();
     Set<String> keys = new LinkedHashSet<>();
     for (Step<?> step : batch) {
       for (String key : step.keys) {
-        BucketCache.Copy copy = cache.usable(key);
+        Copy copy = cache.usable(key);
         boolean isProved =
             copy != null
                 && (copy.requestNumber() > step.afterRequest
-                    || (toBeSwapped.contains(key) && nowNanos - copy.sentNanos() < TRUST_NANOS));
-        if (!isProved || (cache.isReadOverdue() && toBeSwapped.contains(key))) {
+                    || (toBeSwapped.contains(key) && !oldCopies.isOld(copy)));
+        if (!isProved) {
           keys.add(key);
         }
       }
@@ -270,14 +289,12 @@ final class Committer {
    * Handles a swap that has failed. A swap of several buckets fails as a whole, so a read finds the
    * contended buckets, and only their steps wait.
    */
-  private CompletableFuture<Runnable> lost(Set<String> swapped, long roundTripNanos) {
-    batch.forEach(step -> step.inDoubt = false);
+  private CompletableFuture<Runnable> lost(Map<String, Long> expected, long roundTripNanos) {
+    Set<String> swapped = new LinkedHashSet<>(expected.keySet());
     if (swapped.size() == 1) {
       contention.lost(swapped, swapped, roundTripNanos);
       return completedFuture(this::postponeAndRetry);
     }
-    Map<String, Long> expected = new LinkedHashMap<>();
-    swapped.forEach(key -> expected.put(key, cache.tagOf(key)));
     return cache
         .read(swapped, List.of())
         .thenApply(

@@ -3,6 +3,7 @@ package io.tenure.internal.cas;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.tenure.cas.CasDriver;
+import io.tenure.cas.CasDriver.Checked;
 import io.tenure.cas.CasDriver.Server;
 import io.tenure.cas.CasDriver.Stored;
 import io.tenure.cas.CasDriver.Swap;
@@ -11,6 +12,7 @@ import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -49,6 +51,10 @@ final class Requests {
 
   CompletableFuture<Boolean> swap(boolean urgent, List<Swap> swaps) {
     return send(urgent, Outcome.UNKNOWN, it -> it.swap(swaps));
+  }
+
+  CompletableFuture<Optional<Checked>> swapChecked(List<Swap> swaps, Map<String, Long> checks) {
+    return send(false, Outcome.UNKNOWN, it -> it.swapChecked(swaps, checks));
   }
 
   CompletableFuture<Boolean> delete(boolean urgent, String key, long expectedTag) {

@@ -35,7 +35,8 @@ import java.util.function.BiConsumer;
  * <pre>{@code
  * class MongoContractTest extends BackendContract {
  *   protected BackendFixture newFixture() {
- *     return new DriverFixture("MongoDB 8.0", CasBackend.create("MongoDB", MongoDriver::new));
+ *     return new DriverFixture(
+ *         "MongoDB 8.0", CasBackend.builder("MongoDB", MongoDriver::new).singleRecord().build());
  *   }
  * }
  * }</pre>
@@ -55,10 +56,11 @@ public class DriverFixture implements BackendFixture {
       Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
   /**
-   * Connects to the store and sets it up.
+   * Connects to the store, sets it up, and tests the driver's methods directly.
    *
    * @param store the store with its version and origin, for the summary at the end of a run
    * @param backend a backend for a store that no other program uses during the tests
+   * @throws AssertionError if the driver breaks one of the rules of {@link CasDriver}
    */
   public DriverFixture(String store, CasBackend backend) {
     this.store = store;
@@ -76,7 +78,14 @@ public class DriverFixture implements BackendFixture {
                     })
                 .open(spec);
     this.records = new RawRecords(factory.get(0), spec);
-    reconnect();
+    try {
+      reconnect();
+      DriverChecks.run(factory.get(0), spec, records.keys().buckets().size() > 1);
+    } catch (RuntimeException | AssertionError e) {
+      janitor.close();
+      records.close();
+      throw e;
+    }
   }
 
   /** Drops the fixture's own connections, and waits until the store can be used. */

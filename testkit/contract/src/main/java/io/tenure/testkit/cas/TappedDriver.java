@@ -1,6 +1,7 @@
 package io.tenure.testkit.cas;
 
 import io.tenure.cas.CasDriver;
+import io.tenure.cas.CasDriver.Checked;
 import io.tenure.cas.CasDriver.Server;
 import io.tenure.cas.CasDriver.Stored;
 import io.tenure.cas.CasDriver.Swap;
@@ -8,6 +9,8 @@ import io.tenure.internal.cas.Keys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -15,6 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** A driver whose writes are counted, and whose requests wait while its link is cut. */
 final class TappedDriver implements CasDriver {
@@ -58,9 +62,15 @@ final class TappedDriver implements CasDriver {
       if (swaps.get(0).key().equals(Keys.LAYOUT)) {
         return driver.swap(swaps);
       }
+      return swapBuckets(() -> driver.swap(swaps), swapped -> swapped);
+    }
+
+    private <T> T swapBuckets(Callable<T> swap, Predicate<T> isSwapped) throws Exception {
       runningSwaps.readLock().lock();
       try {
-        return count(driver.swap(swaps), buckets);
+        T result = swap.call();
+        count(isSwapped.test(result), buckets);
+        return result;
       } finally {
         runningSwaps.readLock().unlock();
       }
@@ -137,6 +147,15 @@ final class TappedDriver implements CasDriver {
   @Override
   public boolean swap(List<Swap> swaps) throws Exception {
     return counts.swap(passed(), swaps);
+  }
+
+  @Override
+  public Optional<Checked> swapChecked(List<Swap> swaps, Map<String, Long> checks)
+      throws Exception {
+    CasDriver driver = passed();
+    return counts.swapBuckets(
+        () -> driver.swapChecked(swaps, checks),
+        result -> result.filter(Checked::swapped).isPresent());
   }
 
   @Override

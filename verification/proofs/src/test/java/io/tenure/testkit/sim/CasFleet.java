@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -40,6 +41,15 @@ final class CasFleet {
   private Map<String, Stored> records = new HashMap<>();
   private int server;
   private int servers;
+
+  Checks checks = Checks.NONE;
+
+  /** What the drivers of this store can do about {@link CasDriver#swapChecked}. */
+  enum Checks {
+    NONE,
+    AS_MYSQL,
+    AS_REDIS
+  }
 
   record Snapshot(int server, Map<String, Stored> records) {}
 
@@ -162,6 +172,26 @@ final class CasFleet {
         swaps.forEach(swap -> records.put(swap.key(), swap.next()));
       }
       return matches;
+    }
+
+    @Override
+    public Optional<Checked> swapChecked(List<Swap> swaps, Map<String, Long> expected) {
+      if (checks == Checks.NONE) {
+        return Optional.empty();
+      }
+      boolean passes =
+          expected.entrySet().stream()
+              .allMatch(
+                  it ->
+                      it.getValue() == 0
+                          ? reach().containsKey(it.getKey())
+                          : has(it.getKey(), it.getValue()));
+      boolean swapped = passes && swap(swaps);
+      Map<String, Long> returned = new HashMap<>();
+      if (passes && !swapped && checks == Checks.AS_REDIS) {
+        swaps.forEach(swap -> returned.put(swap.key(), 0L));
+      }
+      return Optional.of(new Checked(swapped, read(returned)));
     }
 
     @Override

@@ -79,6 +79,7 @@ class CasProgressTest {
   @MethodSource("seeds")
   void locksStayExclusiveAndEveryClientIsServedOnceTheFaultsHaveEnded(long seed) {
     fleet = new CasFleet(seed);
+    fleet.checks = CasFleet.Checks.values()[(int) (seed % 3)];
     start(NEAR, WARY, ofMillis(20));
     start(FAR, WARY, ofSeconds(1));
     for (int i = 0; i < 3; i++) {
