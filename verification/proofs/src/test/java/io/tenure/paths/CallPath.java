@@ -26,7 +26,7 @@ record CallPath(String step, List<String> files) {
 
   /** What a reader need not follow: settings, values, and helpers without state. */
   private static final Set<String> VALUES =
-      Set.of("execution.ClientConfig", "execution.Identity", "execution.Names", "execution.Stages");
+      Set.of("execution.ClientConfig", "execution.Identity", "execution.Names", "support.Stages");
 
   /** Records the path of each step. */
   static List<CallPath> record() throws Exception {
@@ -66,7 +66,7 @@ record CallPath(String step, List<String> files) {
         paths.add(new CallPath(method.name(), new ArrayList<>()));
       }
     } else if (!paths.isEmpty()
-        && type.matches("io\\.tenure\\.(spi\\.|internal\\.\\w+\\.)?\\w+(\\$\\w+)*")
+        && type.matches("io\\.tenure\\.(spi\\.|internal(\\.[a-z]+)+\\.)?\\w+(\\$\\w+)*")
         && !type.contains("$$")) {
       List<String> files = paths.get(paths.size() - 1).files;
       String file = type.replaceAll("^io\\.tenure\\.(internal\\.)?|\\$.*", "");
