@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -26,9 +27,11 @@ import org.jspecify.annotations.Nullable;
  * calls them. If the executor rejects a callback or runs it in the calling thread, the callback
  * runs on a fallback thread.
  *
- * <p>If the user has set no executor, the dispatcher has two thread pools. The first pool runs the
- * callbacks for acquired locks, in which users may work for a long time. The second pool runs the
- * {@linkplain #report reports} of lost leases and timeouts, so that such work cannot delay them.
+ * <p>If the user has set no executor, the dispatcher has three thread pools. The first completes
+ * futures with results, such as acquired locks, and users may work there for a long time. The
+ * second completes them with {@linkplain #report reports} of lost leases and timeouts, so that such
+ * work cannot delay those. The third calls {@linkplain Serial listeners}, and grows so that none of
+ * them waits for another.
  */
 public final class Dispatcher implements AutoCloseable {
   private static final ClientLog log = ClientLog.of("io.tenure.Dispatcher");
@@ -37,6 +40,7 @@ public final class Dispatcher implements AutoCloseable {
 
   private final Executor results;
   private final Executor reports;
+  private final Executor listeners;
 
   /** The dispatcher's own pools. The list is empty if the user has set an executor. */
   private final List<ThreadPoolExecutor> own;
@@ -56,16 +60,17 @@ public final class Dispatcher implements AutoCloseable {
 
   private volatile BiConsumer<String, Throwable> onFailure = (where, cause) -> {};
 
-  /**
-   * Creates a dispatcher that uses the user's executor, and never shuts that executor down. If the
-   * user has set no executor, the dispatcher creates two small thread pools.
-   */
+  /** Creates a dispatcher that uses the user's executor, and never shuts that executor down. */
   Dispatcher(String candidate, Optional<Executor> users, Scheduler scheduler) {
     threads = ApplicationThreads.ofCaller(candidate);
     ThreadFactory callbacks = threads.named("callback");
-    own = users.isPresent() ? List.of() : List.of(pool(callbacks), pool(callbacks));
+    own =
+        users.isPresent()
+            ? List.of()
+            : List.of(pool(callbacks), pool(callbacks), cachedPool(callbacks));
     results = users.orElseGet(() -> own.get(0));
     reports = users.orElseGet(() -> own.get(1));
+    listeners = users.orElseGet(() -> new GrowingPool(own.get(2)));
     fallback = new FallbackThread(threads.named("fallback"), IDLE_SECONDS, scheduler);
     submitter = new FallbackThread(threads.named("submit"), IDLE_SECONDS, scheduler);
     userCode = scheduler.userCode(submitter);
@@ -80,6 +85,7 @@ public final class Dispatcher implements AutoCloseable {
     this.own = List.of();
     this.results = users;
     this.reports = users;
+    this.listeners = users;
     this.fallback = fallback;
     this.submitter = fallback;
     this.userCode = Runnable::run;
@@ -96,6 +102,11 @@ public final class Dispatcher implements AutoCloseable {
             threads);
     pool.allowCoreThreadTimeOut(true);
     return pool;
+  }
+
+  private static ThreadPoolExecutor cachedPool(ThreadFactory threads) {
+    return new ThreadPoolExecutor(
+        0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
   }
 
   /** Returns a factory for threads that run user code other than callbacks. */
@@ -292,8 +303,6 @@ public final class Dispatcher implements AutoCloseable {
     fallback.close();
   }
 
-  private record Call(Executor executor, Runnable work) {}
-
   /** Runs the calls to one listener in order and one at a time. */
   public final class Serial {
     private final Object owner;
@@ -301,7 +310,7 @@ public final class Dispatcher implements AutoCloseable {
     private final Runnable exits;
 
     @GuardedBy("calls")
-    private final ArrayDeque<Call> calls = new ArrayDeque<>();
+    private final ArrayDeque<Runnable> calls = new ArrayDeque<>();
 
     @GuardedBy("calls")
     private boolean running;
@@ -315,21 +324,8 @@ public final class Dispatcher implements AutoCloseable {
       this.exits = exits;
     }
 
-    /** Queues a callback whose user code may run for a long time. */
+    /** Queues a call, which waits only for the earlier calls of this listener. */
     public void execute(Runnable call) {
-      add(new Call(results, call));
-    }
-
-    /**
-     * Queues a short notification, such as the loss of a lease, as in {@link Dispatcher#report}.
-     * The notification waits only for the earlier calls in this queue and for other notifications,
-     * not for long-running callbacks outside this queue.
-     */
-    public void report(Runnable call) {
-      add(new Call(reports, call));
-    }
-
-    private void add(Call call) {
       synchronized (calls) {
         if (closed) {
           return;
@@ -340,33 +336,20 @@ public final class Dispatcher implements AutoCloseable {
         }
         running = true;
       }
-      drainOn(call.executor());
+      dispatch(listeners, where, () -> callFor(owner, this::drain, exits));
     }
 
-    private void drainOn(Executor executor) {
-      dispatch(executor, where, () -> callFor(owner, () -> drain(executor), exits));
-    }
-
-    private void drain(Executor executor) {
-      for (Call call = next(executor); call != null; call = next(executor)) {
-        if (call.executor() != executor) {
-          drainOn(call.executor());
-          return;
-        }
-        Dispatcher.this.call(where, call.work());
+    private void drain() {
+      for (Runnable call = next(); call != null; call = next()) {
+        Dispatcher.this.call(where, call);
       }
     }
 
-    /**
-     * Returns the next call, or null if there is none. The call is removed from the queue only if
-     * it belongs to the given executor. A call that belongs to a different executor is returned but
-     * stays queued, so that a thread of its own executor can take it.
-     */
-    private @Nullable Call next(Executor executor) {
+    private @Nullable Runnable next() {
       synchronized (calls) {
-        Call call = calls.peek();
+        Runnable call = calls.poll();
         running = call != null;
-        return call != null && call.executor() == executor ? calls.remove() : call;
+        return call;
       }
     }
 
@@ -374,7 +357,7 @@ public final class Dispatcher implements AutoCloseable {
     public List<Runnable> close() {
       synchronized (calls) {
         closed = true;
-        List<Runnable> dropped = calls.stream().map(Call::work).toList();
+        List<Runnable> dropped = List.copyOf(calls);
         calls.clear();
         return dropped;
       }

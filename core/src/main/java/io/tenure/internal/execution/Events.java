@@ -133,7 +133,7 @@ public final class Events {
         waiting.decrementAndGet();
         dropped.incrementAndGet();
       } else {
-        serial.report(() -> call(event));
+        serial.execute(() -> call(event));
       }
     }
 

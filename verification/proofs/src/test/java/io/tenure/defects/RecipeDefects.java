@@ -11,7 +11,7 @@ final class RecipeDefects {
                   "CALLBACKS_OF_ONE_LISTENER_OVERLAP",
                   "internal/execution/Dispatcher.java",
                   "calls.add(call); if (running) { return; } running = true; }",
-                  "} Dispatcher.this.execute(where, call.work()); if (owner != null) { return; }")
+                  "} Dispatcher.this.execute(where, call); if (owner != null) { return; }")
               .inSchedules(
                   "LATCH",
                   "MEMORY",
@@ -31,8 +31,8 @@ final class RecipeDefects {
           CoreDefect.of(
                   "CALLBACK_THAT_THROWS_IS_THE_LAST",
                   "internal/execution/Dispatcher.java",
-                  "Dispatcher.this.call(where, call.work());",
-                  "call.work().run();")
+                  "Dispatcher.this.call(where, call);",
+                  "call.run();")
               .inContract("Observers.anObserverThatThrowsIsCalledAgain"),
           // client-go's ReleaseOnCancel: the lease is released while the work still runs.
           CoreDefect.of(

@@ -45,7 +45,7 @@ final class ListenerAdapter implements TermListener {
 
   @Override
   public void ended(HeldLease lease, Optional<LossReason> loss) {
-    serial.report(
+    serial.execute(
         () -> {
           if (loss.isPresent()) {
             listener.lost(lease, loss.get());
@@ -83,7 +83,7 @@ final class ListenerAdapter implements TermListener {
           }
         };
     expected.put(notification, done);
-    serial.report(notification);
+    serial.execute(notification);
     return done;
   }
 
