@@ -28,13 +28,15 @@ final class RestoredEntries {
 
   private final Connection connection;
   private final Handle handle;
+  private final Paths layout;
   private final SessionNodes sessionNodes;
   private int checkedInterruptions;
   private int failures;
 
-  RestoredEntries(Connection connection, Handle handle, SessionNodes sessionNodes) {
+  RestoredEntries(Connection connection, Handle handle, Paths layout, SessionNodes sessionNodes) {
     this.connection = connection;
     this.handle = handle;
+    this.layout = layout;
     this.sessionNodes = sessionNodes;
     this.checkedInterruptions = connection.interruptions();
   }
@@ -90,8 +92,11 @@ final class RestoredEntries {
    * removal, so no lease can depend on an unlisted entry.
    */
   private void deleteUnknown(List<String> paths) {
+    // A session uses the same ids in all queues, so only the id and the queue identify an entry.
     Set<String> known =
-        sessionNodes.entries().stream().map(SessionNodes.EntryId::id).collect(Collectors.toSet());
+        sessionNodes.entries().stream()
+            .map(it -> layout.queue(it.queue()) + "/" + it.id())
+            .collect(Collectors.toSet());
     Set<String> cells = Set.copyOf(sessionNodes.cellsByMarker().values());
     List<Leftover> restored =
         paths.stream()
@@ -115,7 +120,9 @@ final class RestoredEntries {
   }
 
   private static boolean isUnknownEntry(String path, Set<String> known) {
-    return Paths.entryName(Paths.nodeOf(path)).filter(it -> !known.contains(it.id())).isPresent();
+    return Paths.entryName(Paths.nodeOf(path))
+        .filter(it -> !known.contains(Paths.parentOf(path) + "/" + it.id()))
+        .isPresent();
   }
 
   /**

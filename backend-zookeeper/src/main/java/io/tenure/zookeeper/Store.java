@@ -110,7 +110,8 @@ final class Store implements StoreConnection {
         heads,
         cells,
         sessionNodes,
-        entryWatches);
+        entryWatches,
+        new RestoredEntries(connection, handle, paths, sessionNodes));
   }
 
   @Override

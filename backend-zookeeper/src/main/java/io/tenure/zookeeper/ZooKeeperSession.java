@@ -63,7 +63,8 @@ final class ZooKeeperSession implements StoreSession {
       QueueHeads heads,
       Cells cells,
       SessionNodes sessionNodes,
-      EntryWatches entryWatches) {
+      EntryWatches entryWatches,
+      RestoredEntries restoredEntries) {
     this.connections = connections;
     this.connection = connection;
     this.handle = handle;
@@ -74,7 +75,7 @@ final class ZooKeeperSession implements StoreSession {
     this.cells = cells;
     this.sessionNodes = sessionNodes;
     this.entryWatches = entryWatches;
-    this.restoredEntries = new RestoredEntries(connection, handle, sessionNodes);
+    this.restoredEntries = restoredEntries;
     this.ended = connection.ended(handle);
   }
 

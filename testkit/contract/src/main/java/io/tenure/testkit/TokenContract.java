@@ -270,6 +270,24 @@ abstract class TokenContract extends ContractGroup {
   @Tag("full")
   void aReleasedEntryThatComesBackBlocksItsNameNoLongerThanACrash() throws InterruptedException {
     releasedAndRestored(clients.joinShortLived("a", settings -> settings.leaseTtl(patientTtl())));
+
+    assertThatAnotherClientGetsTheRestoredLock();
+  }
+
+  /** A session uses the same entry ids in all queues, so an id alone identifies no entry. */
+  @Test
+  @Tag("full")
+  void aReleasedEntryThatComesBackIsRemovedAlsoIfItsOwnerHoldsAnotherLock()
+      throws InterruptedException {
+    TestClient a = clients.joinShortLived("a", settings -> settings.leaseTtl(patientTtl()));
+    Lease other = a.lock("other").acquire();
+    releasedAndRestored(a);
+
+    assertThatAnotherClientGetsTheRestoredLock();
+    other.close();
+  }
+
+  private void assertThatAnotherClientGetsTheRestoredLock() {
     CompletableFuture<Lease> next = clients.join("b").lock("x").acquireAsync();
 
     eventually(
