@@ -11,6 +11,7 @@ import io.tenure.internal.execution.Names;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.StandardClient;
 import io.tenure.internal.session.Timing;
+import io.tenure.internal.support.Artifacts;
 import io.tenure.internal.support.SettingText;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;
@@ -179,8 +180,8 @@ public final class ClientBuilder {
    * the wait could deadlock.
    *
    * @param executor the executor, for example one that uses virtual threads. By default the client
-   *     uses up to four daemon threads to deliver acquired leases and other results, and up to four
-   *     more to report lost leases, timeouts and events.
+   *     uses up to four daemon threads to deliver acquired leases and other results, up to four
+   *     more to report lost leases and timeouts, and one for each listener that is being called.
    * @return this builder
    */
   public ClientBuilder executor(Executor executor) {
@@ -324,6 +325,11 @@ public final class ClientBuilder {
    *     other; the message names the rule that is violated
    */
   public CoordinationClient build() {
+    return Artifacts.linking(this::buildClient);
+  }
+
+  private CoordinationClient buildClient() {
+    Optional<String> mixedVersions = Artifacts.warnIfMixed();
     Traits traits = backend.traits();
     String host = host();
     long pid = ProcessHandle.current().pid();
@@ -353,6 +359,7 @@ public final class ClientBuilder {
     QueueContext context = new QueueContext(config, traits, store, crashDirectory);
     StandardClient client = new StandardClient(context);
     namespaceWarning.ifPresent(client::warnAboutSetup);
+    mixedVersions.ifPresent(client::listInHealth);
     crashListeners.forEach(client::onCrashEvent);
     context.crashWatcher.ifPresent(CrashWatcher::start);
     return client;

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.grpc.ClientInterceptor;
+import io.tenure.internal.support.Artifacts;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.StoreConnection;
@@ -45,6 +46,15 @@ import java.util.regex.Pattern;
  * jetcd client.
  */
 public final class EtcdBackend implements Backend {
+  static {
+    try {
+      Artifacts.warnIfMixed();
+    } catch (NoClassDefFoundError e) {
+      throw new LinkageError(
+          "tenure-core is an older version than tenure-backend-etcd; import the BOM tenure-bom", e);
+    }
+  }
+
   private static final Duration MIN_TTL = Duration.ofSeconds(2);
   private static final Duration MAX_TTL = Duration.ofDays(1);
   private static final int MAX_MEMBERS = 100;

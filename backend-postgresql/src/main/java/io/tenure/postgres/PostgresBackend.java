@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.tenure.Lease;
 import io.tenure.LeaseLostException;
+import io.tenure.internal.support.Artifacts;
 import io.tenure.internal.support.Warnings;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;
@@ -45,6 +46,16 @@ import javax.sql.DataSource;
  * of the session's writes. Tokens continue to grow in any case.
  */
 public final class PostgresBackend implements Backend {
+  static {
+    try {
+      Artifacts.warnIfMixed();
+    } catch (NoClassDefFoundError e) {
+      throw new LinkageError(
+          "tenure-core is an older version than tenure-backend-postgresql; import the BOM tenure-bom",
+          e);
+    }
+  }
+
   private static final Traits TRAITS =
       new Traits(
           "PostgreSQL",

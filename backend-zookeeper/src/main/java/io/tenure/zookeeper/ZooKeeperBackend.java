@@ -3,6 +3,7 @@ package io.tenure.zookeeper;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElseGet;
 
+import io.tenure.internal.support.Artifacts;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.StoreConnection;
@@ -58,6 +59,16 @@ import org.apache.zookeeper.data.ACL;
  * <p>Each client of a backend has its own connection and ZooKeeper session.
  */
 public final class ZooKeeperBackend implements Backend {
+  static {
+    try {
+      Artifacts.warnIfMixed();
+    } catch (NoClassDefFoundError e) {
+      throw new LinkageError(
+          "tenure-core is an older version than tenure-backend-zookeeper; import the BOM tenure-bom",
+          e);
+    }
+  }
+
   private static final Duration MAX_TTL = Duration.ofHours(1);
   private static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
   private static final int MAX_WRITES = 64;

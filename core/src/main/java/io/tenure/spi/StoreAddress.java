@@ -1,5 +1,6 @@
 package io.tenure.spi;
 
+import io.tenure.internal.support.Artifacts;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -119,7 +120,7 @@ public final class StoreAddress {
   public Backend connect(StoreAccess access) {
     StoreProvider store = provider().orElseThrow(() -> unknown(any -> true));
     try {
-      return store.connect(address, access);
+      return Artifacts.linking(() -> store.connect(address, access));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(this + ": " + e.getMessage(), e);
     }
@@ -142,7 +143,7 @@ public final class StoreAddress {
 
   private static Stream<StoreProvider> providers() {
     return ServiceLoader.load(StoreProvider.class, StoreAddress.class.getClassLoader()).stream()
-        .map(ServiceLoader.Provider::get);
+        .map(provider -> Artifacts.linking(provider));
   }
 
   /** Returns the setting's name and its value, with anything that may be a secret hidden. */

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.tenure.internal.kubernetes.ApiClient;
 import io.tenure.internal.kubernetes.Pod;
 import io.tenure.internal.kubernetes.TlsFiles;
+import io.tenure.internal.support.Artifacts;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.StoreConnection;
@@ -42,6 +43,16 @@ import java.util.function.Supplier;
  * older copy, because its tokens are then no longer valid.
  */
 public final class KubernetesBackend implements Backend {
+  static {
+    try {
+      Artifacts.warnIfMixed();
+    } catch (NoClassDefFoundError e) {
+      throw new LinkageError(
+          "tenure-core is an older version than tenure-backend-kubernetes; import the BOM tenure-bom",
+          e);
+    }
+  }
+
   static final Duration MAX_TTL = Duration.ofHours(1);
   private static final Duration MIN_TTL = Duration.ofSeconds(2);
 

@@ -1,5 +1,6 @@
 package io.tenure.internal.session;
 
+import io.tenure.internal.support.Artifacts;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 
@@ -14,8 +15,10 @@ final class LinkageFailure extends StoreException {
   LinkageFailure(Throwable linkageError, Throwable cause) {
     super(
         Outcome.UNKNOWN,
-        "the store's client library does not fit the other libraries on the class path: "
-            + linkageError,
+        Artifacts.explain(linkageError)
+            .orElse(
+                "the store's client library does not fit the other libraries on the class path: "
+                    + linkageError),
         cause);
   }
 }

@@ -89,7 +89,10 @@ public final class Lane implements Executor {
       try {
         task.run();
       } catch (RuntimeException | Error e) {
-        log.error("an internal task failed; this is a defect of the library", e);
+        log.error(
+            "an internal task failed; {}",
+            Artifacts.explain(e).orElse("this is a defect of the library"),
+            e);
       }
     }
   }

@@ -2,6 +2,7 @@ package io.tenure.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.support.Artifacts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +13,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 final class PublishedArtifactsTest {
-  private static final Path ROOT = Path.of("../..");
+  static final Path ROOT = Path.of("../..");
   private static final Pattern MODULE = Pattern.compile("<module>(.+?)</module>");
   private static final Pattern ARTIFACT = Pattern.compile("<artifactId>(tenure-.+?)</artifactId>");
   private static final Pattern EXCLUDED = Pattern.compile("<artifact>(.+?)</artifact>");
@@ -31,20 +32,34 @@ final class PublishedArtifactsTest {
   }
 
   @Test
+  void aClientComparesTheVersionsOfAllPublishedArtifacts() throws IOException {
+    assertThat(Artifacts.PUBLISHED).containsExactlyInAnyOrderElementsOf(artifacts(true));
+  }
+
+  @Test
   void aReleaseExcludesAllOtherArtifacts() throws IOException {
     assertThat(all(EXCLUDED, pom("bom"))).containsExactlyInAnyOrderElementsOf(artifacts(false));
   }
 
   private static List<String> artifacts(boolean published) throws IOException {
     List<String> artifacts = new ArrayList<>();
-    for (String module : all(MODULE, pom("."))) {
+    for (String module : modules(published)) {
       String pom = pom(module);
-      if (!module.equals("bom") && NOT_PUBLISHED.matcher(pom).find() != published) {
-        assertThat(pom).as("what Maven Central needs").contains("<name>", "<description>");
-        artifacts.add(all(ARTIFACT, pom.substring(pom.indexOf("</parent>"))).get(0));
-      }
+      assertThat(pom).as("what Maven Central needs").contains("<name>", "<description>");
+      artifacts.add(all(ARTIFACT, pom.substring(pom.indexOf("</parent>"))).get(0));
     }
     return artifacts;
+  }
+
+  /** Returns the directories of the modules that are published, or of all others. */
+  static List<String> modules(boolean published) throws IOException {
+    List<String> modules = new ArrayList<>();
+    for (String module : all(MODULE, pom("."))) {
+      if (!module.equals("bom") && NOT_PUBLISHED.matcher(pom(module)).find() != published) {
+        modules.add(module);
+      }
+    }
+    return modules;
   }
 
   private static String pom(String module) throws IOException {

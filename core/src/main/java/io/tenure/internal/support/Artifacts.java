@@ -1,0 +1,153 @@
+package io.tenure.internal.support;
+
+import static java.util.stream.Collectors.joining;
+
+import io.tenure.spi.ClientLog;
+import io.tenure.spi.Printable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.ServiceConfigurationError;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+/**
+ * Compares the versions of Tenure's artifacts on the class path or module path. They share internal
+ * code, so a mix of versions can fail to link. Thread-safe.
+ *
+ * <p>The versions come from the {@code pom.properties} that Maven puts into every jar. An artifact
+ * without that file, as in a native image, is not compared.
+ */
+public final class Artifacts {
+  /** The artifacts that the BOM lists. */
+  public static final List<String> PUBLISHED =
+      List.of(
+          "tenure-backend-cas",
+          "tenure-backend-consul",
+          "tenure-backend-etcd",
+          "tenure-backend-inmemory",
+          "tenure-backend-jdbc",
+          "tenure-backend-kubernetes",
+          "tenure-backend-postgresql",
+          "tenure-backend-redis",
+          "tenure-backend-zookeeper",
+          "tenure-cli",
+          "tenure-core",
+          "tenure-cron",
+          "tenure-fencing",
+          "tenure-grpc",
+          "tenure-kubernetes",
+          "tenure-micrometer",
+          "tenure-servlet",
+          "tenure-shedlock",
+          "tenure-simulation",
+          "tenure-spring-boot",
+          "tenure-testkit");
+
+  private static final String REMEDY =
+      "Import the BOM io.tenure:tenure-bom, so that all artifacts have the same version";
+
+  private static final ClientLog log = ClientLog.of("io.tenure.Artifacts");
+  private static final AtomicBoolean hasWarned = new AtomicBoolean();
+  private static final SortedMap<String, String> versions = readVersions();
+
+  private Artifacts() {}
+
+  private static SortedMap<String, String> readVersions() {
+    ClassLoader loader =
+        Objects.requireNonNullElse(
+            Artifacts.class.getClassLoader(), ClassLoader.getSystemClassLoader());
+    SortedMap<String, String> found = new TreeMap<>();
+    for (String artifact : PUBLISHED) {
+      String path = "META-INF/maven/io.tenure/" + artifact + "/pom.properties";
+      try (InputStream in = loader.getResourceAsStream(path)) {
+        if (in != null) {
+          Properties pom = new Properties();
+          pom.load(in);
+          Optional.ofNullable(pom.getProperty("version")).ifPresent(it -> found.put(artifact, it));
+        }
+      } catch (IOException | IllegalArgumentException e) {
+        log.debug("the version of {} cannot be read", artifact, e);
+      }
+    }
+    return found;
+  }
+
+  /**
+   * Logs a warning, once, if the versions differ.
+   *
+   * @return the warning, or empty if the versions are the same
+   */
+  public static Optional<String> warnIfMixed() {
+    if (!areMixed()) {
+      return Optional.empty();
+    }
+    String sentence =
+        "Tenure's artifacts have different versions: %s. %s".formatted(listed(), REMEDY);
+    if (hasWarned.compareAndSet(false, true)) {
+      log.warn("{}", sentence);
+      // The mix may end the program before the log's thread has run.
+      ClientLog.flush(TimeUnit.SECONDS.toNanos(1));
+    }
+    return Optional.of(sentence);
+  }
+
+  /** Runs code of another artifact. If that code fails to link, the error names the versions. */
+  public static <T> T linking(Supplier<T> call) {
+    try {
+      return call.get();
+    } catch (LinkageError | ServiceConfigurationError e) {
+      Optional<String> explanation = explain(e);
+      if (explanation.isPresent()) {
+        throw new LinkageError(explanation.get(), e);
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Explains a failure to link with Tenure's own code. Builds of one snapshot version can differ
+   * too, so the versions need not be different.
+   *
+   * @return empty if the failure has another cause
+   */
+  public static Optional<String> explain(Throwable failure) {
+    return Causes.chain(failure).stream()
+        .filter(Artifacts::missesOwnCode)
+        .findFirst()
+        .map(
+            error ->
+                "Tenure's artifacts do not fit together (%s). Their versions are: %s. %s"
+                    .formatted(Printable.line(error.toString()), listed(), REMEDY));
+  }
+
+  private static boolean missesOwnCode(Throwable error) {
+    String message = String.valueOf(error.getMessage());
+    // The JVM also throws NoClassDefFoundError for a class whose initializer has failed before.
+    boolean isMissing =
+        error instanceof IncompatibleClassChangeError
+            || (error instanceof NoClassDefFoundError && !message.startsWith("Could not init"));
+    return isMissing && message.replace('/', '.').contains("io.tenure.");
+  }
+
+  private static boolean areMixed() {
+    return versions.values().stream().distinct().count() > 1;
+  }
+
+  private static String listed() {
+    return versions.isEmpty()
+        ? "unknown"
+        : versions.entrySet().stream().map(Artifacts::listed).collect(joining(", "));
+  }
+
+  private static String listed(Map.Entry<String, String> artifact) {
+    return artifact.getKey() + " " + Printable.line(artifact.getValue());
+  }
+}

@@ -1,0 +1,133 @@
+package io.tenure.internal.support;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.CoordinationClient;
+import io.tenure.Operator;
+import io.tenure.internal.session.ScriptedStore;
+import io.tenure.internal.session.StoreRequests;
+import io.tenure.spi.Backend;
+import io.tenure.spi.ClientSpec;
+import io.tenure.spi.StoreConnection;
+import io.tenure.spi.Traits;
+import java.io.File;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ArtifactsTest {
+  private static final String MISSING = "'void io.tenure.internal.support.Warnings.clear()'";
+
+  @TempDir Path jars;
+
+  @Test
+  void aClientFromDifferentVersionsNamesThemInItsHealth() throws Throwable {
+    assertThat(withVersions("1.0.0", "1.1.0", "problems"))
+        .isEqualTo(
+            List.of(
+                "Tenure's artifacts have different versions: tenure-backend-redis 1.1.0,"
+                    + " tenure-core 1.0.0. Import the BOM io.tenure:tenure-bom, so that all"
+                    + " artifacts have the same version"));
+  }
+
+  @Test
+  void aClientFromOneVersionHasNoProblem() throws Throwable {
+    assertThat(withVersions("1.0.0", "1.0.0", "problems")).isEqualTo(List.of());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"buildClient", "createOperator"})
+  void aBackendThatFailsToLinkNamesTheVersionsAndTheBom(String step) {
+    assertThatThrownBy(() -> withVersions("1.0.0", "1.1.0", step))
+        .isInstanceOf(LinkageError.class)
+        .hasMessageContainingAll(
+            MISSING, "tenure-backend-redis 1.1.0, tenure-core 1.0.0", "io.tenure:tenure-bom")
+        .hasCauseInstanceOf(NoSuchMethodError.class);
+  }
+
+  @Test
+  void aRequestThatFailsToLinkNamesTheBom() {
+    assertThat(StoreRequests.storeException(new NoSuchMethodError(MISSING)))
+        .hasMessageContainingAll(MISSING, "io.tenure:tenure-bom");
+  }
+
+  @Test
+  void theFailureOfAnotherLibraryIsNotBlamedOnTenuresVersions() {
+    assertThat(Artifacts.explain(new NoClassDefFoundError("redis/clients/Jedis"))).isEmpty();
+    assertThat(Artifacts.explain(new NoClassDefFoundError("Could not initialize io.tenure.A")))
+        .isEmpty();
+  }
+
+  /** Runs a method of {@link Application} with its own copy of the core. */
+  private Object withVersions(String core, String backend, String step) throws Throwable {
+    declare("tenure-core", core);
+    declare("tenure-backend-redis", backend);
+    List<URL> path = new ArrayList<>(List.of(jars.toUri().toURL()));
+    for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
+      path.add(Path.of(entry).toUri().toURL());
+    }
+    try (URLClassLoader loader =
+        new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+      Method method = loader.loadClass(Application.class.getName()).getMethod(step);
+      return method.invoke(null);
+    } catch (InvocationTargetException e) {
+      throw e.getCause();
+    }
+  }
+
+  private void declare(String artifact, String version) throws IOException {
+    Path directory = Files.createDirectories(jars.resolve("META-INF/maven/io.tenure/" + artifact));
+    Files.writeString(directory.resolve("pom.properties"), "version=" + version);
+  }
+
+  /** What an application does. */
+  public static final class Application {
+    private static final Backend UNLINKED =
+        new Stub(
+            () -> {
+              throw new NoSuchMethodError(MISSING);
+            });
+
+    private Application() {}
+
+    public static List<String> problems() {
+      try (CoordinationClient client = CoordinationClient.create(new Stub(ScriptedStore::new))) {
+        return client.health().problems();
+      }
+    }
+
+    public static void buildClient() {
+      CoordinationClient.create(UNLINKED).close();
+    }
+
+    public static void createOperator() {
+      Operator.create(UNLINKED, "default").close();
+    }
+  }
+
+  private record Stub(Supplier<StoreConnection> connections) implements Backend {
+    @Override
+    public Traits traits() {
+      Duration ttl = Duration.ofMinutes(5);
+      return new Traits("script", ttl, ttl, ttl, 1, Duration.ZERO, 1, "a number");
+    }
+
+    @Override
+    public StoreConnection open(ClientSpec spec) {
+      return connections.get();
+    }
+  }
+}
