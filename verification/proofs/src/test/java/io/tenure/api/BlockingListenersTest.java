@@ -109,6 +109,7 @@ class BlockingListenersTest {
 
     assertThat(answer(reported)).isEqualTo(LossReason.REVOKED);
     assertThat(answer(lease.lost())).isEqualTo(LossReason.REVOKED);
+    lease.close();
   }
 
   private List<LeaderLatch> lead(LeadershipListener listener) {
