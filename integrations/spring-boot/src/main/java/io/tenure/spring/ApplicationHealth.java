@@ -2,6 +2,7 @@ package io.tenure.spring;
 
 import io.tenure.CoordinationClient;
 import io.tenure.Health;
+import io.tenure.internal.spring.job.LeaderScheduledTasks;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package io.tenure.spring;
 
 import io.tenure.CoordinationClient;
+import io.tenure.internal.spring.job.LeaderScheduledTasks;
 import java.util.Map;
 import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.actuate.health.Health;

@@ -1,6 +1,7 @@
 package io.tenure.spring;
 
 import io.tenure.Lease;
+import io.tenure.internal.spring.lock.LockedCall;
 
 /**
  * Gives a method that is annotated with {@link WithLock} access to its lease.

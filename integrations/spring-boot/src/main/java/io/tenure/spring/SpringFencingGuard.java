@@ -2,6 +2,9 @@ package io.tenure.spring;
 
 import io.tenure.Lease;
 import io.tenure.fencing.JdbcFencingGuard;
+import io.tenure.internal.spring.SetupException;
+import io.tenure.internal.spring.store.IdleTransactions;
+import io.tenure.internal.spring.store.PresentTransaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;

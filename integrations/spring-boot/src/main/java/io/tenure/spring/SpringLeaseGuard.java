@@ -1,6 +1,7 @@
 package io.tenure.spring;
 
 import io.tenure.Lease;
+import io.tenure.internal.spring.store.PresentTransaction;
 import io.tenure.postgres.PostgresBackend;
 import java.sql.PreparedStatement;
 import javax.sql.DataSource;

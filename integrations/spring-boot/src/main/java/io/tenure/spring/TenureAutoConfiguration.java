@@ -4,6 +4,14 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.tenure.ClientBuilder;
 import io.tenure.CoordinationClient;
 import io.tenure.SingletonTask;
+import io.tenure.internal.spring.AnnotatedMethods;
+import io.tenure.internal.spring.Fencing;
+import io.tenure.internal.spring.SetupException;
+import io.tenure.internal.spring.job.Candidacies;
+import io.tenure.internal.spring.job.LeaderScheduledTasks;
+import io.tenure.internal.spring.lock.WithLockProcessor;
+import io.tenure.internal.spring.store.DatabaseStore;
+import io.tenure.internal.spring.store.IdleTransactions;
 import io.tenure.internal.support.SetupWarnings;
 import io.tenure.jdbc.JdbcBackend;
 import io.tenure.micrometer.TenureMetrics;
@@ -107,7 +115,7 @@ public class TenureAutoConfiguration {
   @Bean
   static LeaderScheduledTasks leaderScheduledTasks(
       ConfigurableApplicationContext context, ObjectProvider<CoordinationClient> client) {
-    return new LeaderScheduledTasks(context, client, Duration.ofMinutes(1));
+    return new LeaderScheduledTasks(context, client, fencing(context), Duration.ofMinutes(1));
   }
 
   @Bean
@@ -118,7 +126,13 @@ public class TenureAutoConfiguration {
     return new WithLockProcessor(
         context.getBeanFactory(),
         SingletonSupplier.of(() -> client.getObject())::obtain,
+        fencing(context),
+        LockNotAcquiredException::new,
         warning -> health.getObject().warn(warning));
+  }
+
+  private static Fencing fencing(ConfigurableApplicationContext context) {
+    return leases -> GuardChoice.guard(context.getBeanFactory(), leases);
   }
 
   @Bean

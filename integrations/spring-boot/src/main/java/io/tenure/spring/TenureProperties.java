@@ -3,6 +3,7 @@ package io.tenure.spring;
 import static java.util.function.Predicate.not;
 
 import io.tenure.ClientBuilder;
+import io.tenure.internal.spring.store.StoreUri;
 import io.tenure.internal.support.SettingText;
 import io.tenure.spi.Backend;
 import java.nio.file.Path;

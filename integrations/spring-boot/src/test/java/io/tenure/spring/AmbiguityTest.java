@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.CoordinationClient;
 import io.tenure.LeaderLatch;
 import io.tenure.inmemory.InMemoryBackend;
+import io.tenure.internal.spring.SetupFailureAnalyzer;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;

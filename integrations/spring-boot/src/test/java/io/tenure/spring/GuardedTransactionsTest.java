@@ -9,6 +9,7 @@ import com.atomikos.jdbc.AtomikosDataSourceBean;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.inmemory.InMemoryBackend;
+import io.tenure.internal.spring.SetupException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.fencing.StaleTokenException;
+import io.tenure.internal.spring.SetupFailureAnalyzer;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;

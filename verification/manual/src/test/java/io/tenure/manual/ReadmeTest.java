@@ -53,7 +53,7 @@ final class ReadmeTest {
         + " integrations/shedlock/src/test/java/io/tenure/shedlock/MigratedApplicationTest.java",
     "docs/guides/spring-boot.md,"
         + " integrations/spring-boot/src/test/java/io/tenure/spring/NightlyReports.java"
-        + " integrations/spring-boot/src/test/java/io/tenure/spring/DebitProgram.java"
+        + " integrations/spring-boot/src/test/java/io/tenure/internal/spring/lock/DebitProgram.java"
         + " examples/spring-reports/src/main/java/io/tenure/examples/reports/NightlyReports.java"
         + " examples/spring-reports/src/test/java/io/tenure/examples/reports/NightlyReportsTest.java"
   })

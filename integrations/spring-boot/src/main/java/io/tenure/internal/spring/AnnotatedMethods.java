@@ -1,0 +1,69 @@
+package io.tenure.internal.spring;
+
+import io.tenure.internal.support.Causes;
+import io.tenure.spi.ClientLog;
+import java.io.IOException;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.util.Map;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.core.type.classreading.SimpleMetadataReaderFactory;
+
+/** Finds the methods with an annotation in the class of a bean. */
+public final class AnnotatedMethods {
+  private static final ClientLog log = ClientLog.of("io.tenure.internal.spring.AnnotatedMethods");
+
+  private AnnotatedMethods() {}
+
+  /**
+   * Returns the methods of a class that have the annotation. Reflection fails if the signature of
+   * any method refers to a missing library. In that case this method reads the class files: it
+   * throws if the class uses the annotation, and otherwise returns an empty map.
+   */
+  public static <A extends Annotation> Map<Method, A> of(Class<?> type, Class<A> annotation) {
+    try {
+      return reflect(type, annotation);
+    } catch (LinkageError | IllegalStateException | TypeNotPresentException e) {
+      if (existInClassFiles(type, annotation)) {
+        throw new SetupException(
+            "the methods of " + type.getName() + " cannot be read: " + Causes.message(e), e);
+      }
+      return Map.of();
+    }
+  }
+
+  /** Returns whether a class has methods with the annotation. This method never throws. */
+  public static boolean existIn(Class<?> type, Class<? extends Annotation> annotation) {
+    try {
+      return !reflect(type, annotation).isEmpty();
+    } catch (LinkageError | IllegalStateException | TypeNotPresentException e) {
+      return existInClassFiles(type, annotation);
+    }
+  }
+
+  private static <A extends Annotation> Map<Method, A> reflect(Class<?> type, Class<A> annotation) {
+    return AnnotationUtils.isCandidateClass(type, annotation)
+        ? MethodIntrospector.selectMethods(
+            type, (Method method) -> AnnotatedElementUtils.findMergedAnnotation(method, annotation))
+        : Map.of();
+  }
+
+  private static boolean existInClassFiles(Class<?> type, Class<? extends Annotation> annotation) {
+    var readers = new SimpleMetadataReaderFactory(type.getClassLoader());
+    for (Class<?> each = type; each != null && each != Object.class; each = each.getSuperclass()) {
+      try {
+        if (readers
+            .getMetadataReader(each.getName())
+            .getAnnotationMetadata()
+            .hasAnnotatedMethods(annotation.getName())) {
+          return true;
+        }
+      } catch (IOException e) {
+        log.debug("the class {} has no file, probably because it is generated", each.getName(), e);
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,29 @@
+package io.tenure.internal.spring;
+
+import io.tenure.Lease;
+import java.util.Map;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.transaction.PlatformTransactionManager;
+
+/** Guards the transactions of fenced jobs and methods. */
+public interface Fencing {
+  /**
+   * Returns the action that guards a transaction. Call this method before the transaction begins,
+   * because choosing the guards may need a connection.
+   *
+   * @param leases the lease of each resource, in the order in which they are admitted
+   */
+  Runnable guard(Map<String, Lease> leases);
+
+  /** Throws if the application has no transaction manager. The check creates no beans. */
+  static void requireDatabase(ListableBeanFactory beans) {
+    if (BeanFactoryUtils.beanNamesForTypeIncludingAncestors(
+                beans, PlatformTransactionManager.class, true, false)
+            .length
+        == 0) {
+      throw new IllegalArgumentException(
+          "a fenced job or method needs a DataSource and its transaction manager");
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package io.tenure.internal.spring.job;
+
+import static java.util.Objects.requireNonNull;
+
+import io.tenure.Lease;
+import io.tenure.internal.spring.Fencing;
+import io.tenure.spring.LeaderScheduled;
+import java.lang.reflect.Method;
+import java.lang.reflect.UndeclaredThrowableException;
+import java.util.Map;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Runs a {@linkplain LeaderScheduled#fenced() fenced} job in a guarded transaction. The class is
+ * loaded only if the application has a fenced job.
+ */
+final class FencedRun {
+  private FencedRun() {}
+
+  /** Rejects a method that cannot run in a transaction. The check creates no beans. */
+  static void check(ConfigurableListableBeanFactory beans, Method method) {
+    if (method.getReturnType() != void.class) {
+      throw new IllegalArgumentException(
+          "a fenced job must return void: work that it defers would be outside its transaction");
+    }
+    Fencing.requireDatabase(beans);
+  }
+
+  static void run(
+      ConfigurableListableBeanFactory beans,
+      Fencing fencing,
+      Lease lease,
+      Object bean,
+      Method method,
+      Object[] arguments)
+      throws Throwable {
+    Runnable guard = fencing.guard(Map.of(lease.name(), lease));
+    try {
+      new TransactionTemplate(beans.getBean(PlatformTransactionManager.class))
+          .executeWithoutResult(
+              status -> {
+                guard.run();
+                try {
+                  JobCall.run(bean, method, arguments);
+                } catch (Throwable e) {
+                  ReflectionUtils.rethrowRuntimeException(e);
+                }
+              });
+    } catch (UndeclaredThrowableException e) {
+      throw requireNonNull(e.getCause());
+    }
+  }
+}

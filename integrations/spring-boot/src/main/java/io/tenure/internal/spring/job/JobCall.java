@@ -1,0 +1,85 @@
+package io.tenure.internal.spring.job;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.framework.DefaultAdvisorChainFactory;
+import org.springframework.aop.framework.ReflectiveMethodInvocation;
+import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
+import org.springframework.core.ReactiveAdapter;
+import org.springframework.core.ReactiveAdapterRegistry;
+import reactor.core.publisher.Flux;
+
+/**
+ * Calls a job's method and waits until its work is over, including work that continues after the
+ * method has returned.
+ */
+final class JobCall extends ReflectiveMethodInvocation {
+  private JobCall(
+      Object bean, Object target, Method method, Object[] arguments, List<Object> advice) {
+    super(bean, target, method, arguments, target.getClass(), advice);
+  }
+
+  /**
+   * Calls the method, and waits for the future, publisher or other deferred work that it returns.
+   * An interrupt cancels the deferred work.
+   */
+  static void run(Object bean, Method method, Object... arguments) throws Throwable {
+    Future<?> work = work(call(bean, method, arguments));
+    try {
+      work.get();
+    } catch (InterruptedException e) {
+      work.cancel(true);
+      throw e;
+    } catch (ExecutionException e) {
+      throw e.getCause() == null ? e : e.getCause();
+    }
+  }
+
+  /**
+   * Calls the method without the advice of {@code @Async}, because a job already has its own
+   * thread.
+   */
+  private static @Nullable Object call(Object bean, Method method, Object... arguments)
+      throws Throwable {
+    Object target = AopProxyUtils.getSingletonTarget(bean);
+    if (target != null && bean instanceof Advised proxy) {
+      List<Object> advice =
+          DefaultAdvisorChainFactory.INSTANCE.getInterceptorsAndDynamicInterceptionAdvice(
+              proxy, method, target.getClass());
+      List<Object> here =
+          advice.stream().filter(each -> !(each instanceof AsyncExecutionInterceptor)).toList();
+      if (here.size() < advice.size()) {
+        return new JobCall(bean, target, method, arguments, here).proceed();
+      }
+    }
+    try {
+      return method.invoke(bean, arguments);
+    } catch (InvocationTargetException e) {
+      throw e.getTargetException();
+    }
+  }
+
+  private static Future<?> work(@Nullable Object result) {
+    if (result instanceof CompletionStage<?> stage) {
+      return stage.toCompletableFuture();
+    }
+    if (result instanceof Future<?> future) {
+      return future;
+    }
+    ReactiveAdapter adapter =
+        result == null
+            ? null
+            : ReactiveAdapterRegistry.getSharedInstance().getAdapter(null, result);
+    return adapter == null
+        ? CompletableFuture.completedFuture(null)
+        : Flux.from(adapter.toPublisher(result)).then().toFuture();
+  }
+}

@@ -1,0 +1,106 @@
+package io.tenure.internal.spring.job;
+
+import io.tenure.CoordinationClient;
+import io.tenure.SingletonTask;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The scheduled methods of an application's existing beans. They run between {@link #start} and
+ * {@link #stop}.
+ */
+final class JobRegistry {
+  private final Supplier<CoordinationClient> client;
+  private final List<ScheduledMethod> waiting = new ArrayList<>();
+  private final IdentityHashMap<ScheduledMethod, SingletonTask> running = new IdentityHashMap<>();
+  private boolean started;
+
+  JobRegistry(Supplier<CoordinationClient> client) {
+    this.client = client;
+  }
+
+  /** Adds a method, and starts it if the registry has been started. */
+  void add(ScheduledMethod added) {
+    synchronized (this) {
+      all().forEach(added::requireOtherName);
+      waiting.add(added);
+    }
+    startWaiting();
+  }
+
+  void start() {
+    synchronized (this) {
+      started = true;
+    }
+    startWaiting();
+  }
+
+  private void startWaiting() {
+    if (isIdle()) {
+      return;
+    }
+    // Fetch the client outside the lock, to avoid a deadlock. Fetching it may create its bean, and
+    // so wait for another thread that is creating beans and needs this lock.
+    CoordinationClient found = client.get();
+    synchronized (this) {
+      while (!isIdle()) {
+        ScheduledMethod method = waiting.remove(0);
+        running.put(method, method.start(found));
+      }
+    }
+  }
+
+  private synchronized boolean isIdle() {
+    return !started || waiting.isEmpty();
+  }
+
+  /** Stops all methods until the next start, and waits for runs in progress. */
+  void stop() {
+    List<SingletonTask> stopped;
+    synchronized (this) {
+      started = false;
+      stopped = List.copyOf(running.values());
+      waiting.addAll(running.keySet());
+      running.clear();
+    }
+    closeAll(stopped, SingletonTask::close);
+  }
+
+  /** Removes the methods of a bean, and waits for runs in progress. */
+  void remove(Object target) {
+    List<SingletonTask> stopped = new ArrayList<>();
+    synchronized (this) {
+      waiting.removeIf(method -> method.isOf(target));
+      running.entrySet().removeIf(job -> job.getKey().isOf(target) && stopped.add(job.getValue()));
+    }
+    closeAll(stopped, SingletonTask::close);
+  }
+
+  synchronized boolean anyMatch(Predicate<ScheduledMethod> condition) {
+    return all().anyMatch(condition);
+  }
+
+  private Stream<ScheduledMethod> all() {
+    return Stream.concat(waiting.stream(), running.keySet().stream());
+  }
+
+  /**
+   * Closes tasks or latches in parallel, each on a new thread. The calling thread then calls {@code
+   * close} on each of them too, in order to wait for it. That call waits for at most the drain
+   * time, and does not wait if it comes from the work that is being stopped. The closing threads
+   * keep the JVM alive until the work has ended, unless {@link System#exit} is called.
+   */
+  static <T> void closeAll(List<T> parts, Consumer<T> close) {
+    for (T part : parts) {
+      Thread closer = new Thread(() -> close.accept(part), "tenure-stop");
+      closer.setDaemon(false);
+      closer.start();
+    }
+    parts.forEach(close);
+  }
+}

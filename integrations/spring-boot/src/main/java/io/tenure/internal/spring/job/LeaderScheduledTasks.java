@@ -1,0 +1,275 @@
+package io.tenure.internal.spring.job;
+
+import static java.util.Objects.requireNonNull;
+
+import io.tenure.CoordinationClient;
+import io.tenure.SingletonTask;
+import io.tenure.internal.spring.AnnotatedMethods;
+import io.tenure.internal.spring.Fencing;
+import io.tenure.internal.spring.SetupException;
+import io.tenure.spi.ClientLog;
+import io.tenure.spring.LeaderScheduled;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopInfrastructureBean;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.EmbeddedValueResolverAware;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.util.StringValueResolver;
+
+/**
+ * Finds the methods that are annotated with {@link LeaderScheduled}. It starts them when the
+ * application is ready, and stops them before anything else stops. If a bean is created later, its
+ * jobs start with the bean and stop before the bean is destroyed.
+ */
+public final class LeaderScheduledTasks
+    implements DestructionAwareBeanPostProcessor,
+        EmbeddedValueResolverAware,
+        ApplicationListener<ApplicationReadyEvent>,
+        SmartLifecycle {
+  private static final ClientLog log =
+      ClientLog.of("io.tenure.internal.spring.job.LeaderScheduledTasks");
+
+  /**
+   * The name of a bean that exists only if a {@code SpringApplication} started the context. In that
+   * case an {@code ApplicationReadyEvent} will announce when the application is ready.
+   */
+  private static final String STARTED_BY_BOOT = "springApplicationArguments";
+
+  private final ConfigurableApplicationContext context;
+  private final Fencing fencing;
+
+  /**
+   * The time after which the jobs start even if the application is not ready, because an {@code
+   * ApplicationRunner} may be a main loop that never returns.
+   */
+  private final Duration maxStartDelay;
+
+  private final JobRegistry jobs;
+  private final CountDownLatch ready = new CountDownLatch(1);
+  private final Set<String> withJobs = new ConcurrentSkipListSet<>();
+  private final Set<String> present = new ConcurrentSkipListSet<>();
+  private final Set<String> mistakes = new ConcurrentSkipListSet<>();
+  private final Set<String> zoneWarnings = new ConcurrentSkipListSet<>();
+
+  /** The number of {@link SingletonTask} beans that have not ended. */
+  private final AtomicInteger tasks = new AtomicInteger();
+
+  private StringValueResolver placeholders = text -> text;
+  private @Nullable Thread keepAliveThread;
+  private volatile boolean running;
+
+  public LeaderScheduledTasks(
+      ConfigurableApplicationContext context,
+      ObjectProvider<CoordinationClient> client,
+      Fencing fencing,
+      Duration maxStartDelay) {
+    this.fencing = fencing;
+    this.context = context;
+    this.maxStartDelay = maxStartDelay;
+    this.jobs = new JobRegistry(() -> uniqueClient(client));
+  }
+
+  private static CoordinationClient uniqueClient(ObjectProvider<CoordinationClient> client) {
+    try {
+      return client.getObject();
+    } catch (NoUniqueBeanDefinitionException e) {
+      throw new SetupException(
+          "@LeaderScheduled needs one CoordinationClient, but there are "
+              + e.getBeanNamesFound()
+              + ": mark one of them as @Primary",
+          e);
+    }
+  }
+
+  @Override
+  public void setEmbeddedValueResolver(StringValueResolver resolver) {
+    placeholders = resolver;
+  }
+
+  @Override
+  public Object postProcessAfterInitialization(Object bean, String beanName) {
+    // Skip scoped proxies. The actual beans behind such a proxy also pass through this method, and
+    // their jobs are registered then.
+    if (!(bean instanceof AopInfrastructureBean)) {
+      AnnotatedMethods.of(AopProxyUtils.ultimateTargetClass(bean), LeaderScheduled.class)
+          .forEach((method, annotation) -> add(bean, beanName, method, annotation));
+    }
+    if (bean instanceof SingletonTask task) {
+      keepAliveFor(task);
+    }
+    return bean;
+  }
+
+  private void keepAliveFor(SingletonTask task) {
+    tasks.incrementAndGet();
+    updateKeepAliveThread();
+    task.completion()
+        .whenComplete(
+            (done, error) -> {
+              tasks.decrementAndGet();
+              updateKeepAliveThread();
+            });
+  }
+
+  private void add(Object bean, String beanName, Method method, LeaderScheduled annotation) {
+    withJobs.add(beanName);
+    present.add(beanName);
+    if (!AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class).isEmpty()) {
+      warn(method + " is also @Scheduled, which runs it in every replica: remove that annotation");
+    }
+    ScheduledMethod job =
+        ScheduledMethod.of(
+            bean,
+            beanName,
+            method,
+            annotation,
+            placeholders,
+            context.getBeanFactory(),
+            fencing,
+            requireNonNull(context.getClassLoader()));
+    job.warnings().forEach(this::warn);
+    if (job.isCronInUtc()) {
+      warnAboutZone(job.name(), method);
+    }
+    jobs.add(job);
+    updateKeepAliveThread();
+  }
+
+  /** Logs a configuration mistake once, and lists it in the health report. */
+  public void warn(String mistake) {
+    if (mistakes.add(mistake)) {
+      log.warn("{}", mistake);
+    }
+  }
+
+  /**
+   * Warns about a cron job without a zone, because with {@code @Scheduled} it would follow the
+   * host's zone instead of UTC.
+   */
+  private void warnAboutZone(String job, Method method) {
+    ZoneId host = ZoneId.systemDefault();
+    boolean differs = !host.normalized().equals(ZoneOffset.UTC);
+    if (differs && WrittenZone.isMissingOn(method) && zoneWarnings.add(job)) {
+      log.warn(
+          "the job '{}' has no zone, so its cron expression is in UTC and not in this host's zone"
+              + " {}, as it would be with @Scheduled: set zone = \"{}\" or zone = \"UTC\"",
+          job,
+          host,
+          host);
+    }
+  }
+
+  @Override
+  public boolean requiresDestruction(Object bean) {
+    return jobs.anyMatch(method -> method.isOf(bean));
+  }
+
+  @Override
+  public void postProcessBeforeDestruction(Object bean, String beanName) {
+    present.remove(beanName);
+    jobs.remove(bean);
+  }
+
+  @Override
+  public void start() {
+    running = true;
+    if (!context.containsLocalBean(STARTED_BY_BOOT)) {
+      ready.countDown();
+    }
+    if (ready.getCount() == 0) {
+      startJobs();
+    }
+    updateKeepAliveThread();
+  }
+
+  @Override
+  public void onApplicationEvent(ApplicationReadyEvent event) {
+    if (event.getApplicationContext() == context) {
+      ready.countDown();
+      startJobs();
+    }
+  }
+
+  private void startJobs() {
+    jobs.start();
+    UncreatedBeans uncreated = new UncreatedBeans(context);
+    withJobs.addAll(uncreated.withJobs());
+    absent().forEach(sentence -> log.warn("{}", sentence));
+    uncreated.hiddenClasses().ifPresent(this::warn);
+  }
+
+  private Stream<String> absent() {
+    return withJobs.stream()
+        .filter(name -> !present.contains(name))
+        .map(name -> "the jobs of the bean '" + name + "' do not run until something uses it");
+  }
+
+  /**
+   * Returns a sentence for each configuration mistake and for each bean whose jobs are not running.
+   */
+  public List<String> problems() {
+    return Stream.concat(mistakes.stream(), absent()).toList();
+  }
+
+  /**
+   * Starts or stops the non-daemon thread that keeps the JVM alive. Jobs run on daemon threads, and
+   * the application may have no other thread.
+   */
+  private synchronized void updateKeepAliveThread() {
+    boolean isNeeded = running && (tasks.get() > 0 || jobs.anyMatch(method -> !method.isOff()));
+    if (isNeeded && keepAliveThread == null) {
+      keepAliveThread = new Thread(this::awaitStop, "tenure-jobs");
+      keepAliveThread.setDaemon(false);
+      keepAliveThread.start();
+    } else if (!isNeeded && keepAliveThread != null) {
+      keepAliveThread.interrupt();
+      keepAliveThread = null;
+    }
+  }
+
+  private void awaitStop() {
+    try {
+      if (!ready.await(maxStartDelay.toMillis(), TimeUnit.MILLISECONDS)) {
+        log.warn(
+            "the application is not ready after {}, probably because a runner has not returned,"
+                + " so the jobs start anyway",
+            maxStartDelay);
+        startJobs();
+      }
+      new CountDownLatch(1).await();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public void stop() {
+    running = false;
+    updateKeepAliveThread();
+    jobs.stop();
+  }
+
+  @Override
+  public boolean isRunning() {
+    return running;
+  }
+}

@@ -1,0 +1,178 @@
+package io.tenure.internal.spring.job;
+
+import io.tenure.CoordinationClient;
+import io.tenure.LeaderLatch;
+import io.tenure.Lease;
+import io.tenure.Schedule;
+import io.tenure.SingletonTask;
+import io.tenure.internal.spring.Fencing;
+import io.tenure.internal.spring.SetupException;
+import io.tenure.internal.support.SettingText;
+import io.tenure.internal.support.SetupWarnings;
+import io.tenure.spring.LeaderScheduled;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringValueResolver;
+
+/** A method with {@link LeaderScheduled} that has been validated. */
+record ScheduledMethod(
+    String name,
+    Schedule schedule,
+    Optional<Duration> drainWithin,
+    Object bean,
+    String beanName,
+    Method method,
+    ConfigurableListableBeanFactory beans,
+    Optional<Fencing> fencedBy,
+    ClassLoader classLoader,
+    boolean isCronInUtc,
+    List<String> warnings) {
+  private static final Set<Class<?>> PARAMETERS = Set.of(Lease.class, Instant.class);
+
+  static ScheduledMethod of(
+      Object bean,
+      String beanName,
+      Method declared,
+      LeaderScheduled annotation,
+      StringValueResolver placeholders,
+      ConfigurableListableBeanFactory beans,
+      Fencing fencing,
+      ClassLoader classLoader) {
+    try {
+      Method method = AopUtils.selectInvocableMethod(declared, bean.getClass());
+      if (!PARAMETERS.containsAll(
+          Set.of(Stream.of(method.getParameterTypes()).distinct().toArray()))) {
+        throw new IllegalArgumentException("its parameters may only be a Lease and an Instant");
+      }
+      if (annotation.fenced()) {
+        if (!ClassUtils.isPresent("org.springframework.jdbc.core.JdbcTemplate", classLoader)) {
+          throw new IllegalArgumentException("a fenced job needs the dependency spring-jdbc");
+        }
+        FencedRun.check(beans, method);
+      }
+      ReflectionUtils.makeAccessible(method);
+      String name = String.valueOf(placeholders.resolveStringValue(annotation.name()));
+      List<String> warnings = new ArrayList<>();
+      SettingText.suspiciousName("the job's name", name).ifPresent(warnings::add);
+      Function<String, String> resolve =
+          text -> SettingText.strip(String.valueOf(placeholders.resolveStringValue(text)));
+      Consumer<String> warn = sentence -> warnings.add("the job '" + name + "': " + sentence);
+      Optional<Duration> drainWithin =
+          Optional.ofNullable(placeholders.resolveStringValue(annotation.drainWithin()))
+              .filter(text -> !text.isBlank())
+              .map(text -> SettingText.durationOrMillis("drainWithin", text, warn));
+      Schedule schedule = schedule(annotation, resolve, warn);
+      boolean isCron = !resolve.apply(annotation.cron()).isEmpty() && schedule != Schedule.never();
+      return new ScheduledMethod(
+          name,
+          schedule,
+          drainWithin,
+          bean,
+          beanName,
+          method,
+          beans,
+          annotation.fenced() ? Optional.of(fencing) : Optional.empty(),
+          classLoader,
+          isCron && annotation.zone().equals("UTC"),
+          List.copyOf(warnings));
+    } catch (RuntimeException e) {
+      throw mistake(declared, e);
+    }
+  }
+
+  private static SetupException mistake(Method declared, RuntimeException cause) {
+    return new SetupException("@LeaderScheduled on " + declared + ": " + cause.getMessage(), cause);
+  }
+
+  private static Schedule schedule(
+      LeaderScheduled annotation, Function<String, String> resolve, Consumer<String> warn) {
+    String cron = resolve.apply(annotation.cron());
+    String every = resolve.apply(annotation.every());
+    if (cron.isEmpty() == every.isEmpty()) {
+      throw new IllegalArgumentException("set either cron or every");
+    }
+    return cron.isEmpty()
+        ? Schedule.every(SettingText.durationOrMillis("every", every, warn))
+        : CronSchedule.of(cron, resolve.apply(annotation.zone()));
+  }
+
+  SingletonTask start(CoordinationClient client) {
+    if (client instanceof SetupWarnings health) {
+      warnings.forEach(health::listInHealth);
+    }
+    LeaderLatch latch = client.leaderLatch(name);
+    try {
+      return SingletonTask.schedule(
+          drainWithin.map(latch::drainWithin).orElse(latch), schedule, this::run);
+    } catch (IllegalArgumentException e) {
+      throw mistake(method, e);
+    }
+  }
+
+  private void run(Lease lease, Instant due) throws Exception {
+    // Use the application's class loader, which differs from Tenure's with Spring Boot's devtools.
+    Thread.currentThread().setContextClassLoader(classLoader);
+    Object[] arguments =
+        Stream.of(method.getParameterTypes())
+            .map(type -> type == Lease.class ? lease : due)
+            .toArray();
+    try {
+      if (fencedBy.isPresent()) {
+        FencedRun.run(beans, fencedBy.get(), lease, bean, method, arguments);
+      } else {
+        JobCall.run(bean, method, arguments);
+      }
+    } catch (Throwable e) {
+      ReflectionUtils.rethrowException(e);
+    }
+  }
+
+  /**
+   * Returns whether the job is disabled, so that it is never due. Such a job is still started, but
+   * only to record in the store that it is disabled.
+   */
+  boolean isOff() {
+    return schedule == Schedule.never();
+  }
+
+  /**
+   * Returns whether this method belongs to the given object, which must be the bean itself and not
+   * a proxy. The bean that this record holds may be a proxy, and is unwrapped for the comparison.
+   */
+  boolean isOf(Object target) {
+    Object found = bean;
+    for (Object next = bean; next != null; next = AopProxyUtils.getSingletonTarget(next)) {
+      found = next;
+    }
+    return found == target;
+  }
+
+  /**
+   * Throws if another method has the same job name. Both methods would compete in the same
+   * election, so one of them would never run. The same method of a new instance of the same bean is
+   * allowed, because it takes over from the former instance.
+   */
+  void requireOtherName(ScheduledMethod other) {
+    if (name.equals(other.name)
+        && !isOff()
+        && !other.isOff()
+        && !(beanName.equals(other.beanName) && method.equals(other.method))) {
+      throw new SetupException(
+          "two methods are scheduled as '%s': %s and %s".formatted(name, other.method, method),
+          null);
+    }
+  }
+}

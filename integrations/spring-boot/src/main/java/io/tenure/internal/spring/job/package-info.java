@@ -1,0 +1,12 @@
+/**
+ * Runs the methods with {@code @LeaderScheduled}.
+ *
+ * <p>{@code LeaderScheduledTasks} finds the methods while Spring creates beans, and validates each
+ * as a {@code ScheduledMethod}. {@code JobRegistry} starts a {@code SingletonTask} for each when
+ * the application is ready. A run goes through {@code JobCall}, and first through {@code FencedRun}
+ * if the job is fenced.
+ */
+@NullMarked
+package io.tenure.internal.spring.job;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,47 @@
+package io.tenure.internal.spring.lock;
+
+import io.tenure.Lease;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * A reference-counted lease that calls and transactions share. Its last user releases it. This
+ * class is thread-safe.
+ */
+final class Hold {
+  final Lease lease;
+  final List<String> names;
+
+  /** How many simultaneous holders the lock allows. */
+  final int holders;
+
+  private final AtomicInteger users = new AtomicInteger(1);
+
+  Hold(Lease lease, List<String> names, int holders) {
+    this.lease = lease;
+    this.names = names;
+    this.holders = holders;
+  }
+
+  Hold retain() {
+    users.incrementAndGet();
+    return this;
+  }
+
+  /**
+   * Drops one reference, and releases the lease if that was the last reference. The release blocks
+   * until the store has answered, so that the next call of a locked method finds the lock free.
+   */
+  void release() {
+    if (users.decrementAndGet() == 0) {
+      lease.close();
+    }
+  }
+
+  CompletableFuture<Void> releaseAsync() {
+    return users.decrementAndGet() == 0
+        ? lease.releaseAsync().toCompletableFuture()
+        : CompletableFuture.completedFuture(null);
+  }
+}

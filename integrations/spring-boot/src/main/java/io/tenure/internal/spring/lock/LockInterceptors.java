@@ -1,0 +1,157 @@
+package io.tenure.internal.spring.lock;
+
+import io.tenure.CoordinationClient;
+import io.tenure.CoordinationException;
+import io.tenure.Lease;
+import io.tenure.internal.spring.Fencing;
+import io.tenure.spring.LockNotAcquiredException;
+import io.tenure.spring.WithLock;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.util.ClassUtils;
+
+/**
+ * The two method interceptors that implement {@link WithLock}. The outer interceptor acquires the
+ * lock before the method's transaction begins. The inner interceptor runs inside that transaction,
+ * where it performs the fencing check and keeps the lease until the transaction ends.
+ */
+final class LockInterceptors {
+  static final boolean HAS_TRANSACTIONS =
+      ClassUtils.isPresent(
+          "org.springframework.transaction.interceptor.TransactionInterceptor",
+          LockInterceptors.class.getClassLoader());
+
+  private final ConfigurableListableBeanFactory beans;
+  private final Supplier<CoordinationClient> client;
+  private final Fencing fencing;
+  private final BiFunction<List<String>, Duration, LockNotAcquiredException> timeouts;
+
+  LockInterceptors(
+      ConfigurableListableBeanFactory beans,
+      Supplier<CoordinationClient> client,
+      Fencing fencing,
+      BiFunction<List<String>, Duration, LockNotAcquiredException> timeouts) {
+    this.fencing = fencing;
+    this.timeouts = timeouts;
+    this.beans = beans;
+    this.client = client;
+  }
+
+  @Nullable Object outer(LockedMethod method, MethodInvocation invocation) throws Throwable {
+    List<String> names = method.names().evaluate(invocation.getThis(), invocation.getArguments());
+    if (method.result() == LockedMethod.Result.MONO) {
+      return LockedMono.of(
+          (ProxyMethodInvocation) invocation,
+          body -> acquireAndRun(new LockedCall(method, names, List.of()), body));
+    }
+    LockedCall call =
+        new LockedCall(method, names, HAS_TRANSACTIONS ? LockTransactions.kept() : List.of());
+    try {
+      prepare(call);
+    } catch (Throwable e) {
+      call.release();
+      throw e;
+    }
+    if (method.result() == LockedMethod.Result.STAGE) {
+      return call.runAsync(invocation::proceed);
+    }
+    try {
+      return call.run(invocation::proceed);
+    } finally {
+      call.release();
+    }
+  }
+
+  private void prepare(LockedCall call) throws SQLException {
+    if (!call.missing.isEmpty()) {
+      if (HAS_TRANSACTIONS) {
+        LockTransactions.requireFreshSnapshots(call.missing);
+      }
+      call.acquired(acquire(call));
+    }
+    if (HAS_TRANSACTIONS) {
+      LockTransactions.keep(call);
+    }
+    if (call.method.fenced()) {
+      call.fence = fencing.guard(call.leases());
+    }
+  }
+
+  private Lease acquire(LockedCall call) {
+    try {
+      return call.method
+          .lock(client.get(), call.missing)
+          .tryAcquire(call.method.waitFor())
+          .orElseThrow(() -> notAcquired(call));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CoordinationException("the thread was interrupted while it waited for a lock", e);
+    }
+  }
+
+  private LockNotAcquiredException notAcquired(LockedCall call) {
+    return timeouts.apply(call.missing, call.method.waitFor());
+  }
+
+  /**
+   * Acquires the lock without blocking, and then runs the method. Cancelling the result before the
+   * grant withdraws the request.
+   */
+  private CompletableFuture<@Nullable Object> acquireAndRun(LockedCall call, LockedCall.Body body) {
+    if (call.missing.isEmpty()) {
+      return call.runAsync(body);
+    }
+    CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
+    CompletableFuture<Optional<Lease>> request;
+    try {
+      request = call.method.lock(client.get(), call.missing).tryAcquireAsync(call.method.waitFor());
+    } catch (RuntimeException e) {
+      request = CompletableFuture.failedFuture(e);
+    }
+    CompletableFuture<Optional<Lease>> pending = request;
+    result.whenComplete((value, error) -> pending.cancel(false));
+    pending.whenComplete(
+        (lease, error) -> {
+          if (error == null) {
+            lease.ifPresent(call::acquired);
+          }
+          if (error == null && lease.isPresent() && !result.isDone()) {
+            call.runAsync(body)
+                .whenComplete((value, failure) -> LockedCall.complete(result, value, failure));
+          } else {
+            call.releaseAsync();
+            result.completeExceptionally(error == null ? notAcquired(call) : error);
+          }
+        });
+    return result;
+  }
+
+  @Nullable Object inner(MethodInvocation invocation) throws Throwable {
+    LockedCall call = LockedCall.innermost().orElseThrow();
+    return call.method.fenced()
+        ? LockTransactions.inTransaction(beans, () -> guarded(call, invocation))
+        : guarded(call, invocation);
+  }
+
+  private static @Nullable Object guarded(LockedCall call, MethodInvocation invocation)
+      throws Throwable {
+    if (HAS_TRANSACTIONS) {
+      LockTransactions.keep(call);
+    }
+    call.fence.run();
+    Object result = invocation.proceed();
+    if (call.method.result() == LockedMethod.Result.VALUE) {
+      call.ensureHeld();
+    }
+    return result;
+  }
+}

@@ -1,0 +1,162 @@
+package io.tenure.internal.spring.lock;
+
+import static java.util.Objects.requireNonNull;
+
+import io.tenure.Lease;
+import io.tenure.LeaseLostException;
+import io.tenure.spi.Printable;
+import io.tenure.spring.WithLock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** The leases of one call of a method with {@link WithLock}. */
+public final class LockedCall {
+  private static final ThreadLocal<@Nullable LockedCall> INNERMOST = new ThreadLocal<>();
+
+  final LockedMethod method;
+
+  /**
+   * The lock names that this call must acquire, because no outer call or open transaction already
+   * holds them.
+   */
+  final List<String> missing = new ArrayList<>();
+
+  private final SortedMap<String, Hold> holds = new TreeMap<>();
+  private @Nullable LockedCall outer;
+
+  /**
+   * The action that performs the fencing check in the call's transaction. It does nothing unless
+   * the method is fenced, and is set before the method runs.
+   */
+  Runnable fence = () -> {};
+
+  interface Body {
+    @Nullable Object run() throws Throwable;
+  }
+
+  /**
+   * Creates a call that reuses the leases that the calling thread already holds.
+   *
+   * @param inTransaction the leases that the current transaction keeps
+   */
+  LockedCall(LockedMethod method, List<String> names, List<Hold> inTransaction) {
+    this.method = method;
+    List<Hold> available = new ArrayList<>(inTransaction);
+    for (LockedCall call = INNERMOST.get(); call != null; call = call.outer) {
+      available.addAll(call.holds());
+    }
+    for (String name : names) {
+      available.stream()
+          .filter(hold -> hold.names.contains(name))
+          .findFirst()
+          .ifPresentOrElse(hold -> share(name, hold), () -> missing.add(name));
+    }
+    holds().forEach(Hold::retain);
+  }
+
+  private void share(String name, Hold hold) {
+    if (hold.holders > method.holders()) {
+      throw new IllegalStateException(
+          "the lock '%s' is held as a shared lock, and cannot be upgraded: let the outer method take the exclusive lock"
+              .formatted(Printable.line(name)));
+    }
+    holds.put(name, hold);
+  }
+
+  public static Optional<LockedCall> innermost() {
+    return Optional.ofNullable(INNERMOST.get());
+  }
+
+  void acquired(Lease lease) {
+    Hold hold = new Hold(lease, List.copyOf(missing), method.holders());
+    missing.forEach(name -> holds.put(name, hold));
+  }
+
+  List<Hold> holds() {
+    return holds.values().stream().distinct().toList();
+  }
+
+  /**
+   * Returns the lease of each lock name, sorted by name. The fencing checks lock database rows in
+   * this order, so that two transactions cannot deadlock.
+   */
+  SortedMap<String, Lease> leases() {
+    SortedMap<String, Lease> leases = new TreeMap<>();
+    holds.forEach((name, hold) -> leases.put(name, hold.lease));
+    return leases;
+  }
+
+  public Lease lease() {
+    return requireNonNull(holds.get(missing.isEmpty() ? holds.firstKey() : missing.get(0))).lease;
+  }
+
+  /** Throws a {@link LeaseLostException} if a lease has ended. */
+  void ensureHeld() {
+    holds().forEach(hold -> hold.lease.ensureHeld(Duration.ZERO));
+  }
+
+  /** Runs the method, during which nested calls in this thread can share the leases. */
+  @Nullable Object run(Body body) throws Throwable {
+    ensureHeld();
+    outer = INNERMOST.get();
+    INNERMOST.set(this);
+    try {
+      return body.run();
+    } finally {
+      if (outer == null) {
+        INNERMOST.remove();
+      } else {
+        INNERMOST.set(outer);
+      }
+    }
+  }
+
+  /**
+   * Runs an asynchronous method, and releases the leases when its stage has completed. Completing
+   * the returned future from outside has no effect on the work or the leases.
+   */
+  CompletableFuture<@Nullable Object> runAsync(Body body) {
+    CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
+    CompletionStage<?> work;
+    try {
+      work = (CompletionStage<?>) requireNonNull(run(body), "the method returned null");
+    } catch (Throwable e) {
+      work = CompletableFuture.failedFuture(e);
+    }
+    work.thenApply(
+            value -> {
+              ensureHeld();
+              return value;
+            })
+        .whenComplete(
+            (value, error) -> releaseAsync().thenRun(() -> complete(result, value, error)));
+    return result;
+  }
+
+  static void complete(
+      CompletableFuture<@Nullable Object> result,
+      @Nullable Object value,
+      @Nullable Throwable error) {
+    if (error == null) {
+      result.complete(value);
+    } else {
+      result.completeExceptionally(error);
+    }
+  }
+
+  void release() {
+    holds().forEach(Hold::release);
+  }
+
+  CompletableFuture<Void> releaseAsync() {
+    return CompletableFuture.allOf(
+        holds().stream().map(Hold::releaseAsync).toArray(CompletableFuture<?>[]::new));
+  }
+}

@@ -1,0 +1,94 @@
+package io.tenure.internal.spring.lock;
+
+import io.tenure.CoordinationClient;
+import io.tenure.DistributedLock;
+import io.tenure.internal.support.SettingText;
+import io.tenure.spring.WithLock;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.ReactiveAdapterRegistry;
+
+/**
+ * A method with {@link WithLock} that has been validated.
+ *
+ * @param holders how many simultaneous holders the method allows, including itself
+ */
+record LockedMethod(LockNames names, Duration waitFor, int holders, boolean fenced, Result result) {
+  private static final int ANY_NUMBER = Integer.MAX_VALUE;
+
+  /** The kind of the method's result, which determines when its work is over. */
+  enum Result {
+    VALUE,
+    STAGE,
+    MONO
+  }
+
+  static LockedMethod of(
+      Method method,
+      WithLock annotation,
+      UnaryOperator<String> placeholders,
+      Consumer<String> warnings) {
+    int modifiers = method.getModifiers();
+    if (Modifier.isPrivate(modifiers)
+        || Modifier.isStatic(modifiers)
+        || Modifier.isFinal(modifiers)) {
+      throw new IllegalArgumentException(
+          "a proxy cannot intercept a private, static or final method");
+    }
+    if (annotation.permits() < 1 || (annotation.shared() && annotation.permits() > 1)) {
+      throw new IllegalArgumentException(
+          "permits must be at least 1, and 1 with shared = true, but is " + annotation.permits());
+    }
+    Duration waitFor =
+        SettingText.durationOrMillis("waitFor", placeholders.apply(annotation.waitFor()), warnings);
+    if (waitFor.isNegative()) {
+      throw new IllegalArgumentException(
+          "waitFor must not be negative, but is " + annotation.waitFor());
+    }
+    Result result = result(method);
+    if (annotation.fenced() && result != Result.VALUE) {
+      throw new IllegalArgumentException(
+          "a fenced method must not return a future or a Mono, whose work would be outside its transaction");
+    }
+    List<String> texts = Stream.of(annotation.name()).map(placeholders).toList();
+    texts.forEach(text -> SettingText.suspiciousName("the name", text).ifPresent(warnings));
+    return new LockedMethod(
+        new LockNames(method, texts),
+        waitFor,
+        annotation.shared() ? ANY_NUMBER : annotation.permits(),
+        annotation.fenced(),
+        result);
+  }
+
+  private static Result result(Method method) {
+    Class<?> type = method.getReturnType();
+    if (type == CompletionStage.class || type == CompletableFuture.class) {
+      return Result.STAGE;
+    }
+    if (type.getName().equals("reactor.core.publisher.Mono")) {
+      return Result.MONO;
+    }
+    if (Future.class.isAssignableFrom(type)
+        || CompletionStage.class.isAssignableFrom(type)
+        || ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null
+        || KotlinDetector.isSuspendingFunction(method)) {
+      throw new IllegalArgumentException(
+          "asynchronous work must return a CompletableFuture, a CompletionStage or a Mono");
+    }
+    return Result.VALUE;
+  }
+
+  DistributedLock lock(CoordinationClient client, List<String> wanted) {
+    DistributedLock all = client.lockAll(wanted);
+    return holders == ANY_NUMBER ? all.shared() : all.sharedBy(holders);
+  }
+}

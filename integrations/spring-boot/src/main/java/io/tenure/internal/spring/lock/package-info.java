@@ -1,0 +1,12 @@
+/**
+ * Runs the methods with {@code @WithLock}.
+ *
+ * <p>{@code WithLockProcessor} validates each method as a {@code LockedMethod}, and puts the two
+ * {@code LockInterceptors} around its transaction. Each invocation is a {@code LockedCall}. A
+ * <i>hold</i> is a lease that nested calls and transactions share, and that its last user releases.
+ * A transaction <i>keeps</i> a hold if the release has to wait for the transaction's end.
+ */
+@NullMarked
+package io.tenure.internal.spring.lock;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,99 @@
+package io.tenure.internal.spring.store;
+
+import java.util.Objects;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.jdbc.core.ConnectionCallback;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.jta.JtaTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** Gives access to a data source's connection in the calling thread's transaction. */
+public final class PresentTransaction {
+  /**
+   * A transaction definition with which {@code getTransaction} joins the current transaction, or
+   * throws if there is none. It never begins a transaction, so it can test whether a manager has a
+   * transaction open.
+   */
+  private static final TransactionDefinition PRESENT =
+      new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_MANDATORY);
+
+  private final DataSourceTransactionManager manager;
+  private final DataSource dataSource;
+  private final JdbcTemplate jdbc;
+  private volatile Optional<ObjectProvider<JtaTransactionManager>> jta = Optional.empty();
+
+  public PresentTransaction(DataSource dataSource) {
+    manager = new DataSourceTransactionManager(dataSource);
+    // Take the data source from the manager, which unwraps a TransactionAwareDataSourceProxy.
+    // Spring binds transactions to the unwrapped data source.
+    this.dataSource = Objects.requireNonNull(manager.getDataSource());
+    jdbc = new JdbcTemplate(this.dataSource);
+  }
+
+  public DataSource dataSource() {
+    return dataSource;
+  }
+
+  public void findJtaIn(BeanFactory beans) {
+    jta = Optional.of(beans.getBeanProvider(JtaTransactionManager.class));
+  }
+
+  /** Runs a query with a boolean result, inside or outside a transaction. */
+  public boolean ask(ConnectionCallback<Boolean> question) {
+    return Boolean.TRUE.equals(jdbc.execute(question));
+  }
+
+  public void execute(ConnectionCallback<Boolean> work) {
+    if (!TransactionSynchronizationManager.isActualTransactionActive()) {
+      throw new IllegalStateException(
+          "there is no transaction: put @Transactional on the method, and call it from another bean");
+    }
+    if (!isOurs()) {
+      throw new IllegalStateException(
+          "the current transaction does not use this guard's data source, so the guard would lock"
+              + " nothing: name the transaction manager, as in @Transactional(\"billing\"), and give"
+              + " both the same DataSource");
+    }
+    jdbc.execute(work);
+  }
+
+  /**
+   * Returns whether this data source's connection is part of the current transaction. The check is
+   * needed because, inside a transaction of another data source, Spring would silently hand out a
+   * separate connection that is not part of that transaction.
+   */
+  private boolean isOurs() {
+    return isLocal()
+        || jta.stream()
+            .flatMap(ObjectProvider::stream)
+            .anyMatch(PresentTransaction::hasTransaction);
+  }
+
+  /** Tells whether the transaction belongs to this data source alone, as opposed to JTA. */
+  public boolean isLocal() {
+    ConnectionHolder bound =
+        (ConnectionHolder) TransactionSynchronizationManager.getResource(dataSource);
+    // A connection that is bound to the thread but not marked as synchronized shows a JPA or
+    // Hibernate transaction, because only their transaction managers bind a connection that way.
+    boolean boundByJpa = bound != null && !bound.isSynchronizedWithTransaction();
+    return boundByJpa || hasTransaction(manager);
+  }
+
+  private static boolean hasTransaction(PlatformTransactionManager manager) {
+    try {
+      manager.getTransaction(PRESENT);
+      return true;
+    } catch (IllegalTransactionStateException e) {
+      return false;
+    }
+  }
+}

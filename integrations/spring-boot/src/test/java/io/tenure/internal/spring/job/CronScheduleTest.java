@@ -1,0 +1,60 @@
+package io.tenure.internal.spring.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.Schedule;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class CronScheduleTest {
+  private static final ZoneId BERLIN = ZoneId.of("Europe/Berlin");
+
+  /** The due times of one day. */
+  private static List<String> due(String cron, String day) {
+    Schedule schedule = CronSchedule.of(cron, BERLIN.getId());
+    ZonedDateTime begin = LocalDate.parse(day).atStartOfDay(BERLIN);
+    List<String> due = new ArrayList<>();
+    for (Instant next = schedule.next(begin.toInstant().minusNanos(1));
+        next.isBefore(begin.plusDays(1).toInstant());
+        next = schedule.next(next)) {
+      due.add(next.atZone(BERLIN).toOffsetDateTime().toString().substring(11));
+    }
+    return due;
+  }
+
+  @Test
+  void aNightlyJobRunsOnceWhenSummerTimeEndsAndBegins() {
+    assertThat(due("0 0 2 * * *", "2026-10-25")).containsExactly("02:00+02:00");
+    assertThat(due("0 30 2 * * *", "2027-03-28")).containsExactly("03:30+02:00");
+  }
+
+  @Test
+  void anHourlyJobKeepsItsInterval() {
+    assertThat(due("0 0 * * * *", "2026-10-25")).hasSize(25);
+    assertThat(due("0 0 * * * *", "2027-03-28")).hasSize(23);
+  }
+
+  @Test
+  void whatNoDateMatchesIsRefusedAndRareDatesAreNot() {
+    assertThatThrownBy(() -> CronSchedule.of("0 0 0 30 2 *", "UTC"))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageStartingWith("cron = \"0 0 0 30 2 *\": no date matches");
+
+    Instant leapDay = Instant.parse("2028-02-29T00:00:00Z");
+    assertThat(CronSchedule.of("0 0 0 29 2 *", "UTC").next(leapDay.minus(Duration.ofDays(700))))
+        .isEqualTo(leapDay);
+    assertThat(CronSchedule.of("0 0 0 29 2 MON", "UTC").next(leapDay)).isBefore(Instant.MAX);
+  }
+
+  @Test
+  void aDashSwitchesAJobOff() {
+    assertThat(CronSchedule.of("-", "UTC")).isSameAs(Schedule.never());
+  }
+}

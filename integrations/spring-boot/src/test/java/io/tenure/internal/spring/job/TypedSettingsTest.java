@@ -1,0 +1,94 @@
+package io.tenure.internal.spring.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.CoordinationClient;
+import io.tenure.spring.LeaderScheduled;
+import io.tenure.spring.TenureAutoConfiguration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** Settings as people type them. */
+class TypedSettingsTest {
+  private final ApplicationContextRunner application =
+      new ApplicationContextRunner()
+          .withConfiguration(AutoConfigurations.of(TenureAutoConfiguration.class))
+          .withPropertyValues("tenure.store=memory:");
+
+  private static List<String> problems(ConfigurableApplicationContext context) {
+    return context.getBean(CoordinationClient.class).health().problems();
+  }
+
+  static class Job {
+    @LeaderScheduled(name = "invoices", every = "1h30m ", drainWithin = "${drain}")
+    void run() {}
+
+    @LeaderScheduled(name = "migrated", cron = "0 0 2 * * *")
+    void withoutZone() {}
+
+    @LeaderScheduled(name = "deliberate", cron = "0 0 2 * * *", zone = "UTC")
+    void withZone() {}
+  }
+
+  @Test
+  void durationsWithUnitsAndEmptyCredentialsCauseNoWarning() {
+    application
+        .withBean(Job.class)
+        .withPropertyValues(
+            "drain=2 min",
+            "tenure.lease-ttl=1m30s",
+            "tenure.request-timeout=1.5s",
+            "tenure.username=",
+            "tenure.password=")
+        .run(context -> assertThat(problems(context)).isEmpty());
+  }
+
+  @Test
+  void aNumberWithoutAUnitIsAProblemThatNamesTheSetting() {
+    application
+        .withBean(Job.class)
+        .withPropertyValues("drain=30", "tenure.lease-ttl=15000")
+        .run(
+            context ->
+                assertThat(problems(context))
+                    .satisfiesExactlyInAnyOrder(
+                        line -> assertThat(line).contains("'invoices'", "drainWithin is 30"),
+                        line -> assertThat(line).contains("tenure.lease-ttl is 15000")));
+  }
+
+  @Test
+  void aDurationThatCannotBeReadNamesTheSetting() {
+    application
+        .withPropertyValues("tenure.renew-every=soon")
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasMessageContainingAll("tenure.renew-every", "'soon'"));
+  }
+
+  @Test
+  void aCrashDirectoryReachesTheClientAndAnEmptyValueMeansNone() {
+    String tooLong = "/run/" + "x".repeat(100);
+    application
+        .withPropertyValues("tenure.crash-directory=" + tooLong)
+        .run(
+            context ->
+                assertThat(problems(context))
+                    .singleElement()
+                    .asString()
+                    .contains("the crash directory", "x".repeat(100), "cannot be used"));
+    application
+        .withPropertyValues("tenure.crash-directory=")
+        .run(context -> assertThat(problems(context)).isEmpty());
+  }
+
+  @Test
+  void aZoneThatIsLeftOutDiffersFromAWrittenUtc() throws NoSuchMethodException {
+    assertThat(WrittenZone.isMissingOn(Job.class.getDeclaredMethod("withoutZone"))).isTrue();
+    assertThat(WrittenZone.isMissingOn(Job.class.getDeclaredMethod("withZone"))).isFalse();
+  }
+}
