@@ -3,8 +3,8 @@ package io.tenure.internal.recipe.job;
 import java.util.function.UnaryOperator;
 
 /**
- * Reads and updates the {@link JobCommands} that operators have stored for a job, such as a pause.
- * The job's leader uses one instance for each term of leadership, and only from the job's thread.
+ * Reads and updates a job's {@link JobCommands}. The leader uses one instance for each term, and
+ * only from the job's thread.
  */
 final class CommandCell {
   private final ScheduleCell cell;

@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * Reads and writes the values (cells) that the store keeps for scheduled jobs, on behalf of an
- * operator. Failed requests throw {@link StoreException}.
+ * Reads and writes the cells of jobs on behalf of an operator. Failed requests throw {@link
+ * StoreException}.
  */
 record JobCells(BlockingStore store, Names names) {
   private static final int ATTEMPTS = 10;
@@ -55,10 +55,7 @@ record JobCells(BlockingStore store, Names names) {
     throw contended();
   }
 
-  /**
-   * Deletes a stored value, but only if {@code isOwn} recognizes it as written by Tenure. An
-   * application's own value under the same key is left alone.
-   */
+  /** Deletes a stored value, but only if {@code isOwn} recognizes it as written by Tenure. */
   void deleteOwn(String key, Predicate<Versioned> isOwn) throws InterruptedException {
     Optional<Versioned> cell = get(key);
     if (cell.filter(isOwn).isPresent() && !replace(key, cell, Optional.empty())) {

@@ -42,7 +42,7 @@ record JobIndex(SortedSet<String> names) {
         .getBytes(UTF_8);
   }
 
-  /** Parses the stored index. Returns empty if the value is not in Tenure's format. */
+  /** Returns empty if the cell is foreign. */
   static Optional<JobIndex> decode(Versioned stored) {
     List<String> lines = stored.text().lines().toList();
     return lines.isEmpty() || !lines.get(0).equals(FORMAT)

@@ -19,10 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a job's work once for each due time and each manual request, during one term of leadership.
- * The start of a run is recorded in the store before the work is called, and its end is recorded
- * after the work has returned. All methods except {@link #wake} and {@link #isRunning} run in the
- * term's thread.
+ * Runs a job's work once for each due time and each manual request, during one term. All methods
+ * except {@link #wake} and {@link #isRunning} run in the term's thread.
  */
 final class JobTerm {
   private static final ClientLog log = ClientLog.of("io.tenure.ScheduledWork");
@@ -51,10 +49,7 @@ final class JobTerm {
   private final RunJournal journal;
   private volatile boolean running;
 
-  /**
-   * Completes when an operator may have stored a new command for the job, such as a pause, since
-   * the commands were last read.
-   */
+  /** Completes when an operator may have stored a new command since the commands were last read. */
   private volatile CompletableFuture<Boolean> woken = CompletableFuture.completedFuture(true);
 
   /**
@@ -84,7 +79,6 @@ final class JobTerm {
     woken.complete(true);
   }
 
-  /** Returns whether the user's work is running. */
   boolean isRunning() {
     return running;
   }
@@ -269,7 +263,6 @@ final class JobTerm {
     }
   }
 
-  /** Calls the user's work once, and returns the result of the attempt. */
   private JobRun attempt(Instant due, int number, boolean manual) {
     Instant started = clock.instant();
     long startedNanos = context.ticker.read();

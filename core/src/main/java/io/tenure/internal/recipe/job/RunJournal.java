@@ -48,10 +48,7 @@ final class RunJournal {
   private long loggedAtNanos;
   private int unlogged;
 
-  /**
-   * The version and content of the value that is stored under the key of the job's {@link
-   * RunRecord}. The content is empty if the application uses this key for its own data.
-   */
+  /** The content is empty if the cell is foreign. */
   private record Stored(Expected version, Optional<RunRecord> content) {}
 
   RunJournal(QueueContext context, HeldLease lease) {

@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads and writes one of the values (cells) that the store keeps for a scheduled job. A write
- * succeeds only while the leader still holds its lease.
+ * Reads and writes one of a job's cells. A write succeeds only while the leader still holds its
+ * lease.
  */
 final class ScheduleCell {
   /** The prefix of the key of the {@link ScheduleRecord}. */
@@ -71,10 +71,6 @@ final class ScheduleCell {
     return stored;
   }
 
-  /**
-   * Returns the compare-and-swap condition that a stored value has not changed since it was read:
-   * it still has the same version, or is still absent.
-   */
   static Expected expecting(Optional<Versioned> cell) {
     return cell.<Expected>map(it -> Expected.version(it.version())).orElseGet(Expected::absent);
   }

@@ -167,8 +167,7 @@ record ScheduleRecord(Instant done, Optional<Instant> running, int starts)
             text.group(3) == null ? 0 : Integer.parseInt(text.group(3)));
       }
     } catch (DateTimeException e) {
-      // A time is malformed. The exception after this block reports that, and quotes the cell's
-      // whole text.
+      // The exception after this block quotes the cell's whole text.
     }
     throw new IllegalStateException(
         "invalid record of a schedule, delete the cell: " + Printable.line(stored.text()));

@@ -24,11 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
-/**
- * Lets operators list and control scheduled jobs. A command, such as a pause, is first written to
- * the store. This class then changes the payload of the leader's queue entry. The leader watches
- * that entry, and reads the command when it sees the change.
- */
+/** Lets operators list and control scheduled jobs. */
 public final class StoreJobs implements Jobs {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final long MARKS = 1_000_000_000_000L;

@@ -22,8 +22,7 @@ import java.util.concurrent.CompletionStage;
  * A scheduled job that is switched off in this replica, so the replica does not enter the job's
  * election. If no replica has the job switched on, this class records that in the store. Without
  * that record, the due times that pass while the job is off would look like missed runs when it is
- * switched on again. Only the client's serial executor ({@code Lane}) may access the state of this
- * class.
+ * switched on again. Only the lane may access the state of this class.
  */
 final class SwitchedOffTask implements SingletonTask, ClientResource {
   private final QueueContext context;

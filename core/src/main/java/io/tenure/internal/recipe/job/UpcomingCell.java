@@ -14,10 +14,6 @@ final class UpcomingCell {
   private final Schedule schedule;
   private Optional<UpcomingTimes> stored = Optional.empty();
 
-  /**
-   * Whether the application stores its own data under this key, in which case this class never
-   * overwrites it.
-   */
   private boolean isForeign;
 
   UpcomingCell(ScheduleCell cell, Schedule schedule) {

@@ -86,10 +86,7 @@ record UpcomingTimes(Instant after, List<Instant> times) implements ScheduleCell
     return ("after=" + after + " due=" + due).getBytes(UTF_8);
   }
 
-  /**
-   * Parses the stored list. Returns empty if the value has another format, which means that the
-   * application uses this key for its own data.
-   */
+  /** Returns empty if the cell is foreign. */
   static Optional<UpcomingTimes> decode(Versioned stored) {
     Matcher text = TEXT.matcher(stored.text());
     try {

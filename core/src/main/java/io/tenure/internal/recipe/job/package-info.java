@@ -1,4 +1,51 @@
-/** Runs scheduled jobs, and lets operators see and control them. */
+/**
+ * Runs scheduled jobs, and lets operators see and control them.
+ *
+ * <p>A <i>job</i> is a task whose leader calls the user's work at the <i>due times</i> of a
+ * schedule. A <i>run</i> is the work for one due time, and an <i>attempt</i> is one call of the
+ * work for a run. A <i>manual run</i> is one that an operator has requested; its due time is the
+ * time of the request. A <i>command</i> is an operator's order, such as a pause. A cell is
+ * <i>foreign</i> if the application keeps its own data under that key. Tenure leaves a foreign cell
+ * alone.
+ *
+ * <pre>
+ *   in each replica:  ScheduledWork --&gt; a JobTerm for each term, in the job's thread
+ *   in any client:    StoreJobs     --&gt; StoredJob: reads all that is stored about a job
+ * </pre>
+ *
+ * <h2>The cells</h2>
+ *
+ * <p>The replicas share nothing but the job's election and these cells:
+ *
+ * <pre>
+ *   key              content          written by          answers
+ *   schedule:NAME    ScheduleRecord   leader              What is done, and what has started?
+ *   commands:NAME    JobCommands      operators, leader   Is it paused? Is a manual run requested?
+ *   planned:NAME     ScheduleChanges  leader              Has the schedule changed?
+ *   upcoming:NAME    UpcomingTimes    leader              Was a missed time ever planned?
+ *   runs:NAME        RunRecord        leader              What do operators see?
+ *   tenure:jobs      JobIndex         all leaders         Which jobs exist?
+ * </pre>
+ *
+ * <p>The cell {@code schedule:} holds the job's <i>progress</i>, which alone keeps a finished run
+ * from being repeated. The leader counts an attempt there before it calls the work, and marks the
+ * run as done after the work has returned. Both writes are guarded by its lease, so a former leader
+ * can neither start nor finish a run. A manual run is counted in {@code commands:} in the same way,
+ * and leaves the progress alone.
+ *
+ * <p>A new leader catches up on the latest due time that was missed. It first compares its schedule
+ * with {@code planned:} and {@code upcoming:}, and moves the progress past any time that was never
+ * due under the earlier schedule. These facts have their own cells because earlier versions of
+ * Tenure, which take turns as leader with this version, reject a progress with further fields.
+ *
+ * <p>An operator writes a command to {@code commands:}, and then <i>wakes</i> the leader by
+ * changing the payload of the leader's entry, which the leader watches. The leader also reads the
+ * commands when its term begins and before every attempt, so an idle job needs no polling.
+ *
+ * <p>The last two cells are only for operators. If they cannot be written, the job still runs.
+ *
+ * <p>This package is internal to Tenure and may change with every release.
+ */
 @NullMarked
 package io.tenure.internal.recipe.job;
 

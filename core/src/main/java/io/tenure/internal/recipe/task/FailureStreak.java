@@ -5,8 +5,8 @@ import io.tenure.internal.support.Causes;
 import io.tenure.spi.Scheduler;
 
 /**
- * Lists a task in the client's health report while its work keeps failing. Only the client's serial
- * executor ({@code Lane}) may use this class.
+ * Lists a task in the client's health report while its work keeps failing. Only the lane may use
+ * this class.
  */
 final class FailureStreak {
   private static final int REPORTED_FROM = 3;

@@ -21,8 +21,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a user's work in a new thread each time that a latch becomes the leader. Only the client's
- * serial executor ({@code Lane}) may access its state.
+ * Runs a user's work in a new thread each time that a latch becomes the leader. Only the lane may
+ * access its state.
  */
 public final class LatchTask implements SingletonTask, TermListener {
   private static final ClientLog log = ClientLog.of("io.tenure.LatchTask");
@@ -45,10 +45,7 @@ public final class LatchTask implements SingletonTask, TermListener {
   private final Backoff rejoining;
   final FailureStreak failures;
 
-  /**
-   * Completes on the client's serial executor ({@code Lane}) when the latch has ended and the work
-   * has returned.
-   */
+  /** Completes on the lane when the latch has ended and the work has returned. */
   final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
   private @Nullable TaskTerm running;
@@ -171,9 +168,8 @@ public final class LatchTask implements SingletonTask, TermListener {
     stop(true);
     TaskTerm term = running;
     if (term != null && term.lease == lease) {
-      // Work counts as stuck if it is still running after the drain time, which is the time that it
-      // gets to stop. After a lost lease, the drain time starts now. A resignation has already
-      // waited for the drain time, so the check then runs at once.
+      // After a lost lease, the drain time starts now. A resignation has already waited for the
+      // drain time, so the check then runs at once.
       stopTimer.cancel();
       long leftNanos = loss.isPresent() ? latch.drainBoundNanos() : 0;
       stopTimer = context.after(leftNanos, () -> stuck(term));
@@ -224,8 +220,8 @@ public final class LatchTask implements SingletonTask, TermListener {
     if (again || !term.stopping) {
       term.stopping = true;
       if (!again && term.isFinishing()) {
-        // A scheduled run is in progress. It gets half of the shutdown's time limit (the drain
-        // time) to finish by itself. It is then interrupted, and has the other half to react.
+        // A scheduled run is in progress. It gets half of the drain time to finish by itself. It is
+        // then interrupted, and has the other half to react.
         stopTimer = context.after(latch.drainBoundNanos() / 2, term::interrupt);
       } else {
         term.interrupt();

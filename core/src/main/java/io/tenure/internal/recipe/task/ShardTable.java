@@ -17,9 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Assigns the shards of a task to its members, which are the replicas that run the task. Each shard
- * has its own leader election, which decides who runs the shard. The table only says which member
- * should enter that election.
+ * Assigns the shards of a task to its members.
  *
  * @param owners for each shard, the member that it is assigned to, or 0 if there is none. A member
  *     is identified by the revision of its entry in the queue of members

@@ -24,25 +24,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/*
- * Safety and balance are separate. Each shard has its own election, and only the leader of that
- * election runs the shard. A table says which member should enter which shard's election. The first
- * member publishes the table in the metadata of its entry, and all members watch it. A wrong or
- * late table can unbalance the shards, but never gives a shard two owners.
- */
-
 /**
- * Runs a user's work for each shard that is assigned to this replica. The replicas that run the
- * task are called its members. Only the client's serial executor ({@code Lane}) may access the
+ * Runs a user's work for each shard that is assigned to this replica. Only the lane may access the
  * state of this class.
  */
 public final class ShardedTask implements SingletonTask {
   static final int MAX_SHARDS = 4_096;
 
-  /**
-   * The metadata key under which the first replica in the task's queue publishes the {@link
-   * ShardTable}, which assigns the shards to the replicas.
-   */
+  /** The metadata key under which the first member publishes the {@link ShardTable}. */
   static final String TABLE = "shards";
 
   /**
@@ -130,7 +119,6 @@ public final class ShardedTask implements SingletonTask {
     return member.name() + "/" + shard;
   }
 
-  /** Returns this client's metadata with the table added. */
   private Map<String, String> metadata(String table) {
     byte[] payload = context.config.payload();
     Map<String, String> metadata = new HashMap<>(Identity.decode(payload).metadata());

@@ -14,14 +14,10 @@ import io.tenure.spi.ClientLog;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs a task's work in its own thread during one term, which is one uninterrupted period of
- * leadership.
- */
+/** Runs a task's work in its own thread during one term. */
 public final class TaskTerm {
   private static final ClientLog log = ClientLog.of("io.tenure.LatchTask");
 
-  /** The work that runs during a term. */
   public interface Work {
     void run(TaskTerm term) throws Exception;
 
@@ -50,10 +46,7 @@ public final class TaskTerm {
   /** When the current attempt began. Only the work's thread uses this field. */
   private long attemptAtNanos;
 
-  /**
-   * Whether the work is still running although the leadership has ended and the time allowed for
-   * stopping has passed. Only the client's serial executor ({@code Lane}) uses this field.
-   */
+  /** Only the lane uses this field. */
   boolean stuck;
 
   TaskTerm(
@@ -73,7 +66,7 @@ public final class TaskTerm {
 
   /**
    * Starts the work's thread. This method calls the user's thread factory, which may block, so it
-   * must not run on the client's serial executor ({@code Lane}).
+   * must not run on the lane.
    */
   void start() {
     requireNonNull(
@@ -81,7 +74,6 @@ public final class TaskTerm {
         .start();
   }
 
-  /** Returns whether the work may continue for a while after a graceful shutdown has begun. */
   boolean isFinishing() {
     return work.isFinishing();
   }
@@ -138,8 +130,7 @@ public final class TaskTerm {
       returnedEarly = isActive();
       return true;
     } catch (Throwable e) {
-      // Errors are caught as well as exceptions. While the term is active, both are reported and
-      // passed to the OnFailure policy.
+
       if (isActive()) {
         report(e);
         return failed(e, backoff);
@@ -172,7 +163,6 @@ public final class TaskTerm {
     return "token of '" + lease.name() + "'";
   }
 
-  /** Records that a run of a scheduled job begins. */
   public void runBegins() {
     attemptAtNanos = context.ticker.read();
   }

@@ -1,4 +1,27 @@
-/** Runs a user's work while a latch leads. */
+/**
+ * Runs a user's work while a latch leads.
+ *
+ * <pre>
+ *   ShardedTask --&gt; a latch and a LatchTask for each of its shards
+ *   LatchTask   --&gt; a TaskTerm, with its own thread, for each term
+ *               --&gt; FailureStreak: lists work that keeps failing in the health report
+ * </pre>
+ *
+ * <p>{@link io.tenure.internal.recipe.task.LatchTask} listens to the latch in the lane, and starts
+ * and interrupts the work. {@link io.tenure.internal.recipe.task.TaskTerm} is what the work's
+ * thread sees of its term. A term is <i>active</i> while its lease is held and nothing has asked
+ * the work to stop. The <i>drain time</i> is how long the work may take to stop. Work that is still
+ * running after the drain time is <i>stuck</i>. A task never runs its work twice at once, so a
+ * replica with stuck work gives up every new term until that work has returned.
+ *
+ * <p>The replicas that run a sharded task are its <i>members</i>. Safety and balance are separate.
+ * Each shard has its own election, and only the leader of that election runs the shard. A {@link
+ * io.tenure.internal.recipe.task.ShardTable} says which member should enter which shard's election.
+ * The first member publishes the table in the metadata of its entry, and all members watch it. A
+ * wrong or late table can unbalance the shards, but never gives a shard two owners.
+ *
+ * <p>This package is internal to Tenure and may change with every release.
+ */
 @NullMarked
 package io.tenure.internal.recipe.task;
 
