@@ -1,0 +1,240 @@
+package io.tenure.internal.recipe.job;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.tenure.Subscription;
+import io.tenure.Versioned;
+import io.tenure.spi.Backend;
+import io.tenure.spi.ClientSpec;
+import io.tenure.spi.Detail;
+import io.tenure.spi.Enqueued;
+import io.tenure.spi.Entry;
+import io.tenure.spi.EntryListener;
+import io.tenure.spi.EntrySpec;
+import io.tenure.spi.Mutation;
+import io.tenure.spi.QueueName;
+import io.tenure.spi.QueueView;
+import io.tenure.spi.StoreConnection;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreSession;
+import io.tenure.spi.Traits;
+import io.tenure.spi.WriteOutcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * A store with cells and one queue, which answers at once. A session ends only when it is closed or
+ * the test ends it. The class relies on {@link Turns} instead of locks.
+ */
+final class JobStore implements Backend, StoreConnection {
+  static final Duration TTL = Duration.ofMinutes(10);
+
+  final Map<String, Versioned> cells = new TreeMap<>();
+
+  /** Selects the keys whose writes fail. */
+  Predicate<String> isUnwritable = key -> false;
+
+  /** The number of reads and writes of cells. */
+  int requests;
+
+  private final List<Entry> queue = new ArrayList<>();
+  private final List<Session> sessions = new ArrayList<>();
+  private final List<Watch> watches = new ArrayList<>();
+  private final List<Runnable> feeds = new ArrayList<>();
+  private long revision;
+  private long wakes;
+
+  private record Watch(long revision, EntryListener listener) {}
+
+  /** Ends the leader's session. */
+  void expireLeader() {
+    long leader = queue.get(0).revision();
+    List.copyOf(sessions).stream().filter(it -> it.own.contains(leader)).forEach(Session::close);
+  }
+
+  private boolean delete(long entry) {
+    boolean found = queue.removeIf(it -> it.revision() == entry);
+    List<Watch> ended = watches.stream().filter(it -> it.revision() == entry).toList();
+    watches.removeAll(ended);
+    ended.forEach(watch -> watch.listener().deleted());
+    List.copyOf(feeds).forEach(Runnable::run);
+    return found;
+  }
+
+  private boolean exists(Entry entry) {
+    return queue.stream().anyMatch(it -> it.revision() == entry.revision());
+  }
+
+  @Override
+  public Traits traits() {
+    return new Traits("job store", TTL, TTL, TTL, 1, Duration.ZERO, 1, "a counter");
+  }
+
+  @Override
+  public StoreConnection open(ClientSpec spec) {
+    return this;
+  }
+
+  @Override
+  public CompletionStage<StoreSession> openSession() {
+    Session session = new Session();
+    sessions.add(session);
+    return completedFuture(session);
+  }
+
+  private QueueView view(QueueName name) {
+    return new QueueView(queue.stream().filter(it -> it.queue().equals(name)).toList(), revision);
+  }
+
+  @Override
+  public CompletionStage<QueueView> read(QueueName name, Detail detail) {
+    return completedFuture(view(name));
+  }
+
+  @Override
+  public CompletionStage<List<String>> queues(String directory) {
+    return completedFuture(List.of());
+  }
+
+  @Override
+  public CompletionStage<Boolean> change(Entry entry, Optional<byte[]> payload) {
+    wakes++;
+    List.copyOf(watches).stream()
+        .filter(watch -> watch.revision() == entry.revision())
+        .forEach(watch -> watch.listener().woken(wakes));
+    return completedFuture(exists(entry));
+  }
+
+  @Override
+  public Subscription watch(
+      QueueName name, Detail detail, Consumer<QueueView> onView, Consumer<Throwable> onEnd) {
+    Runnable feed = () -> onView.accept(view(name));
+    feeds.add(feed);
+    feed.run();
+    return () -> feeds.remove(feed);
+  }
+
+  @Override
+  public CompletionStage<Optional<Versioned>> get(String key) {
+    requests++;
+    return completedFuture(Optional.ofNullable(cells.get(key)));
+  }
+
+  @Override
+  public CompletionStage<WriteOutcome> write(List<Mutation> writes) {
+    requests++;
+    Mutation write = writes.get(0);
+    if (isUnwritable.test(write.key())) {
+      return failedFuture(new StoreException(StoreException.Outcome.NOT_DONE, "the disk is full"));
+    }
+    Optional<Versioned> present = Optional.ofNullable(cells.get(write.key()));
+    if (!write.expected().matches(present)) {
+      return completedFuture(new WriteOutcome.Mismatch(0, present));
+    }
+    if (write.next().isEmpty()) {
+      cells.remove(write.key());
+      return completedFuture(new WriteOutcome.Applied(List.of(OptionalLong.empty())));
+    }
+    cells.put(write.key(), new Versioned(write.next().get(), ++revision));
+    return completedFuture(new WriteOutcome.Applied(List.of(OptionalLong.of(revision))));
+  }
+
+  @Override
+  public void close() {
+    // Other clients still use the store.
+  }
+
+  private final class Session implements StoreSession {
+    private final String id = "session-" + ++revision;
+    private final List<Long> own = new ArrayList<>();
+
+    private <T> CompletionStage<T> gone() {
+      return failedFuture(new StoreException(StoreException.Outcome.SESSION_GONE, id + " is gone"));
+    }
+
+    @Override
+    public String id() {
+      return id;
+    }
+
+    @Override
+    public Duration ttl() {
+      return TTL;
+    }
+
+    @Override
+    public Duration validityFromOpen() {
+      return TTL;
+    }
+
+    @Override
+    public CompletionStage<Duration> heartbeat() {
+      return sessions.contains(this) ? completedFuture(TTL) : gone();
+    }
+
+    @Override
+    public CompletionStage<Enqueued> enqueue(QueueName name, EntrySpec spec) {
+      if (!sessions.contains(this)) {
+        return gone();
+      }
+      List<Entry> ahead = view(name).entries();
+      revision++;
+      Entry self =
+          new Entry(
+              name, spec.id(), spec.kind(), revision, revision, "", Optional.of(spec.payload()));
+      queue.add(self);
+      own.add(revision);
+      List.copyOf(feeds).forEach(Runnable::run);
+      return completedFuture(new Enqueued(self, ahead, revision));
+    }
+
+    @Override
+    public CompletionStage<Boolean> remove(Entry entry) {
+      return completedFuture(delete(entry.revision()));
+    }
+
+    @Override
+    public CompletionStage<Boolean> withdraw(QueueName name, String entryId) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletionStage<Void> update(Entry entry, byte[] payload) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Subscription watch(Entry entry, long fromVersion, EntryListener listener) {
+      Watch watch = new Watch(entry.revision(), listener);
+      if (exists(entry)) {
+        watches.add(watch);
+      } else {
+        listener.deleted();
+      }
+      return () -> watches.remove(watch);
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome> write(Optional<Entry> guard, List<Mutation> writes) {
+      return guard.map(JobStore.this::exists).orElse(true)
+          ? JobStore.this.write(writes)
+          : completedFuture(new WriteOutcome.HolderGone());
+    }
+
+    @Override
+    public CompletionStage<Void> close() {
+      sessions.remove(this);
+      List.copyOf(own).forEach(JobStore.this::delete);
+      return completedFuture(null);
+    }
+  }
+}
