@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * Measures Tenure in turns with its peers on Redis and MariaDB, prints a table for each store, and
  * draws a chart. It takes {@code --stores}, {@code --warm-up}, {@code --seconds} and {@code
  * --rounds}, and {@code --locks} for the number of other locks that each library holds meanwhile.
+ * With {@code --names=new} every lock has a new name, and {@code --round-trip-ms} adds a delay.
  */
 public final class CasComparison {
   static final int THREADS = 16;
@@ -115,7 +116,7 @@ public final class CasComparison {
   /** Measures one store, and adds its throughput to the chart. */
   static String table(String name, Options options, ThroughputChart chart) throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(THREADS);
-    try (ComparedStore store = ComparedStore.start(name)) {
+    try (ComparedStore store = ComparedStore.start(name, options.roundTrip())) {
       return new CasComparison(options, threads, chart).measure(store);
     } finally {
       threads.shutdownNow();
@@ -163,13 +164,14 @@ public final class CasComparison {
     do {
       Turns.handOverMillis(threads, entrant.client, entrant.waiter, 2);
     } while (System.nanoTime() - begun < third * 1e9);
-    Turns.perSecond(threads, entrant.client, THREADS, third);
-    Turns.perSecond(threads, entrant.client, 1, third);
+    Turns.perSecond(threads, entrant.client, THREADS, third, options.newNames());
+    Turns.perSecond(threads, entrant.client, 1, third, options.newNames());
   }
 
   private double measure(Entrant entrant, Column column) throws Exception {
     return column.isThroughput()
-        ? Turns.perSecond(threads, entrant.client, column.threads, options.seconds())
+        ? Turns.perSecond(
+            threads, entrant.client, column.threads, options.seconds(), options.newNames())
         : Turns.handOverMillis(threads, entrant.client, entrant.waiter, column.waitMillis);
   }
 

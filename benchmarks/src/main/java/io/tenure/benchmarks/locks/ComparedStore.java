@@ -7,6 +7,7 @@ import io.tenure.redis.RedisBackend;
 import io.tenure.spi.Backend;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -40,10 +41,10 @@ record ComparedStore(StoreServer server, Library tenure, List<Library> peers, Ru
     }
   }
 
-  static ComparedStore start(String name) {
+  static ComparedStore start(String name, Duration roundTrip) {
     return switch (name) {
-      case "redis" -> redis();
-      case "mariadb" -> mariaDb();
+      case "redis" -> redis(roundTrip);
+      case "mariadb" -> mariaDb(roundTrip);
       default ->
           throw new IllegalArgumentException(
               "--stores must name redis, mariadb or both, but names '" + name + "'");
@@ -54,16 +55,17 @@ record ComparedStore(StoreServer server, Library tenure, List<Library> peers, Ru
    * Starts Redis without persistence. That is close to real use, because most installations of
    * Redis do not sync each write to disk.
    */
-  private static ComparedStore redis() {
+  private static ComparedStore redis(Duration roundTrip) {
     StoreServer server = Servers.redis().unsafeNoFsync().start();
-    Backend backend = RedisBackend.builder(server.url()).allowTwoHoldersAfterDataLoss().build();
+    SlowLink link = new SlowLink(server, roundTrip);
+    Backend backend = RedisBackend.builder(link.url()).allowTwoHoldersAfterDataLoss().build();
     return new ComparedStore(
         server,
         new Library("Tenure", () -> DatabaseLock.tenure(backend)),
         List.of(
-            redisson("RLock", server, RedissonClient::getLock),
-            redisson("RFencedLock", server, RedissonClient::getFencedLock)),
-        () -> {});
+            redisson("RLock", link.url(), RedissonClient::getLock),
+            redisson("RFencedLock", link.url(), RedissonClient::getFencedLock)),
+        link::close);
   }
 
   /**
@@ -71,21 +73,19 @@ record ComparedStore(StoreServer server, Library tenure, List<Library> peers, Ru
    * time, so that Redisson sends no renewals for them that would disturb the measurements.
    */
   private static Library redisson(
-      String type, StoreServer server, BiFunction<RedissonClient, String, RLock> locks) {
+      String type, String url, BiFunction<RedissonClient, String, RLock> locks) {
     BiFunction<RedissonClient, String, RLock> separate =
         (client, name) -> locks.apply(client, type + ":" + name);
     return new Library(
         "Redisson " + type,
-        () -> redissonClient(server, separate, RLock::lock),
-        () -> redissonClient(server, separate, lock -> lock.lock(1, TimeUnit.DAYS)));
+        () -> redissonClient(url, separate, RLock::lock),
+        () -> redissonClient(url, separate, lock -> lock.lock(1, TimeUnit.DAYS)));
   }
 
   private static Client redissonClient(
-      StoreServer server,
-      BiFunction<RedissonClient, String, RLock> locks,
-      Consumer<RLock> acquire) {
+      String url, BiFunction<RedissonClient, String, RLock> locks, Consumer<RLock> acquire) {
     Config config = new Config();
-    config.useSingleServer().setAddress(server.url());
+    config.useSingleServer().setAddress(url);
     RedissonClient redisson = Redisson.create(config);
     return new Client() {
       @Override
@@ -106,10 +106,11 @@ record ComparedStore(StoreServer server, Library tenure, List<Library> peers, Ru
    * Starts MariaDB, which syncs each commit to disk. Tenure and ShedLock use the same connection
    * pool.
    */
-  private static ComparedStore mariaDb() {
+  private static ComparedStore mariaDb(Duration roundTrip) {
     StoreServer server = Servers.mariadb().start();
     HikariDataSource pool = new HikariDataSource();
-    pool.setJdbcUrl(server.url());
+    SlowLink link = new SlowLink(server, roundTrip);
+    pool.setJdbcUrl(link.url());
     // The pool has a connection for each benchmark thread, and two for each of Tenure's three
     // clients.
     pool.setMaximumPoolSize(CasComparison.THREADS + 6);
@@ -123,7 +124,11 @@ record ComparedStore(StoreServer server, Library tenure, List<Library> peers, Ru
         server,
         new Library("Tenure", () -> DatabaseLock.tenure(backend)),
         List.of(new Library("ShedLock", () -> DatabaseLock.shedLock(pool))),
-        pool::close);
+        () -> {
+          try (link) {
+            pool.close();
+          }
+        });
   }
 
   @Override

@@ -15,7 +15,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * Measures each {@link DatabaseLock} in turn, on one server that writes to disk. The program takes
- * {@code --warm-up}, {@code --seconds} and {@code --rounds} as {@link LockComparison} does.
+ * {@code --warm-up}, {@code --seconds} and {@code --rounds} as {@link LockComparison} does, and
+ * {@code --names} and {@code --round-trip-ms} as {@link CasComparison} does.
  */
 public final class DatabaseComparison {
   private static final int THREADS = 16;
@@ -48,8 +49,9 @@ public final class DatabaseComparison {
     ExecutorService threads = Executors.newFixedThreadPool(THREADS);
     List<Measured> all = new ArrayList<>();
     try (StoreServer server = Servers.postgresql().start();
+        SlowLink link = new SlowLink(server, options.roundTrip());
         HikariDataSource pool = new HikariDataSource()) {
-      pool.setJdbcUrl(server.url());
+      pool.setJdbcUrl(link.url());
       // The pool has a connection for each benchmark thread, and one more for each of Tenure's two
       // clients, which keep a connection for renewals.
       pool.setMaximumPoolSize(THREADS + 2);
@@ -60,11 +62,12 @@ public final class DatabaseComparison {
         Measured one =
             new Measured(lock, lock.client.apply(pool), lock.client.apply(pool), new ArrayList<>());
         all.add(one);
-        Turns.perSecond(threads, one.client, THREADS, options.warmUpSeconds() / 2);
-        Turns.perSecond(threads, one.client, 1, options.warmUpSeconds() / 2);
+        Turns.perSecond(
+            threads, one.client, THREADS, options.warmUpSeconds() / 2, options.newNames());
+        Turns.perSecond(threads, one.client, 1, options.warmUpSeconds() / 2, options.newNames());
       }
       for (int round = 0; round < options.rounds(); round++) {
-        measureRound(threads, all, jdbc, options.seconds());
+        measureRound(threads, all, jdbc, options);
       }
       for (Measured one : all) {
         one.client.close();
@@ -89,19 +92,20 @@ public final class DatabaseComparison {
   }
 
   private static void measureRound(
-      ExecutorService threads, List<Measured> all, JdbcTemplate jdbc, double seconds)
+      ExecutorService threads, List<Measured> all, JdbcTemplate jdbc, Options options)
       throws Exception {
     setCommitDelay(jdbc, 1_000);
     List<Double> slowCommit = new ArrayList<>();
     for (Measured one : all) {
-      slowCommit.add(Turns.perSecond(threads, one.client, 1, seconds));
+      slowCommit.add(
+          Turns.perSecond(threads, one.client, 1, options.seconds(), options.newNames()));
     }
     setCommitDelay(jdbc, 0);
     for (Measured one : all) {
       one.rounds.add(
           new Round(
-              Turns.perSecond(threads, one.client, 1, seconds),
-              Turns.perSecond(threads, one.client, THREADS, seconds),
+              Turns.perSecond(threads, one.client, 1, options.seconds(), options.newNames()),
+              Turns.perSecond(threads, one.client, THREADS, options.seconds(), options.newNames()),
               slowCommit.remove(0),
               handOverMillis(threads, one)));
     }

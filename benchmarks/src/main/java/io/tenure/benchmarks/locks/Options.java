@@ -1,6 +1,7 @@
 package io.tenure.benchmarks.locks;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -8,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The arguments of {@link LockComparison}. */
+/** The arguments of the comparisons. */
 record Options(
     List<String> stores,
     double warmUpSeconds,
@@ -16,9 +17,20 @@ record Options(
     int rounds,
     int uses,
     int locks,
-    Optional<Path> page) {
+    Optional<Path> page,
+    boolean newNames,
+    Duration roundTrip) {
   private static final Set<String> NAMES =
-      Set.of("--stores", "--warm-up", "--seconds", "--rounds", "--uses", "--locks", "--page");
+      Set.of(
+          "--stores",
+          "--warm-up",
+          "--seconds",
+          "--rounds",
+          "--uses",
+          "--locks",
+          "--page",
+          "--names",
+          "--round-trip-ms");
 
   static Options parse(String... args) {
     Map<String, String> given =
@@ -32,7 +44,17 @@ record Options(
         Integer.parseInt(given.getOrDefault("--rounds", "3")),
         Integer.parseInt(given.getOrDefault("--uses", "0")),
         Integer.parseInt(given.getOrDefault("--locks", "0")),
-        Optional.ofNullable(given.get("--page")).map(Path::of));
+        Optional.ofNullable(given.get("--page")).map(Path::of),
+        isNew(given.getOrDefault("--names", "reused")),
+        Duration.ofNanos(
+            (long) (Double.parseDouble(given.getOrDefault("--round-trip-ms", "0")) * 1e6)));
+  }
+
+  private static boolean isNew(String names) {
+    if (!names.equals("new") && !names.equals("reused")) {
+      throw new IllegalArgumentException("--names must be new or reused, not '" + names + "'");
+    }
+    return names.equals("new");
   }
 
   private static String name(String... parts) {

@@ -7,14 +7,21 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /** The measurements and statistics of the comparisons in which libraries take turns. */
 final class Turns {
+  private static final AtomicLong NEXT_NAME = new AtomicLong();
+
   private Turns() {}
 
-  /** Returns how often per second some threads acquire and release a lock of their own. */
-  static double perSecond(ExecutorService threads, Client client, int count, double seconds)
+  /**
+   * Returns how often per second some threads acquire and release a lock of their own, which has a
+   * new name each time if {@code newNames} is set.
+   */
+  static double perSecond(
+      ExecutorService threads, Client client, int count, double seconds, boolean newNames)
       throws Exception {
     long begun = System.nanoTime();
     List<Future<Integer>> running = new ArrayList<>();
@@ -25,7 +32,7 @@ final class Turns {
               () -> {
                 int cycles = 0;
                 do {
-                  client.acquire(name).close();
+                  client.acquire(newNames ? "orders-" + NEXT_NAME.incrementAndGet() : name).close();
                   cycles++;
                 } while (System.nanoTime() - begun < seconds * 1e9);
                 return cycles;

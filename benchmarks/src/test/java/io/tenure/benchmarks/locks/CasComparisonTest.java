@@ -21,7 +21,14 @@ class CasComparisonTest {
   }
 
   private static void assertMeasured(String store, String... libraries) throws Exception {
-    Options options = Options.parse("--warm-up=0", "--seconds=0", "--rounds=1", "--locks=20");
+    Options options =
+        Options.parse(
+            "--warm-up=0",
+            "--seconds=0",
+            "--rounds=1",
+            "--locks=20",
+            "--names=new",
+            "--round-trip-ms=1");
     ThroughputChart chart = new ThroughputChart();
 
     String table = CasComparison.table(store, options, chart);

@@ -12,7 +12,13 @@ class DatabaseComparisonTest {
   @Test
   void everyLockExcludesAndGetsItsFigures() throws Exception {
     assertThat(
-            DatabaseComparison.table(Options.parse("--warm-up=0", "--seconds=0", "--rounds=1"))
+            DatabaseComparison.table(
+                    Options.parse(
+                        "--warm-up=0",
+                        "--seconds=0",
+                        "--rounds=1",
+                        "--names=new",
+                        "--round-trip-ms=1"))
                 .lines())
         .filteredOn(line -> line.matches("\\| .+( \\| [0-9,.]+){4} \\|"))
         .hasSameSizeAs(DatabaseLock.values());
