@@ -39,6 +39,10 @@
     </dependency>
     <dependency>
       <groupId>io.tenure</groupId>
+      <artifactId>tenure-backend-cas</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tenure</groupId>
       <artifactId>tenure-backend-etcd</artifactId>
     </dependency>
     <dependency>

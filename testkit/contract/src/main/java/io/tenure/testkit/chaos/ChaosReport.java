@@ -63,16 +63,33 @@ public final class ChaosReport {
 
   /**
    * Returns the times without a holder that exceed the documented bound by more than the measured
-   * pauses of this machine.
+   * pauses of this machine, and the locks that a distant client has never got.
    *
    * @return one sentence for each excessive gap
    */
   public List<String> excesses() {
     long allowedNanos = bound.plus(REACTION).toNanos() + machinePauseNanos;
-    return gaps.stream()
-        .filter(gap -> gap.electedNanos() > allowedNanos)
-        .map(this::describe)
-        .toList();
+    Stream<String> blocked =
+        gaps.stream().filter(gap -> gap.electedNanos() > allowedNanos).map(this::describe);
+    return Stream.concat(blocked, starved()).toList();
+  }
+
+  /** Names the awaited locks that distant clients have requested, but were never granted. */
+  private Stream<String> starved() {
+    return Workload.AWAITED_LOCKS.stream()
+        .filter(
+            name -> distantClientHas(What.INVOKED, name) && !distantClientHas(What.GRANTED, name))
+        .map(name -> name + " was never granted to the distant client");
+  }
+
+  private boolean distantClientHas(What what, String name) {
+    return history.events().stream()
+        .anyMatch(
+            event ->
+                event.what() == what
+                    && event.name().equals(name)
+                    && event.client().startsWith(Workload.DISTANT)
+                    && event.nanos() < history.endNanos());
   }
 
   /**

@@ -42,7 +42,9 @@ public final class ChaosRun {
    * @param traits the traits of the backend
    * @param ttl the TTL of the clients' sessions
    * @param client a program that connects to the store at its first argument, such as {@code
-   *     etcd://host:port,host:port}, and passes its other arguments to {@link Workload#run}
+   *     etcd://host:port,host:port}, and passes its other arguments to {@link Workload#run}. The
+   *     second argument is the name of the client, and the program should delay the requests of a
+   *     client whose name begins with "distant-"
    * @param out prints the faults as they happen
    */
   public ChaosRun(Store store, Traits traits, Duration ttl, Class<?> client, PrintStream out) {
@@ -104,7 +106,9 @@ public final class ChaosRun {
         Resource resource = Resource.start();
         ClientProcesses clients =
             new ClientProcesses(
-                client, number -> arguments(testbed.uri(number), resource.port(), directory));
+                client,
+                number -> arguments(testbed.uri(number), resource.port(), directory),
+                comparesAndSwaps());
         Probe probe = Probe.start(store, testbed);
         MachinePauses pauses = MachinePauses.start()) {
       for (int i = 0; i < CLIENTS; i++) {
@@ -142,7 +146,18 @@ public final class ChaosRun {
   }
 
   private List<String> arguments(String uri, int port, Path directory) {
-    return List.of(uri, Long.toString(ttl.toMillis()), "" + port, directory.toString());
+    List<String> arguments =
+        new ArrayList<>(
+            List.of(uri, Long.toString(ttl.toMillis()), "" + port, directory.toString()));
+    if (comparesAndSwaps()) {
+      arguments.add(Workload.POLL);
+    }
+    return arguments;
+  }
+
+  /** On these stores, near clients can keep a distant client from writing. */
+  private boolean comparesAndSwaps() {
+    return store == Store.REDIS || store == Store.MARIADB || store == Store.MYSQL;
   }
 
   private static void awaitHolders(Resource resource) throws InterruptedException {

@@ -17,6 +17,7 @@ final class ClientProcesses implements AutoCloseable {
   private static final int MAX_SILENCE_MINUTES = 3;
 
   private final Class<?> main;
+  private final boolean oneIsDistant;
   private final IntFunction<List<String>> arguments;
   private final Map<String, ChildProgram> running = new LinkedHashMap<>();
   private final List<String> all = new ArrayList<>();
@@ -26,8 +27,10 @@ final class ClientProcesses implements AutoCloseable {
    *
    * @param main the clients' program
    * @param arguments the arguments of a client by its number, without its name
+   * @param oneIsDistant whether one of the running clients should always be a distant client
    */
-  ClientProcesses(Class<?> main, IntFunction<List<String>> arguments) {
+  ClientProcesses(Class<?> main, IntFunction<List<String>> arguments, boolean oneIsDistant) {
+    this.oneIsDistant = oneIsDistant;
     this.main = main;
     this.arguments = arguments;
   }
@@ -35,7 +38,9 @@ final class ClientProcesses implements AutoCloseable {
   /** Starts a client, and returns when it has sent its first requests. */
   void start() {
     int number = all.size();
-    String name = "client-" + (number + 1);
+    boolean isDistant =
+        oneIsDistant && running.keySet().stream().noneMatch(it -> it.startsWith(Workload.DISTANT));
+    String name = (isDistant ? Workload.DISTANT : "client-") + (number + 1);
     List<String> given = new ArrayList<>(arguments.apply(number));
     given.add(1, name);
     ChildProgram program = ChildProgram.start(main, given);

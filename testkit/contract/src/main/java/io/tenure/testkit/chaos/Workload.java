@@ -38,6 +38,18 @@ public final class Workload {
   static final List<String> AWAITED_LOCKS = List.of("lock-1", "lock-2");
 
   static final List<String> TRIED_LOCKS = List.of("lock-3");
+
+  /**
+   * The lock that clients request again and again without waiting, on stores where such requests
+   * compete with a release. It is requested if the process has the argument {@link #POLL}.
+   */
+  static final String POLLED_LOCK = "lock-4";
+
+  static final String POLL = "poll";
+
+  /** The start of the name of a client that its program should move away from the store. */
+  static final String DISTANT = "distant-";
+
   static final List<String> ELECTIONS = List.of("election-1", "election-2");
 
   /**
@@ -121,14 +133,17 @@ public final class Workload {
     ClientBuilder builder = CoordinationClient.builder(backend).candidate(id).leaseTtl(ttl);
     try (CoordinationClient client = builder.build();
         ClientLog history = ClientLog.create(Path.of(arguments.get(3)), id)) {
-      new Workload(builder, client, id, ttl, port, history).run();
+      new Workload(builder, client, id, ttl, port, history).run(arguments.contains(POLL));
     }
   }
 
-  private void run() throws IOException, InterruptedException {
+  private void run(boolean polls) throws IOException, InterruptedException {
     List<Thread> threads = new ArrayList<>();
     AWAITED_LOCKS.forEach(name -> threads.add(start(name, lockAttempt(client.lock(name), false))));
     TRIED_LOCKS.forEach(name -> threads.add(start(name, lockAttempt(client.lock(name), true))));
+    if (polls) {
+      threads.add(start(POLLED_LOCK, client.lock(POLLED_LOCK)::tryAcquire));
+    }
     ELECTIONS.forEach(name -> threads.add(start(name, electionAttempt(client.leaderLatch(name)))));
     threads.add(start(NEW_CLIENT + id, new NewClient(newClients, NEW_CLIENT + id)));
     System.out.println(STARTED);

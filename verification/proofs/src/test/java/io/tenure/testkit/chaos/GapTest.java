@@ -4,6 +4,7 @@ import static io.tenure.testkit.chaos.PlantedHistory.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.testkit.chaos.Event.What;
+import java.time.Duration;
 import java.util.Comparator;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +23,15 @@ class GapTest {
     planted.storeAccepts(0, 100).crashed(0, 5, "a", 10).held(12, 100, "b", 11);
 
     assertThat(longest().acceptedNanos()).isEqualTo(nanos(7));
+  }
+
+  @Test
+  void aLockThatTheDistantClientNeverGetsIsReported() {
+    planted.of("lock-1").storeAccepts(0, 100).invoked(1, "distant-1").held(0, 100, "a", 10);
+    Duration bound = Duration.ofSeconds(5);
+
+    assertThat(new ChaosReport("a store", bound, bound, 1, 0, planted.history()).excesses())
+        .containsExactly("lock-1 was never granted to the distant client");
   }
 
   @Test
