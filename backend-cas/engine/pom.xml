@@ -47,4 +47,13 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <id>mutation</id>
+      <properties>
+        <targetClasses>io.tenure.internal.cas.Bucket,io.tenure.internal.cas.BucketCache,io.tenure.internal.cas.Change,io.tenure.internal.cas.Heartbeats,io.tenure.internal.cas.Operations,io.tenure.internal.cas.Peers,io.tenure.internal.cas.Quarantine,io.tenure.internal.cas.StoreLayout</targetClasses>
+      </properties>
+    </profile>
+  </profiles>
 </project>

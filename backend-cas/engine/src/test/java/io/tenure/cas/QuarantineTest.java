@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 /** What clients do when a store may have lost writes. */
@@ -382,6 +383,93 @@ class QuarantineTest {
     loseWriteOf(client);
 
     assertWaits(client, SHORT);
+  }
+
+  @Test
+  void aLossThatPassedForAFirstUseLongAgoStartsNoPause() {
+    Settings durable = new Settings("the store", false, 1 << 20, SHORT, SHORT, false);
+    ManualStore.Client late = store.client(durable);
+    assertThat(canUse(late)).isTrue();
+    late.crash(); // Only its timers stop.
+    store.advance(Duration.ofSeconds(1));
+    flush();
+    store.client(durable).session();
+    store.advance(LONG);
+
+    assertThat(canUse(late)).isFalse();
+
+    assertThat(canUse(late)).isTrue();
+  }
+
+  @Test
+  void aWaitingClientNotesItsProgressOnlyEveryHalfSecond() {
+    ManualStore.Client client = strict();
+    canUse(client);
+
+    store.advance(Duration.ofMillis(499));
+    canUse(client);
+    assertThat(store.text(Keys.LAYOUT)).contains("elapsedMillis=0\n");
+    store.advance(Duration.ofMillis(1));
+    canUse(client);
+    assertThat(store.text(Keys.LAYOUT)).contains("elapsedMillis=500\n");
+  }
+
+  private StoreConnection patient() {
+    return store.client(
+            new Settings(
+                "the store",
+                false,
+                1 << 20,
+                SHORT,
+                SHORT,
+                true,
+                true,
+                Settings.DEFAULT_POLL_INTERVAL))
+        .connection;
+  }
+
+  @Test
+  void aCallerThatWaitsOutThePauseLearnsHowLongAgoItEnded() {
+    StoreConnection connection = patient();
+    CompletionStage<Optional<Duration>> over = connection.awaitQuarantine();
+
+    store.advance(SHORT.minusMillis(1));
+    assertThat(over).isNotDone();
+    store.advance(Duration.ofMillis(1).plusSeconds(3));
+
+    assertThat(answer(over)).contains(Duration.ZERO);
+    assertThat(answer(connection.awaitQuarantine())).contains(Duration.ofSeconds(3));
+  }
+
+  @Test
+  void aCallerStopsWaitingForThePauseIfTheStoreRefusesOrTheConnectionCloses() {
+    StoreConnection closing = patient();
+    CompletionStage<Optional<Duration>> over = closing.awaitQuarantine();
+    closing.close();
+    assertThat(over).isCompleted();
+
+    store.put(Keys.LAYOUT, "another format");
+    assertThat(answer(patient().awaitQuarantine())).isEmpty();
+  }
+
+  @Test
+  void aTokenIsTheStoresTimeInMicrosecondsAlsoBetweenTwoReadingsOfItsClock() {
+    store.advance(Duration.ofSeconds(7));
+    ManualStore.Client client = store.client();
+    canUse(client);
+    store.advance(Duration.ofSeconds(30));
+
+    assertThat(new Contender(client).entry.revision()).isEqualTo(1_767_225_637_000_000L);
+  }
+
+  @Test
+  void theStoresClockIsReadAgainAfterAMinute() {
+    ManualStore.Client client = store.client();
+    canUse(client);
+    store.clockOffset = Duration.ofSeconds(100);
+    store.advance(Duration.ofSeconds(60));
+
+    assertThat(new Contender(client).entry.revision()).isEqualTo(1_767_225_760_000_000L);
   }
 
   @Test
