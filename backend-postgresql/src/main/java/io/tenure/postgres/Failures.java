@@ -3,7 +3,10 @@ package io.tenure.postgres;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.sql.SQLException;
+import java.sql.SQLWarning;
+import org.jspecify.annotations.Nullable;
 import org.postgresql.util.PSQLException;
+import org.postgresql.util.PSQLWarning;
 import org.postgresql.util.ServerErrorMessage;
 
 /** Maps SQL exceptions to the outcome of a request. */
@@ -26,6 +29,8 @@ final class Failures {
    * applied. The timeout ends the connection, possibly just after the commit.
    */
   private static final String TRANSACTION_TIMEOUT = "25P04";
+
+  private static final String RESOLUTION_UNKNOWN = "08007";
 
   private Failures() {}
 
@@ -59,6 +64,20 @@ final class Failures {
     ServerErrorMessage details =
         e instanceof PSQLException driver ? driver.getServerErrorMessage() : null;
     return details == null || "call_bool_check_hook".equals(details.getRoutine());
+  }
+
+  /**
+   * Throws if a commit's wait for a synchronous standby was cancelled. The server then reports
+   * success with a warning, although a failover can still undo the commit. The warning has no SQL
+   * state of its own and may be translated, so the check uses the name of the server's routine.
+   */
+  static void requireReplicated(@Nullable SQLWarning first) throws SQLException {
+    for (SQLWarning warning = first; warning != null; warning = warning.getNextWarning()) {
+      if (warning instanceof PSQLWarning driver
+          && "SyncRepWaitForLSN".equals(driver.getServerErrorMessage().getRoutine())) {
+        throw new SQLException(warning.getMessage(), RESOLUTION_UNKNOWN, warning);
+      }
+    }
   }
 
   static boolean isLockTimeout(SQLException e) {

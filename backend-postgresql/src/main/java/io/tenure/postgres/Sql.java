@@ -28,6 +28,7 @@ final class Sql {
    *   <li>At a stricter isolation, a statement that follows a lock would not see what was committed
    *       before the lock was free.
    *   <li>Without a synchronous commit, a crash could undo an acknowledged write.
+   *   <li>Only a warning tells that a commit has not waited for its synchronous standby.
    *   <li>The statistics say that the tables are tiny, but they may be full of deleted rows. Each
    *       statement is therefore planned once, for an index, and without the JIT compiler.
    *   <li>A partition can begin between two packets of a request, and the transaction then keeps
@@ -42,6 +43,7 @@ final class Sql {
       BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE;
       SELECT set_config('statement_timeout', '10000', true),
         set_config('lock_timeout', :patience, true),
+        set_config('client_min_messages', 'warning', true),
         set_config('plan_cache_mode', 'force_generic_plan', true),
         set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true),
         set_config('synchronous_commit', CASE current_setting('synchronous_commit')
@@ -149,6 +151,7 @@ final class Sql {
             i + 1, converted(connection, isElement ? ((Object[]) value)[0] : value));
       }
       statement.execute();
+      Failures.requireReplicated(statement.getWarnings());
       return Row.all(statement, skipped);
     }
   }

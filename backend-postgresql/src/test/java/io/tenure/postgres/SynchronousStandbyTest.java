@@ -8,10 +8,13 @@ import static io.tenure.testkit.Eventually.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
+import io.tenure.Expected;
 import io.tenure.Lease;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.EntrySpec;
+import io.tenure.spi.Mutation;
 import io.tenure.spi.QueueName;
+import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
 import io.tenure.testkit.server.NeedsStore;
@@ -20,7 +23,9 @@ import io.tenure.testkit.server.StoreServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -72,6 +77,37 @@ class SynchronousStandbyTest {
       database.execute("ALTER SYSTEM RESET synchronous_standby_names");
       database.execute("SELECT pg_reload_conf()");
       assertThat(answer(retry).ahead()).isEmpty();
+    }
+  }
+
+  /** PostgreSQL reports success with a warning, which a role's setting can hide. */
+  @ParameterizedTest
+  @ValueSource(strings = {"notice", "error"})
+  void aCancelledWaitForTheStandbyHasAnUnknownOutcome(String minMessages) {
+    try (StoreServer server = Servers.postgresql().unsafeNoFsync().processes().start();
+        Database database = new Database(server.url());
+        Database witness = new Database(server.url());
+        Patient patient = new Patient()) {
+      database.execute("SET synchronous_commit = local");
+      database.execute("CREATE TABLE witness (id int)");
+      StoreConnection store =
+          patient.store(server.url() + "&options=-c%20client_min_messages=" + minMessages);
+      StoreSession session = answer(store.openSession());
+      Mutation cell = new Mutation("k", Expected.absent(), Optional.of(new byte[1]), false);
+      requireStandby(database, witness);
+
+      for (Supplier<CompletionStage<?>> request :
+          List.<Supplier<CompletionStage<?>>>of(
+              () -> session.enqueue(WithDatabase.X, Patient.entry()),
+              () -> session.write(Optional.empty(), List.of(cell)),
+              session::heartbeat)) {
+        CompletionStage<?> answer = request.get();
+        database.await("SELECT count(*) = 1 " + WAITING);
+        database.execute("SELECT pg_cancel_backend(pid) " + WAITING);
+        assertThat(outcome(answer)).isEqualTo(Outcome.UNKNOWN);
+      }
+      database.execute("ALTER SYSTEM RESET synchronous_standby_names");
+      database.execute("SELECT pg_reload_conf()");
     }
   }
 
