@@ -19,14 +19,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Terminates PostgreSQL backends (server processes) that keep the rows of a dead session locked
- * while they wait for their client.
+ * Terminates PostgreSQL backends (server processes) that keep the rows of a dead session locked and
+ * make no progress.
  *
- * <p>No server timeout covers a client that freezes during a batch or a large read after {@code
- * require}. A backend is terminated only after it has waited for its client, within the same
- * statement, for the session's whole TTL. A backend that is working or waiting for a standby is
- * left alone, and is reported in the client's health. Only one thread at a time calls {@link
- * #terminate}.
+ * <p>No server timeout covers a client that freezes during a statement after {@code require}. A
+ * backend is terminated only after it has stayed in the same statement for the session's whole TTL.
+ * A backend that waits for a standby has committed, so it is left alone, and is reported in the
+ * client's health. Only one thread at a time calls {@link #terminate}.
  */
 final class Blockers {
   private static final ClientLog log = ClientLog.of(PostgresBackend.class);
@@ -39,6 +38,8 @@ final class Blockers {
   private static final String PROGRESS =
       "extract(epoch FROM a.xact_start) || ' ' || extract(epoch FROM a.state_change)";
 
+  private static final String AWAITS_STANDBY = "a.wait_event IS NOT DISTINCT FROM 'SyncRep'";
+
   /**
    * Finds the backends that lock a session's rows. Row locks are not listed in {@code pg_locks}, so
    * each transaction of a session, and each call of {@code require}, takes an advisory lock on the
@@ -48,21 +49,21 @@ final class Blockers {
   private static final Sql FIND =
       Sql.transaction(
           """
-          SELECT a.pid, coalesce(a.usename::text, '?'), %s, a.wait_event_type = 'Client'
+          SELECT a.pid, coalesce(a.usename::text, '?'), %s, %s
           FROM pg_stat_activity a WHERE a.datname = current_database() AND (
             a.pid IN (SELECT pid FROM pg_locks l WHERE granted AND %s = :session)
             OR a.backend_xid = ANY (
               ARRAY (SELECT xmax FROM tenure_session WHERE id = :session)
               || ARRAY (SELECT xmax FROM tenure_entry WHERE session = :session)
               || ARRAY (SELECT xmax FROM tenure_cell WHERE session = :session)))"""
-              .formatted(PROGRESS, Sql.advisoryKey("l")));
+              .formatted(PROGRESS, AWAITS_STANDBY, Sql.advisoryKey("l")));
 
   private static final Sql TERMINATE =
       Sql.transaction(
           """
           SELECT pg_terminate_backend(a.pid, 1000) FROM pg_stat_activity a
-          WHERE a.pid = :pid AND %s = :progress AND a.wait_event_type = 'Client'"""
-              .formatted(PROGRESS));
+          WHERE a.pid = :pid AND %s = :progress AND NOT (%s)"""
+              .formatted(PROGRESS, AWAITS_STANDBY));
 
   private final Warnings warnings;
 
@@ -87,15 +88,15 @@ final class Blockers {
    * Checks the backends that block a dead session, and terminates a backend that has stalled for
    * the whole TTL.
    *
-   * @return the time until the next backend may be terminated, or empty if no backend waits for its
-   *     client. Zero means that a backend was terminated
+   * @return the time until the next backend may be terminated, or empty if there is no such
+   *     backend. Zero means that a backend was terminated
    */
   Optional<Duration> terminate(Db db, SessionRow dead) throws SQLException {
     Blocked state =
         blocked.computeIfAbsent(
             dead.id(), id -> new Blocked(System.nanoTime(), new ExpiryRule<>(Ticker.system())));
     List<Row> backends = FIND.last(db, Map.of("session", dead.id()));
-    List<Row> stalled = backends.stream().filter(Blockers::waitsForClient).toList();
+    List<Row> stalled = backends.stream().filter(Blockers::mayBeTerminated).toList();
     state.backends().retainAll(stalled.stream().map(row -> row.number(0)).collect(toSet()));
     List<Duration> due = new ArrayList<>();
     for (Row backend : stalled) {
@@ -114,8 +115,8 @@ final class Blockers {
     return due.stream().min(Comparator.naturalOrder());
   }
 
-  private static boolean waitsForClient(Row backend) {
-    return backend.has(2) && backend.has(3) && backend.flag(3);
+  private static boolean mayBeTerminated(Row backend) {
+    return backend.has(2) && !backend.flag(3);
   }
 
   private static boolean terminate(Db db, Row backend, SessionRow dead) throws SQLException {
@@ -133,7 +134,7 @@ final class Blockers {
     }
     log.warn(
         "terminated PostgreSQL's backend {}, which kept the names of the dead session {} locked and"
-            + " had waited for its client for {}",
+            + " had made no progress for {}",
         backend.number(0),
         dead.id(),
         dead.ttl());
@@ -148,8 +149,8 @@ final class Blockers {
                 .map(row -> "pid %d of the role '%s'".formatted(row.number(0), row.text(1)))
                 .collect(joining(" and ", "PostgreSQL's backend with ", ""));
     return ("%s keeps the names of the dead session %d locked. Tenure does not terminate a backend"
-            + " that is working, or that its role may not see or terminate: if the client is gone,"
-            + " call pg_terminate_backend")
+            + " that waits for a standby, or that its role may not see or terminate: if the client"
+            + " is gone, call pg_terminate_backend")
         .formatted(culprits, dead.id());
   }
 

@@ -23,7 +23,9 @@ final class LeaseCheck {
    * first, and so has to wait for this transaction.
    *
    * <p>The server ends the transaction if it receives no statement for the lease's TTL, unless the
-   * user has set a shorter timeout. The advisory lock makes the transaction visible to {@link
+   * user has set a shorter timeout. During a long statement, the server checks every second whether
+   * the client has crashed. Servers on some other systems than Linux refuse that setting, which
+   * would abort the transaction. The advisory lock makes the transaction visible to {@link
    * Blockers}.
    *
    * <p>The session must have been confirmed since the server's last restart or failover (see {@link
@@ -41,7 +43,10 @@ final class LeaseCheck {
         CASE WHEN count(*) > 0 THEN set_config('idle_in_transaction_session_timeout', least(
           max(substring(encode(payload, 'escape') FROM E'\\nttl=([0-9]+)')::bigint), nullif(1000 *
             extract(epoch FROM current_setting('idle_in_transaction_session_timeout')::interval),
-            0)::bigint)::text, true) END
+            0)::bigint)::text, true) END,
+        CASE WHEN current_setting('client_connection_check_interval', true) = '0'
+          AND version() LIKE '%%linux%%'
+          THEN set_config('client_connection_check_interval', '1000', true) END
       FROM (SELECT together, session, payload FROM tenure_entry
         WHERE revision + 0 = ? FOR KEY SHARE) kept;
       SAVEPOINT tenure_require;

@@ -2,6 +2,7 @@ package io.tenure.postgres;
 
 import static io.tenure.testkit.Eventually.answer;
 import static io.tenure.testkit.Eventually.eventually;
+import static io.tenure.testkit.Eventually.failure;
 import static io.tenure.testkit.Eventually.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -134,23 +135,30 @@ class BlockedNamesTest extends WithDatabase {
   }
 
   @Test
-  void aBackendThatWorksIsNamedAndLeftAlone() throws Exception {
-    try (Connection transaction = requiring(url)) {
-      long pid = transaction.unwrap(PGConnection.class).getBackendPID();
-      database.execute("SELECT pg_advisory_lock(1)");
-      CompletableFuture<Void> work = inBackground(transaction, "SELECT pg_advisory_xact_lock(1)");
-      awaitBlocked(1);
-      database.execute(TTL_OF_HOLDER);
-      CoordinationClient waiter = patient.client(url);
-      CompletableFuture<Lease> next = waiter.lock("x").acquireAsync();
+  void aHolderThatCrashesInALongStatementLosesItsTransactionAtOnce() throws Exception {
+    Connection transaction = requiring(url);
+    long pid = transaction.unwrap(PGConnection.class).getBackendPID();
+    inBackground(transaction, "SELECT pg_sleep(3600)");
+    awaitBackend("wait_event = 'PgSleep'");
 
-      eventually(
-          () -> assertThat(waiter.health().problems()).anyMatch(it -> it.contains("pid " + pid)));
-      assertThat(List.of(work, next)).noneMatch(CompletableFuture::isDone);
-      database.execute("SELECT pg_advisory_unlock_all()");
-      answer(work);
-      answer(next);
-      eventually(() -> assertThat(waiter.health().problems()).isEmpty());
+    transaction.abort(Runnable::run);
+
+    database.await("SELECT count(*) = 0 FROM pg_stat_activity WHERE pid = " + pid);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"pg_sleep(3600)", "pg_advisory_xact_lock(1)"})
+  void aHolderThatFreezesInALongStatementLosesItsTransaction(String call) throws Exception {
+    try (Connection transaction = requiring(url)) {
+      database.execute("SELECT pg_advisory_lock(1)");
+      CompletableFuture<Void> work = inBackground(transaction, "SELECT " + call);
+      awaitBackend("wait_event IN ('PgSleep', 'advisory')");
+      database.execute(TTL_OF_HOLDER);
+      long begun = System.nanoTime();
+
+      assertThat(answer(patient.client(url).lock("x").acquireAsync()).isHeld()).isTrue();
+      assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThan(Duration.ofSeconds(2));
+      assertThat(failure(work)).hasMessageContaining("terminating connection");
     }
   }
 
