@@ -153,7 +153,7 @@ public final class PostgresBackend implements Backend {
    * Guard those with the lease's {@linkplain Lease#token() token}.
    *
    * <p>The server ends the transaction if it receives no statement for the lease's TTL. If the
-   * process freezes inside a statement, a waiting client terminates the connection's server process
+   * process freezes during a statement, a waiting client terminates the connection's server process
    * after twice the TTL. Neither mechanism ends a transaction that is prepared for a two-phase
    * commit.
    *
@@ -273,7 +273,7 @@ public final class PostgresBackend implements Backend {
      * <p>By default, the backend uses the schema that {@code ?schema=} names in the address, or
      * else the first schema on the search path that has the tables. If only a schema outside the
      * search path has the tables, clients fail instead of creating a second set. They do create a
-     * second set if the search path comes from {@code currentSchema} or from the role.
+     * second set if the search path comes from {@code currentSchema}.
      *
      * @param name the name as it appears in the catalog: case-sensitive, and without quotes
      * @return this builder

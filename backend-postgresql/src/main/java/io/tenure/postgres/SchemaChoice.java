@@ -33,8 +33,7 @@ final class SchemaChoice {
       SELECT current_schema::text,
         (SELECT n.nspname::text FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
           WHERE c.oid = to_regclass('tenure_server')),
-        (SELECT source IN ('client', 'user', 'database user') FROM pg_settings
-          WHERE name = 'search_path')""";
+        (SELECT source FROM pg_settings WHERE name = 'search_path')""";
 
   /**
    * Selects the schemas with Tenure's tables that this role can write. The schema that the search
@@ -60,12 +59,20 @@ final class SchemaChoice {
    *
    * @param first the first schema on the path that exists
    * @param withTables the first schema on the path that has Tenure's tables
-   * @param named whether the path was set explicitly, in the address or for the role
+   * @param source where the path was set, as {@code pg_settings} names it
    */
-  private record SearchPath(Optional<String> first, Optional<String> withTables, boolean named) {
+  private record SearchPath(Optional<String> first, Optional<String> withTables, String source) {
     static SearchPath of(List<Row> answer) {
       Row row = answer.get(0);
-      return new SearchPath(row.optionalText(0), row.optionalText(1), row.flag(2));
+      return new SearchPath(row.optionalText(0), row.optionalText(1), row.text(2));
+    }
+
+    boolean isOfAddress() {
+      return source.equals("client");
+    }
+
+    boolean isOfRole() {
+      return source.equals("user") || source.equals("database user");
     }
 
     Optional<String> schema() {
@@ -127,7 +134,10 @@ final class SchemaChoice {
    */
   private Optional<String> fromSearchPath(
       SearchPath current, SearchPath initial, List<String> writable) {
-    if (initial.named()
+    // Hosted services give roles a path that says nothing about the application's schema, so a
+    // role's path never creates a second set of tables.
+    boolean createsSecondSet = initial.withTables().isEmpty() && !writable.isEmpty();
+    if ((initial.isOfAddress() || (initial.isOfRole() && !createsSecondSet))
         && (current.withTables().isEmpty() || current.withTables().equals(initial.withTables()))) {
       return initial.schema();
     }

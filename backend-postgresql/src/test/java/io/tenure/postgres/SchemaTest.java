@@ -99,22 +99,54 @@ class SchemaTest extends WithDatabase {
     assertThat(client.health().problems()).isEmpty();
   }
 
-  @Test
-  void currentSchemaAndTheSearchPathOfARoleNameASchema() throws Exception {
-    patient.client(url).lock("x").acquire();
+  /** Returns the address of a new role whose search path is the new schema "own". */
+  private String roleWithItsOwnPath() {
     String role = "owner_of_" + database.text("SELECT current_database()::text");
     database.execute(
         "CREATE SCHEMA own; CREATE USER %1$s SUPERUSER; ALTER ROLE %1$s SET search_path = own"
             .formatted(role));
-    String ofRole = url.replaceFirst("user=.*", "user=" + role);
-    for (CoordinationClient client :
-        List.of(
-            patient.client(url + "&currentSchema=app"),
-            patient.client(PostgresBackend.using(pointedAt("pg_catalog", ofRole))))) {
-      answer(client.lock("x").acquireAsync());
-      assertThat(client.health().problems()).isEmpty();
-    }
-    assertThat(schemasWithTables()).isEqualTo("app,own,public");
+    return url.replaceFirst("user=.*", "user=" + role);
+  }
+
+  @Test
+  void currentSchemaNamesASchemaBesideAnotherSet() throws Exception {
+    patient.client(url).lock("x").acquire();
+    CoordinationClient client = patient.client(url + "&currentSchema=app");
+    answer(client.lock("x").acquireAsync());
+    assertThat(client.health().problems()).isEmpty();
+    assertThat(schemasWithTables()).isEqualTo("app,public");
+  }
+
+  @Test
+  void theSearchPathOfARoleChoosesTheSchemaOfTheFirstSet() {
+    DataSource pool = pointedAt("app", roleWithItsOwnPath());
+    answer(patient.client(PostgresBackend.using(pool)).lock("x").acquireAsync());
+    assertThat(schemasWithTables()).isEqualTo("own");
+  }
+
+  @Test
+  void theSearchPathOfARoleChoosesAmongExistingSets() {
+    DataSource pool = pointedAt("pg_catalog", roleWithItsOwnPath());
+    database.execute(Tables.sql() + "SET search_path = own;" + Tables.sql());
+    CoordinationClient client = patient.client(PostgresBackend.using(pool));
+    answer(client.lock("x").acquireAsync());
+    assertThat(client.health().problems()).isEmpty();
+    assertThat(database.number("SELECT count(*) FROM own.tenure_entry")).isOne();
+  }
+
+  /**
+   * A rollback undoes the pool's schema, so one replica sees the role's path and another does not.
+   */
+  @Test
+  void theSearchPathOfARoleCreatesNoSecondSet() throws Exception {
+    String ofRole = roleWithItsOwnPath();
+    database.execute("SET search_path = app;" + Tables.sql());
+    patient.client(PostgresBackend.using(pointedAt("app", ofRole))).lock("x").acquire();
+
+    assertThat(failure(patient.client(ofRole).lock("x").acquireAsync()))
+        .isInstanceOf(BackendRefusedException.class)
+        .hasMessageContainingAll("[app]", "tenure.schema");
+    assertThat(schemasWithTables()).isEqualTo("app");
   }
 
   @Test
