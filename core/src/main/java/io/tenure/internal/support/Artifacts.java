@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * Compares the versions of Tenure's artifacts on the class path or module path. They share internal
@@ -53,6 +54,10 @@ public final class Artifacts {
 
   private static final String REMEDY =
       "Import the BOM io.tenure:tenure-bom, so that all artifacts have the same version";
+
+  /** Finds the name of a class that belongs neither to Tenure nor to the JDK. */
+  private static final Pattern FOREIGN_CLASS =
+      Pattern.compile("(?<![\\w.$])(?!io\\.tenure\\.|javax?\\.|jdk\\.)([a-z]\\w*\\.)+[A-Z]");
 
   private static final ClientLog log = ClientLog.of("io.tenure.Artifacts");
   private static final AtomicBoolean hasWarned = new AtomicBoolean();
@@ -129,12 +134,14 @@ public final class Artifacts {
   }
 
   private static boolean missesOwnCode(Throwable error) {
-    String message = String.valueOf(error.getMessage());
+    String message = String.valueOf(error.getMessage()).replace('/', '.');
     // The JVM also throws NoClassDefFoundError for a class whose initializer has failed before.
     boolean isMissing =
         error instanceof IncompatibleClassChangeError
             || (error instanceof NoClassDefFoundError && !message.startsWith("Could not init"));
-    return isMissing && message.replace('/', '.').contains("io.tenure.");
+    return isMissing
+        && !FOREIGN_CLASS.matcher(message).find()
+        && (message.contains("io.tenure.") || areMixed());
   }
 
   private static boolean areMixed() {

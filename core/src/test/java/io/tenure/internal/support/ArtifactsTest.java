@@ -67,6 +67,11 @@ class ArtifactsTest {
   @Test
   void theFailureOfAnotherLibraryIsNotBlamedOnTenuresVersions() {
     assertThat(Artifacts.explain(new NoClassDefFoundError("redis/clients/Jedis"))).isEmpty();
+    assertThat(
+            Artifacts.explain(
+                new AbstractMethodError(
+                    "Receiver class io.tenure.redis.Sockets does not define 'abstract void close()' of interface redis.clients.jedis.JedisSocketFactory.")))
+        .isEmpty();
     assertThat(Artifacts.explain(new NoClassDefFoundError("Could not initialize io.tenure.A")))
         .isEmpty();
   }
