@@ -15,8 +15,12 @@ package io.tenure;
  * then exactly one of {@code released} and {@code lost}. The next lease's {@code elected} comes
  * after these calls. Calls come one at a time on the client's executor, never on a store's thread
  * and never while Tenure holds an internal lock. A listener may block without delaying renewals or
- * other listeners. Exceptions are logged and reported as events. Calls may be late, but {@link
- * Lease#isHeld()} of the given lease is always accurate.
+ * other listeners, unless the client has an executor with too few threads. It does delay its own
+ * later calls, so <b>return from {@code elected}</b>, and use {@link SingletonTask} for work that
+ * lasts as long as the term. Exceptions are logged and reported as events, and do not end the term.
+ * A latch that is closed drops the calls that have not begun by the end of {@link
+ * LeaderLatch#close()}. Calls may be late, but {@link Lease#isHeld()} of the given lease is always
+ * accurate.
  */
 public interface LeadershipListener {
   /**

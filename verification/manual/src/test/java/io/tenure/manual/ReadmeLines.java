@@ -3,7 +3,10 @@ package io.tenure.manual;
 import io.tenure.Candidate;
 import io.tenure.CoordinationClient;
 import io.tenure.FencingToken;
+import io.tenure.LeaderLatch;
+import io.tenure.LeadershipListener;
 import io.tenure.Lease;
+import io.tenure.LossReason;
 import io.tenure.Schedule;
 import io.tenure.SingletonTask;
 import io.tenure.Subscription;
@@ -42,6 +45,26 @@ abstract class ReadmeLines {
     }
   }
 
+  void listen(LeaderLatch latch) {
+    latch.addListener(
+        new LeadershipListener() {
+          @Override
+          public void elected(Lease lease) {
+            startConsumer(lease.token());
+          }
+
+          @Override
+          public void resigning(Lease lease) {
+            stopConsumer();
+          }
+
+          @Override
+          public void lost(Lease lease, LossReason reason) {
+            stopConsumer();
+          }
+        });
+  }
+
   void lock(CoordinationClient client) throws InterruptedException {
     try (Lease lease = client.lock("accounts/42").acquire()) {
       transfer(lease);
@@ -54,6 +77,10 @@ abstract class ReadmeLines {
   }
 
   abstract void rebuildReports(Instant due);
+
+  abstract void startConsumer(FencingToken token);
+
+  abstract void stopConsumer();
 
   abstract void rebuild(FencingToken token);
 
