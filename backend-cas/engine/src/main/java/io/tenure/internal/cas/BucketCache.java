@@ -2,6 +2,7 @@ package io.tenure.internal.cas;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tenure.cas.CasDriver.Checked;
 import io.tenure.cas.CasDriver.Stored;
 import io.tenure.cas.CasDriver.Swap;
 import io.tenure.internal.support.Stages;
@@ -12,10 +13,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -25,10 +29,19 @@ import org.jspecify.annotations.Nullable;
  * unless the store itself has lost writes.
  */
 final class BucketCache {
+  /** A busy client reads at least this often, so that it sees pauses and turns. */
+  static final int MAX_SWAPS_WITHOUT_READ = 16;
+
+  private static final long MAX_NANOS_WITHOUT_READ = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** Copies up to this size are kept, so that a new name usually needs no read. */
+  private static final int MAX_KEPT_BYTES = 1_024;
+
   private final Context context;
   private final Requests requests;
   private final StoreLayout layout;
   private final Peers peers;
+  private final Turns turns;
 
   /** The open sessions of this client, by their ids. */
   private final Map<String, CasSession> sessions;
@@ -51,6 +64,8 @@ final class BucketCache {
 
   private Listener listener = (key, bucket, changed, requestNumber) -> {};
   private long lastRequest;
+  private int swapsSinceRead;
+  private long lastReadNanos;
 
   /** A copy, with the number and the sending time of the request that read or wrote it. */
   record Copy(long tag, Bucket bucket, long requestNumber, long sentNanos) {}
@@ -68,11 +83,13 @@ final class BucketCache {
       Requests requests,
       StoreLayout layout,
       Peers peers,
+      Turns turns,
       Map<String, CasSession> sessions) {
     this.context = context;
     this.requests = requests;
     this.layout = layout;
     this.peers = peers;
+    this.turns = turns;
     this.sessions = sessions;
   }
 
@@ -98,6 +115,21 @@ final class BucketCache {
     return outdated.contains(key) ? null : copies.get(key);
   }
 
+  /** Demands a read before the bucket is used again. */
+  void distrust(String key) {
+    outdated.add(key);
+  }
+
+  boolean isReadOverdue() {
+    return swapsSinceRead >= MAX_SWAPS_WITHOUT_READ
+        && context.ticker.read() - lastReadNanos >= MAX_NANOS_WITHOUT_READ;
+  }
+
+  long tagOf(String key) {
+    Copy copy = copies.get(key);
+    return copy == null ? 0 : copy.tag();
+  }
+
   /** Returns the last known content of a bucket, however old it is. */
   Bucket content(String key) {
     Copy copy = copies.get(key);
@@ -106,7 +138,7 @@ final class BucketCache {
 
   /**
    * Reads buckets and the records of other clients' sessions in one request. The same request reads
-   * the {@link LayoutRecord} and the records of this client's own sessions.
+   * the layout, the turn and the records of this client's own sessions.
    */
   CompletableFuture<Boolean> read(Set<String> buckets, List<String> others) {
     List<CasSession> own = List.copyOf(sessions.values());
@@ -114,6 +146,7 @@ final class BucketCache {
     Map<String, Long> knownTags = new HashMap<>();
     Map<String, Copy> known = new HashMap<>();
     knownTags.put(Keys.LAYOUT, layoutTag);
+    knownTags.put(Keys.TURN, 0L);
     for (String key : buckets) {
       Copy copy = copies.get(key);
       knownTags.put(key, copy == null ? 0 : copy.tag());
@@ -130,6 +163,9 @@ final class BucketCache {
         .thenCompose(
             found -> {
               layout.verify(found.get(Keys.LAYOUT), layoutTag);
+              turns.observe(found.get(Keys.TURN));
+              swapsSinceRead = 0;
+              lastReadNanos = sentNanos;
               Map<String, Copy> fresh = new LinkedHashMap<>();
               for (String key : buckets) {
                 Stored stored = requirePresent(key, found.get(key));
@@ -171,12 +207,17 @@ final class BucketCache {
   }
 
   /**
-   * Atomically replaces buckets in the store. It replaces none, and returns false, if any of them
-   * has changed since this client cached it.
+   * Atomically replaces buckets in the store. It replaces none if any of them has changed since
+   * this client cached it.
+   *
+   * @param checked whether the request must also find the layout unchanged and this client's
+   *     sessions present, as a read would
+   * @return empty if the driver cannot check that, and has sent nothing
    */
-  CompletableFuture<Boolean> swap(NavigableMap<String, Bucket> changed) {
+  CompletableFuture<Optional<Checked>> swap(NavigableMap<String, Bucket> changed, boolean checked) {
     long number = ++lastRequest;
     long sentNanos = context.ticker.read();
+    swapsSinceRead++;
     List<Swap> swaps = new ArrayList<>(changed.size());
     changed.forEach(
         (key, bucket) -> {
@@ -186,10 +227,9 @@ final class BucketCache {
           outdated.add(key);
           unverified.put(key, number);
         });
-    return requests
-        .swap(false, swaps)
+    return send(swaps, checked)
         .whenComplete(
-            (swapped, failure) -> {
+            (result, failure) -> {
               // A write counts as verified once it is found in the store after a heartbeat that
               // followed it. A heartbeat that was sent while this swap was in flight may have
               // reached the store first, and so must not count. The write therefore gets a new
@@ -198,15 +238,34 @@ final class BucketCache {
               changed.keySet().forEach(key -> unverified.put(key, lastRequest));
             })
         .thenApply(
-            swapped -> {
-              if (swapped) {
-                for (Swap swap : swaps) {
-                  Bucket bucket = requireNonNull(changed.get(swap.key()));
-                  publish(swap.key(), new Copy(swap.next().tag(), bucket, number, sentNanos));
+            result -> {
+              Map<String, Copy> fresh = new LinkedHashMap<>();
+              for (Swap swap : result.isPresent() ? swaps : List.<Swap>of()) {
+                String key = swap.key();
+                Stored present = result.get().present().get(key);
+                if (result.get().swapped()) {
+                  Bucket bucket = requireNonNull(changed.get(key));
+                  fresh.put(key, new Copy(swap.next().tag(), bucket, number, sentNanos));
+                } else if (present != null) {
+                  Bucket bucket = decode(key, present, copies.get(key));
+                  fresh.put(key, new Copy(present.tag(), bucket, number, sentNanos));
                 }
               }
-              return swapped;
+              fresh.forEach(this::publish);
+              return result;
             });
+  }
+
+  private CompletableFuture<Optional<Checked>> send(List<Swap> swaps, boolean checked) {
+    if (!checked) {
+      return requests
+          .swap(false, swaps)
+          .thenApply(done -> Optional.of(new Checked(done, Map.of())));
+    }
+    Map<String, Long> checks = new TreeMap<>();
+    checks.put(Keys.LAYOUT, layout.knownTag());
+    sessions.keySet().forEach(session -> checks.put(Keys.session(session), 0L));
+    return requests.swapChecked(swaps, checks);
   }
 
   private void publish(String key, Copy copy) {
@@ -249,8 +308,8 @@ final class BucketCache {
 
   /**
    * Drops the cached buckets that have not been read or written since the given request, so that a
-   * client does not keep the whole store in memory. A bucket stays if it is watched, has rows of
-   * this client, or has a write that is not verified yet.
+   * client does not keep the whole store in memory. A bucket stays if it is small, is watched, has
+   * rows of this client, or has a write that is not verified yet.
    */
   void evictUnusedSince(long requestNumber, Predicate<String> isWatched) {
     copies
@@ -260,8 +319,8 @@ final class BucketCache {
                 entry.getValue().requestNumber() <= requestNumber
                     && !unverified.containsKey(entry.getKey())
                     && !isWatched.test(entry.getKey())
-                    && entry.getValue().bucket().rows().stream()
-                        .noneMatch(row -> row.session().startsWith(context.channel)));
+                    && entry.getValue().bucket().size() > MAX_KEPT_BYTES
+                    && !entry.getValue().bucket().hasRowsOf(context.channel));
   }
 
   void forgetAll() {
