@@ -80,14 +80,13 @@ final class FenceTable {
   }
 
   void createUnlessExists(Connection connection) throws SQLException {
-    String product = connection.getMetaData().getDatabaseProductName().toLowerCase(Locale.ROOT);
+    String product = product(connection);
     if (product.contains("oracle")) {
       throw new SQLFeatureNotSupportedException(
           "the guard's table needs the column RESOURCE, which is a reserved word in Oracle: use"
               + " FenceColumn instead");
     }
-    boolean foldsText = product.contains("mysql") || product.contains("mariadb");
-    String nameType = foldsText ? EXACT_NAME : PORTABLE_NAME;
+    String nameType = isMySql(product) ? EXACT_NAME : PORTABLE_NAME;
     if (!product.equals("h2")) {
       createOrUpgrade(connection, nameType);
       return;
@@ -98,6 +97,14 @@ final class FenceTable {
     } finally {
       H2_ALTER_LOCK.unlock();
     }
+  }
+
+  private static String product(Connection connection) throws SQLException {
+    return connection.getMetaData().getDatabaseProductName().toLowerCase(Locale.ROOT);
+  }
+
+  private static boolean isMySql(String product) {
+    return product.contains("mysql") || product.contains("mariadb");
   }
 
   private void createOrUpgrade(Connection connection, String nameType) throws SQLException {
@@ -141,6 +148,24 @@ final class FenceTable {
             e.getErrorCode(),
             e);
       }
+    }
+  }
+
+  /**
+   * Makes sure that the resource has a row on MySQL and MariaDB. Above READ COMMITTED, their UPDATE
+   * of a missing row locks the gap between its neighbours, so that transactions with different new
+   * resources would deadlock. A plain SELECT cannot tell first, because it would take the
+   * transaction's snapshot before the row is locked.
+   */
+  void avoidGapLock(Connection tx, String resource) throws SQLException {
+    if (isMySql(product(tx))) {
+      Sql.update(
+          tx,
+          "INSERT INTO "
+              + name
+              + " (resource, token, exclusive_token, last_sequence) VALUES (?, 0, 0, 0)"
+              + " ON DUPLICATE KEY UPDATE token = token",
+          List.of(resource));
     }
   }
 

@@ -40,7 +40,7 @@ import java.util.Optional;
  * <p><b>Retries.</b> The guard passes on serialization failures, deadlocks and lock timeouts. The
  * caller should roll back, pause for a short random time, and retry the whole transaction. These
  * errors occur at isolation levels above READ COMMITTED. On MariaDB and MySQL they occur even at
- * READ COMMITTED, when several transactions use a new resource at the same time.
+ * READ COMMITTED, when several transactions use the same new resource at the same time.
  *
  * <p><b>Snapshots.</b> At REPEATABLE READ and stronger levels, a transaction may read a snapshot
  * that is older than its own seal. PostgreSQL then reports a serialization failure, but H2 at
@@ -183,7 +183,7 @@ public final class JdbcFencingGuard {
    * retries a write with the same number. The number is committed or rolled back together with the
    * write, so {@link Admission#APPLIED_BEFORE} means that the write is committed (or was made
    * earlier in this same transaction). Calling {@link #admit} or {@link #seal} with the same token
-   * does not change the stored number. The row is locked only if the result is {@link
+   * does not change the stored number. The row is certain to be locked only if the result is {@link
    * Admission#APPLY}. This method does I/O.
    *
    * @param tx a connection with autocommit off, which the write will use too
@@ -234,10 +234,14 @@ public final class JdbcFencingGuard {
           "the lock on the resource's row must last until the caller commits: call"
               + " setAutoCommit(false) first, and write and commit on the same connection");
     }
-    if (tx.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED) {
+    int isolation = tx.getTransactionIsolation();
+    if (isolation == Connection.TRANSACTION_READ_UNCOMMITTED) {
       throw new IllegalStateException(
           "READ UNCOMMITTED could read a high-water mark that is rolled back later: use READ"
               + " COMMITTED or a stronger level");
+    }
+    if (isolation > Connection.TRANSACTION_READ_COMMITTED) {
+      table.avoidGapLock(tx, resource);
     }
     Optional<SQLException> lostRace = Optional.empty();
     for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {

@@ -207,7 +207,7 @@ abstract class AdmissionGroup extends DatabaseGroup {
   }
 
   @Test
-  void anAdmissionToAKnownResourceCostsOneStatement() throws SQLException {
+  void anAdmissionToAKnownResourceCostsOneStatementOrTwoWhereGapsAreLocked() throws SQLException {
     database.commitAdmitted(ACCOUNT, 1);
     try (Connection tx = database.begin()) {
       PostgresLikeConnection watched = new PostgresLikeConnection(tx);
@@ -215,7 +215,10 @@ abstract class AdmissionGroup extends DatabaseGroup {
       GUARD.admit(caller, ACCOUNT, FencingToken.of(0, 1));
       GUARD.seal(caller, ACCOUNT, FencingToken.of(0, 2));
       GUARD.admitOnce(caller, ACCOUNT, FencingToken.of(0, 2), 1);
-      assertThat(watched.statements()).isEqualTo(3);
+      boolean locksGaps =
+          server() instanceof MariaServer
+              && tx.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED;
+      assertThat(watched.statements()).isEqualTo(locksGaps ? 6 : 3);
       tx.rollback();
     }
   }

@@ -2,6 +2,7 @@ package io.tenure.fencing;
 
 import static io.tenure.fencing.FencedDatabase.GUARD;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.tenure.FencingToken;
 import java.sql.Connection;
@@ -16,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -127,6 +129,28 @@ abstract class RaceGroup extends DatabaseGroup {
                       tx -> GUARD.seal(tx, resource, FencingToken.of(0, contender + 1))));
       assertThat(outcomes).last().isEqualTo(true);
       assertThat(database.mark(resource)).contains(FencingToken.of(0, CONTENDERS));
+    }
+  }
+
+  /** REPEATABLE READ is the default of MySQL and MariaDB. */
+  @Test
+  void theFirstAdmissionsOfDifferentResourcesNeedNoRetry() throws Exception {
+    connect(Connection.TRANSACTION_REPEATABLE_READ);
+    for (int race = 0; race < server().races(); race++) {
+      String prefix = "race-" + race + "/";
+      race(
+          contender ->
+              transact(
+                  contender,
+                  tx -> {
+                    assertThatNoException()
+                        .isThrownBy(
+                            () -> GUARD.admit(tx, prefix + contender, FencingToken.of(0, 1)));
+                    return true;
+                  }));
+      for (int contender = 0; contender < CONTENDERS; contender++) {
+        assertThat(database.mark(prefix + contender)).contains(FencingToken.of(0, 1));
+      }
     }
   }
 
