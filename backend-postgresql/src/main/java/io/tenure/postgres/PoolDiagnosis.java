@@ -83,6 +83,17 @@ final class PoolDiagnosis {
         || e.getCause() instanceof IOException;
   }
 
+  /** Returns whether the pool has refused its last caller, or keeps a caller waiting this long. */
+  boolean isExhaustedFor(long nanos) {
+    Failure latest = failure;
+    return (latest != null && latest.exhausted()) || keepsWaitingFor(nanos);
+  }
+
+  private boolean keepsWaitingFor(long nanos) {
+    long nowNanos = System.nanoTime();
+    return waiting.values().stream().anyMatch(since -> nowNanos - since >= nanos);
+  }
+
   /** Returns how many connections the pool has given so far. */
   long obtained() {
     return obtained.get();
@@ -102,10 +113,7 @@ final class PoolDiagnosis {
     if (latest != null && !latest.exhausted()) {
       return Optional.of(Failures.of(latest.exception(), false));
     }
-    long nowNanos = System.nanoTime();
-    boolean neverAnswers =
-        waiting.values().stream()
-            .anyMatch(since -> nowNanos - since >= TIMEOUTS_WITHOUT_ANSWER * timeoutNanos);
+    boolean neverAnswers = keepsWaitingFor(TIMEOUTS_WITHOUT_ANSWER * timeoutNanos);
     return Optional.of(
         new NoConnectionException(EXHAUSTED, latest != null || neverAnswers, timeout));
   }

@@ -80,9 +80,10 @@ public final class PostgresBackend implements Backend {
   /**
    * Creates a backend with default settings, which uses the application's connection pool.
    *
-   * <p>Each client keeps one connection of the pool while it has a session, so that a renewal never
-   * waits for the pool. Each request needs a second connection, so acquire a lock before a
-   * transaction begins, not inside it. A pool with a single connection is refused.
+   * <p>From its first lock or election on, each client keeps one connection of the pool, so that a
+   * renewal never waits for the pool. Requests borrow a second connection, and use the kept one
+   * while the pool is exhausted. Only the first acquire needs two free connections, and a pool with
+   * a single connection is refused.
    *
    * @param source provides connections to the primary. The backend never closes it
    * @return the backend

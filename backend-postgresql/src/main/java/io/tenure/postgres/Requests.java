@@ -14,7 +14,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -35,6 +34,7 @@ final class Requests {
   private final Duration timeout;
   private final RequestTimeouts timeouts;
   private final PoolDiagnosis pool;
+  private volatile Optional<KeeperSharing> sharing = Optional.empty();
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition ended = lock.newCondition();
@@ -72,9 +72,6 @@ final class Requests {
    */
   interface IdempotentWork<T> extends Work<T> {}
 
-  /** A queued request. It is not sent if it times out before a thread takes it. */
-  private record Request<T>(Work<T> work, CompletableFuture<T> answer, AtomicBoolean taken) {}
-
   /**
    * Creates an instance without starting a thread.
    *
@@ -100,9 +97,19 @@ final class Requests {
     this.timeouts = new RequestTimeouts(timeout.multipliedBy(9).dividedBy(10));
   }
 
+  /** Lets later requests use the keeper's connection whenever the pool has none for them. */
+  void share(Requests keeper) {
+    if (connector.isLent() && sharing.isEmpty()) {
+      sharing = Optional.of(new KeeperSharing(keeper, pool));
+    }
+  }
+
+  boolean isSharing() {
+    return sharing.isPresent();
+  }
+
   <T> CompletableFuture<T> ask(Work<T> work) {
-    Request<T> request =
-        new Request<>(work, timeouts.limit(new CompletableFuture<>()), new AtomicBoolean());
+    Request<T> request = new Request<>(work, timeouts.limit(new CompletableFuture<>()));
     long obtainedBefore = pool.obtained();
     CompletableFuture<T> answer =
         request.answer.exceptionally(
@@ -110,6 +117,7 @@ final class Requests {
               throw failure(error, request, obtainedBefore);
             });
     add(request);
+    sharing.ifPresent(keeper -> keeper.offer(request));
     return answer;
   }
 
@@ -120,6 +128,10 @@ final class Requests {
         request.answer.completeExceptionally(
             new StoreException(Outcome.NOT_DONE, "the connection to PostgreSQL is closed"));
         return;
+      }
+      // Requests that the keeper has sent would pile up while all threads wait for the pool.
+      while (!waiting.isEmpty() && !waiting.element().isQueued()) {
+        waiting.remove();
       }
       waiting.add(request);
       if (!idle.isEmpty()) {
@@ -138,7 +150,7 @@ final class Requests {
     if (cause instanceof StoreException known) {
       return known;
     }
-    if (!request.taken.compareAndSet(false, true)) {
+    if (!request.drop()) {
       return new StoreException(Outcome.UNKNOWN, "PostgreSQL: " + cause.getMessage(), cause);
     }
     if (cause instanceof RuntimeException || cause instanceof Error) {
@@ -222,22 +234,24 @@ final class Requests {
     boolean sent = false;
     boolean wrongServer = false;
     try {
-      if (!request.answer.isDone()) {
+      if (request.isQueued()) {
         if (!(request.work instanceof IdempotentWork)) {
           slot.closeIfEndedByServer();
         }
         Db db = slot.open();
-        sent = request.taken.compareAndSet(false, true);
+        sent = request.take();
         if (sent) {
-          request.answer.complete(request.work.run(db));
+          request.send(db);
         }
       }
     } catch (SQLException e) {
-      request.answer.completeExceptionally(Failures.of(e, sent));
+      fail(request, sent, Failures.of(e, sent));
       slot.rollBack();
       wrongServer = Failures.isStandby(e);
     } catch (RuntimeException | Error e) {
-      request.answer.completeExceptionally(e);
+      if (!(e instanceof NoConnectionException && isSharing())) {
+        fail(request, sent, e);
+      }
       slot.rollBack();
       wrongServer = e instanceof History.Changed && !pinned.getAsBoolean();
     }
@@ -246,6 +260,13 @@ final class Requests {
     // `pinned` says that it must be kept for renewals or notifications.
     if (wrongServer || (connector.isLent() && !pinned.getAsBoolean())) {
       slot.close();
+    }
+  }
+
+  /** Fails a request, unless the keeper has sent it while this thread was waiting for the pool. */
+  private static void fail(Request<?> request, boolean sent, Throwable failure) {
+    if (sent || request.drop()) {
+      request.answer.completeExceptionally(failure);
     }
   }
 

@@ -62,8 +62,8 @@ final class Store implements StoreConnection {
   private final Requests requests;
 
   /**
-   * The single thread that renews sessions and runs watches. It has its own connection, so that
-   * neither other requests nor an exhausted pool can delay a renewal.
+   * The single thread that renews sessions and runs watches. It has its own connection, so that a
+   * renewal never waits for the pool. {@link KeeperSharing} says when requests use it too.
    */
   private final Requests keeper;
 
@@ -106,8 +106,9 @@ final class Store implements StoreConnection {
         settings.connector(), abandoned, count, pinned, factory, spec.requestTimeout());
   }
 
+  /** A shared connection is kept between two sessions too, because it might never come back. */
   private boolean needsKeeper() {
-    return !sessions.isEmpty() || watches.isListening();
+    return !sessions.isEmpty() || watches.isListening() || requests.isSharing();
   }
 
   private boolean mayListen() {
@@ -123,12 +124,14 @@ final class Store implements StoreConnection {
   }
 
   <T> CompletableFuture<T> ask(Requests.Work<T> work) {
+    boolean hadSession = !sessions.isEmpty();
     return requests
         .ask(work)
         .whenComplete(
             (value, error) -> {
-              if (error == null && !sessions.isEmpty()) {
+              if (error == null && hadSession && !sessions.isEmpty()) {
                 poolSeemsTooSmall.set(false);
+                requests.share(keeper);
               } else if (error != null && Stages.unwrap(error) instanceof StoreException.InUse) {
                 // The request failed because another transaction has locked its rows. That
                 // transaction may belong to a dead client that no other client has noticed yet, so

@@ -10,6 +10,7 @@
  * <ul>
  *   <li><b>Connections.</b> {@code Requests} has the threads, {@code AbandonedBackends} limits
  *       their connections, and {@code PoolDiagnosis} finds out why a pool provides no connection.
+ *       {@code KeeperSharing} keeps requests going while a pool is exhausted.
  *   <li><b>Statements.</b> {@code Sql} sends the statements of {@code Sessions}, {@code Enqueuing},
  *       {@code Entries}, {@code Cells} and {@code Look}. {@code SchemaChoice} and {@code Tables}
  *       find or create the tables. {@code LeaseCheck} runs in the user's transaction.

@@ -40,6 +40,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -169,23 +170,51 @@ class LentConnectionsTest extends WithDatabase {
     assertAsBefore(connections);
   }
 
-  @Test
-  void anExhaustedPoolCostsNoLeaseAndEndsAnAcquireWithASentence() throws Exception {
+  /** The pool either keeps its callers waiting, or refuses them after a short time. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void locksWorkWhileTheApplicationHoldsAllOtherConnections(boolean refuses) throws Exception {
     AtomicBoolean exhausted = new AtomicBoolean();
     try (HikariDataSource pool = pool(2);
         CoordinationClient client =
             patient.client(PostgresBackend.using(withShortLockTimeout(pool, exhausted)))) {
       Lease held = client.lock("x").acquire();
       try (Connection transaction = pool.getConnection()) {
-        assertThat(transaction.getAutoCommit()).isFalse();
-        exhausted.set(true);
-        assertThat(failure(client.lock("y").acquireAsync()))
-            .isInstanceOf(BackendRefusedException.class)
-            .hasMessageContaining("acquire the lock before the transaction begins");
+        exhausted.set(refuses);
+        CompletableFuture<Lease> waiter = client.lock("x").acquireAsync();
+        List<CompletableFuture<Lease>> others =
+            IntStream.range(0, 20).mapToObj(i -> client.lock("y" + i).acquireAsync()).toList();
+        others.forEach(other -> answer(other).close());
         database.awaitHeartbeat();
         assertThat(held.isHeld()).isTrue();
+
+        held.close();
+        answer(waiter).close();
+        assertThat(database.number("SELECT count(*) FROM tenure_entry")).isZero();
       }
     }
+  }
+
+  @Test
+  void aNewSessionNeedsNoFreeConnection() throws Exception {
+    BlockingQueue<Connection> connections = connections(url);
+    Duration patience = Duration.ofMinutes(10);
+    try (StoreConnection store =
+        PostgresBackend.using(plainPool(connections))
+            .open(new ClientSpec("a", patience, patience, patience, patience))) {
+      StoreSession first = answer(store.openSession());
+      answer(first.enqueue(X, Patient.entry()));
+      List<Connection> taken = List.of(connections.take(), connections.take());
+      try {
+        answer(first.close());
+        throughout(Duration.ofMillis(100), () -> assertThat(connections).isEmpty());
+
+        answer(answer(store.openSession()).enqueue(X, Patient.entry()));
+      } finally {
+        connections.addAll(taken);
+      }
+    }
+    assertAsBefore(connections);
   }
 
   /** Micronaut Data's DataSource throws outside a transaction. */
@@ -220,7 +249,7 @@ class LentConnectionsTest extends WithDatabase {
 
   @Test
   @Tag("full")
-  void soDoesAPoolThatWouldWaitForEver() throws Exception {
+  void aPoolThatWouldWaitForEverRefusesTheFirstSessionWithASentence() throws Exception {
     BlockingQueue<Connection> none = new LinkedBlockingQueue<>();
     StoreConnection store =
         PostgresBackend.using(plainPool(none))
@@ -329,8 +358,11 @@ class LentConnectionsTest extends WithDatabase {
     }
     outage.set(new CountDownLatch(1));
     CompletableFuture<Lease> acquire = client.lock("x").acquireAsync();
-    patient.awaitRetry("request timed out");
-    outage.get().countDown();
+    if (!hasSession) {
+      patient.awaitRetry("request timed out");
+      outage.get().countDown();
+    }
     assertThat(answer(acquire).isHeld()).isTrue();
+    outage.get().countDown();
   }
 }

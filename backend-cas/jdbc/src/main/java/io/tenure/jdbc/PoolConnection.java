@@ -22,10 +22,12 @@ import org.jspecify.annotations.Nullable;
  * <p>The client keeps the connection, because its leases would be lost whenever the application
  * exhausts the pool for a TTL. But the client must never keep the pool's last connection. So it
  * keeps a connection only after the pool has lent a second connection at the same time, and
- * otherwise borrows a connection for each request.
+ * otherwise borrows a connection for each request. That is checked only once, because a busy pool
+ * would fail the check just when the client needs to keep its connection.
  */
 final class PoolConnection implements Connections {
   private static final long SPARE_WAIT_MILLIS = 250;
+  private static final int LOCK_WAIT_TIMEOUT = 1205;
 
   private final DataSource pool;
   private final Duration timeout;
@@ -39,6 +41,7 @@ final class PoolConnection implements Connections {
   private final ReentrantLock lock = new ReentrantLock(true);
 
   private @Nullable Borrowed kept;
+  private boolean mayKeep;
   private CompletableFuture<Boolean> spare = CompletableFuture.completedFuture(false);
   private long nextSpareCheckNanos = System.nanoTime();
   private final Backoff spareChecks =
@@ -54,12 +57,15 @@ final class PoolConnection implements Connections {
     lockInTime();
     try {
       Borrowed borrowed = kept == null ? borrow() : kept;
-      boolean wasKept = kept != null;
       kept = null;
       try {
         T result = work.on(borrowed.connection());
-        kept = wasKept || hasSpare() ? borrowed : null;
+        mayKeep = mayKeep || hasSpare();
+        kept = mayKeep ? borrowed : null;
         return result;
+      } catch (SQLException e) {
+        kept = mayKeep && isLockConflict(e) ? borrowed : null;
+        throw e;
       } finally {
         if (kept == null) {
           borrowed.giveBack();
@@ -69,6 +75,14 @@ final class PoolConnection implements Connections {
       lock.unlock();
       giveBackIfClosed();
     }
+  }
+
+  /**
+   * Returns whether the statement has lost a deadlock or has waited too long for a row. Its
+   * connection is sound, and the application might never give it back.
+   */
+  private static boolean isLockConflict(SQLException e) {
+    return "40001".equals(e.getSQLState()) || e.getErrorCode() == LOCK_WAIT_TIMEOUT;
   }
 
   private void lockInTime() {
@@ -113,9 +127,7 @@ final class PoolConnection implements Connections {
             this::lendsAnother, task -> DaemonThread.of("tenure-jdbc-pool-check", task).start());
     boolean hasSpare =
         spare.copy().completeOnTimeout(false, SPARE_WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
-    if (hasSpare) {
-      spareChecks.reset();
-    } else {
+    if (!hasSpare) {
       nextSpareCheckNanos = System.nanoTime() + spareChecks.nextNanos();
     }
     return hasSpare;
