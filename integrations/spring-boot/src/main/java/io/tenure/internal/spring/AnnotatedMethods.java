@@ -13,7 +13,7 @@ import org.springframework.core.type.classreading.SimpleMetadataReaderFactory;
 
 /** Finds the methods with an annotation in the class of a bean. */
 public final class AnnotatedMethods {
-  private static final ClientLog log = ClientLog.of("io.tenure.internal.spring.AnnotatedMethods");
+  private static final ClientLog log = ClientLog.of("io.tenure.spring.AnnotatedMethods");
 
   private AnnotatedMethods() {}
 

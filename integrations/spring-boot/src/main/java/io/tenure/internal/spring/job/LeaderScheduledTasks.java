@@ -45,8 +45,7 @@ public final class LeaderScheduledTasks
         EmbeddedValueResolverAware,
         ApplicationListener<ApplicationReadyEvent>,
         SmartLifecycle {
-  private static final ClientLog log =
-      ClientLog.of("io.tenure.internal.spring.job.LeaderScheduledTasks");
+  private static final ClientLog log = ClientLog.of("io.tenure.spring.LeaderScheduledTasks");
 
   /**
    * The name of a bean that exists only if a {@code SpringApplication} started the context. In that
