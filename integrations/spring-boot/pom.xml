@@ -20,6 +20,8 @@
     <module.name>io.tenure.spring</module.name>
     <!-- Spring Boot takes the names of an endpoint's parameters from the class file. -->
     <maven.compiler.parameters>true</maven.compiler.parameters>
+    <activemq.version>6.1.7</activemq.version>
+    <hibernate.version>7.4.15.Final</hibernate.version>
     <micrometer.version>1.18.0</micrometer.version>
     <reactor.version>3.9.0</reactor.version>
     <spring-boot.version>4.2.0</spring-boot.version>
@@ -34,6 +36,11 @@
       <artifactId>jackson-annotations</artifactId>
       <version>2.21</version>
       <scope>provided</scope>
+    </dependency>
+    <!-- This backend is the store of tests whose database is in memory. -->
+    <dependency>
+      <groupId>io.tenure</groupId>
+      <artifactId>tenure-backend-inmemory</artifactId>
     </dependency>
     <dependency>
       <groupId>io.tenure</groupId>
@@ -68,6 +75,18 @@
       <groupId>io.projectreactor</groupId>
       <artifactId>reactor-core</artifactId>
       <version>${reactor.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.persistence</groupId>
+      <artifactId>jakarta.persistence-api</artifactId>
+      <version>3.2.0</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.hibernate.orm</groupId>
+      <artifactId>hibernate-core</artifactId>
+      <version>${hibernate.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -108,6 +127,18 @@
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-jdbc</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-orm</artifactId>
+      <version>${spring.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-test</artifactId>
+      <version>${spring.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -203,7 +234,7 @@
     </dependency>
     <dependency>
       <groupId>io.tenure</groupId>
-      <artifactId>tenure-backend-inmemory</artifactId>
+      <artifactId>tenure-backend-redis</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -214,6 +245,24 @@
     <dependency>
       <groupId>io.tenure</groupId>
       <artifactId>tenure-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.jms</groupId>
+      <artifactId>jakarta.jms-api</artifactId>
+      <version>3.1.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.activemq</groupId>
+      <artifactId>activemq-broker</artifactId>
+      <version>${activemq.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.activemq</groupId>
+      <artifactId>activemq-client</artifactId>
+      <version>${activemq.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -229,6 +278,18 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-jms</artifactId>
+      <version>${spring.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-data-redis</artifactId>
+      <version>${spring-boot.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -330,6 +391,7 @@
                 <exclude>io.projectreactor:*</exclude>
                 <exclude>org.springframework:*</exclude>
                 <exclude>org.springframework.boot:*</exclude>
+                <exclude>org.springframework.data:*</exclude>
               </classpathDependencyExcludes>
               <additionalClasspathDependencies>
                 <additionalClasspathDependency>
@@ -346,6 +408,16 @@
                   <groupId>org.springframework</groupId>
                   <artifactId>spring-jdbc</artifactId>
                   <version>6.2.19</version>
+                </additionalClasspathDependency>
+                <additionalClasspathDependency>
+                  <groupId>org.springframework</groupId>
+                  <artifactId>spring-jms</artifactId>
+                  <version>6.2.19</version>
+                </additionalClasspathDependency>
+                <additionalClasspathDependency>
+                  <groupId>org.springframework.data</groupId>
+                  <artifactId>spring-data-redis</artifactId>
+                  <version>3.5.7</version>
                 </additionalClasspathDependency>
                 <additionalClasspathDependency>
                   <groupId>io.micrometer</groupId>

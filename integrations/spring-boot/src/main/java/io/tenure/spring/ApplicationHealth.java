@@ -6,6 +6,7 @@ import io.tenure.internal.spring.job.LeaderScheduledTasks;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -13,6 +14,10 @@ import java.util.stream.Stream;
  * because Spring Boot 3 and 4 keep them in different packages.
  */
 record ApplicationHealth(Map<String, CoordinationClient> clients, LeaderScheduledTasks jobs) {
+  /** The sentence about a failing job, whose group ends after the class of the exception. */
+  private static final Pattern FAILURE =
+      Pattern.compile("(?s)(has failed \\d+ times in a row: [\\w$]+(\\.[\\w$]+)*).*");
+
   boolean isDown() {
     return clients.values().stream()
         .anyMatch(client -> client.health().status() == Health.Status.DOWN);
@@ -41,7 +46,15 @@ record ApplicationHealth(Map<String, CoordinationClient> clients, LeaderSchedule
         "elections", client.latches().stream().map(latch -> latch.standing().toString()).toList());
     details.put(
         "problems",
-        Stream.concat(health.problems().stream(), problems.stream()).distinct().toList());
+        Stream.concat(health.problems().stream(), problems.stream())
+            .map(ApplicationHealth::withoutMessage)
+            .distinct()
+            .toList());
     return details;
+  }
+
+  /** Removes the message of a job's exception, because it may hold secrets. The log has it. */
+  private static String withoutMessage(String problem) {
+    return FAILURE.matcher(problem).replaceFirst("$1");
   }
 }

@@ -3,6 +3,7 @@ package io.tenure.spring;
 import io.tenure.Lease;
 import io.tenure.internal.spring.Fencing;
 import io.tenure.internal.spring.store.DatabaseStore;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -10,41 +11,61 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
-/**
- * Chooses the guards of a fenced job or method. The class is loaded only if the application has
- * one, because spring-jdbc is optional.
- */
-final class GuardChoice {
-  private GuardChoice() {}
+/** Chooses the guards of a fenced job or method. This class is thread-safe. */
+final class GuardChoice implements Fencing {
+  private final ConfigurableListableBeanFactory beans;
+  private volatile boolean prepared;
 
-  /** Implements {@link Fencing#guard}. */
-  static Runnable guard(ConfigurableListableBeanFactory beans, Map<String, Lease> leases) {
-    SpringLeaseGuard leaseGuard = leaseGuard(beans);
+  GuardChoice(ConfigurableListableBeanFactory beans) {
+    this.beans = beans;
+  }
+
+  @Override
+  public void prepare(Collection<Lease> leases) {
+    choose(leases);
+    prepared = true;
+  }
+
+  @Override
+  public Runnable guard(Map<String, Lease> leases) {
+    if (!prepared) {
+      prepare(leases.values());
+    }
+    return () -> {
+      Guards guards = choose(leases.values());
+      guards
+          .leases()
+          .ifPresent(guard -> leases.values().stream().distinct().forEach(guard::require));
+      guards.tokens().ifPresent(guard -> leases.forEach(guard::admit));
+    };
+  }
+
+  private record Guards(Optional<SpringLeaseGuard> leases, Optional<SpringFencingGuard> tokens) {}
+
+  private Guards choose(Collection<Lease> leases) {
+    SpringLeaseGuard leaseGuard = leaseGuard();
     // Find out whether the leases are stored in the application's PostgreSQL database. If the
     // DatabaseStore bean exists, the application's database is the store. If it does not, the
     // client may still have been configured with that database, so look for the leases there.
     boolean sameDatabase =
         (beans.getSingleton(DatabaseStore.BEAN) instanceof DatabaseStore store
                 && store.isPostgres())
-            || (leaseGuard != null && leases.values().stream().allMatch(leaseGuard::canRequire));
+            || (leaseGuard != null
+                && !leases.isEmpty()
+                && leases.stream().allMatch(leaseGuard::canRequire));
     if (leaseGuard == null || !sameDatabase) {
-      return admit(beans, leases);
+      return new Guards(Optional.empty(), fencingGuard());
     }
     // The lease guard alone does not stop a former leader that runs an older version of Tenure,
     // because that version only checks its token against the fencing table (admit). The former
     // leader is refused only if its successor has raised the token in that table, so also call
     // admit if the table exists.
-    Runnable admit =
-        fenceTables(beans).anyMatch(leaseGuard::hasTable) ? admit(beans, leases) : () -> {};
-    return () -> {
-      leases.values().stream().distinct().forEach(leaseGuard::require);
-      admit.run();
-    };
+    boolean hasTable = fenceTables().anyMatch(leaseGuard::hasTable);
+    return new Guards(Optional.of(leaseGuard), hasTable ? fencingGuard() : Optional.empty());
   }
 
-  private static Runnable admit(ConfigurableListableBeanFactory beans, Map<String, Lease> leases) {
-    SpringFencingGuard guard = beans.getBean(SpringFencingGuard.class);
-    return () -> leases.forEach(guard::admit);
+  private Optional<SpringFencingGuard> fencingGuard() {
+    return Optional.of(beans.getBean(SpringFencingGuard.class));
   }
 
   /**
@@ -52,8 +73,8 @@ final class GuardChoice {
    * auto-configured guard is unusable if the application has several data sources and none is
    * primary.
    */
-  private static @Nullable SpringLeaseGuard leaseGuard(ConfigurableListableBeanFactory beans) {
-    boolean isOurs = isAutoConfigured(beans, "springLeaseGuard");
+  private @Nullable SpringLeaseGuard leaseGuard() {
+    boolean isOurs = isAutoConfigured("springLeaseGuard");
     return isOurs && beans.getBeanProvider(DataSource.class).getIfUnique() == null
         ? null
         : beans.getBeanProvider(SpringLeaseGuard.class).getIfUnique();
@@ -64,15 +85,15 @@ final class GuardChoice {
    * auto-configured guard it returns the default name without creating the bean, because creating
    * the bean would create the table.
    */
-  private static Stream<String> fenceTables(ConfigurableListableBeanFactory beans) {
-    return isAutoConfigured(beans, "springFencingGuard")
+  private Stream<String> fenceTables() {
+    return isAutoConfigured("springFencingGuard")
         ? Stream.of(SpringFencingGuard.DEFAULT_TABLE)
         : Optional.ofNullable(beans.getBeanProvider(SpringFencingGuard.class).getIfUnique())
             .map(SpringFencingGuard::table)
             .stream();
   }
 
-  private static boolean isAutoConfigured(ConfigurableListableBeanFactory beans, String name) {
+  private boolean isAutoConfigured(String name) {
     return beans.containsBeanDefinition(name)
         && String.valueOf(beans.getBeanDefinition(name).getFactoryBeanName())
             .startsWith(TenureAutoConfiguration.class.getName());

@@ -61,7 +61,8 @@ public @interface LeaderScheduled {
   /**
    * The interval between runs. The job is due at each multiple of the interval since 1970.
    *
-   * @return a whole number of seconds, such as {@code 10m} or {@code PT1H}
+   * @return a whole number of seconds, such as {@code 10m} or {@code PT1H}, or {@code -} to disable
+   *     the job
    */
   String every() default "";
 
@@ -87,6 +88,9 @@ public @interface LeaderScheduled {
    * transaction if it receives no statement for the lease's time to live</b>. {@link
    * SpringFencingGuard#admit} follows if the guard's table exists. With any other store, the
    * transaction begins with {@code admit} alone.
+   *
+   * <p>If the method has a {@code Lease} parameter, a call through the bean gets the same
+   * transaction and guard. Without that parameter, only scheduled runs are fenced.
    *
    * @return false by default
    */

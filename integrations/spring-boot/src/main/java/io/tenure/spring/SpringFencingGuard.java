@@ -3,8 +3,10 @@ package io.tenure.spring;
 import io.tenure.Lease;
 import io.tenure.fencing.JdbcFencingGuard;
 import io.tenure.internal.spring.SetupException;
+import io.tenure.internal.spring.SuspendedClaims;
 import io.tenure.internal.spring.store.IdleTransactions;
 import io.tenure.internal.spring.store.PresentTransaction;
+import io.tenure.spi.Printable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -76,7 +78,8 @@ public final class SpringFencingGuard implements BeanFactoryAware {
    *
    * @param lease the lease under which the transaction writes
    * @throws io.tenure.fencing.StaleTokenException if there is a newer holder
-   * @throws IllegalStateException if there is no transaction of this guard's data source
+   * @throws IllegalStateException if there is no transaction of this guard's data source, or if a
+   *     suspended transaction of this thread has admitted the same name
    * @throws org.springframework.dao.DataAccessException if the database refuses. After a {@link
    *     org.springframework.dao.ConcurrencyFailureException}, run the transaction again
    */
@@ -84,7 +87,15 @@ public final class SpringFencingGuard implements BeanFactoryAware {
     admit(lease.name(), lease);
   }
 
+  private record Row(DataSource source, String table, String resource) {}
+
   void admit(String resource, Lease lease) {
+    Row row = new Row(transaction.dataSource(), table, resource);
+    if (SuspendedClaims.contains(row)) {
+      throw new IllegalStateException(
+          "a suspended transaction of this thread has locked the guard's row for '%s', so this transaction would wait for ever: join that transaction instead of using REQUIRES_NEW, or run this one before or after it"
+              .formatted(Printable.line(resource)));
+    }
     transaction.execute(
         (Connection tx) -> {
           if (idle.isPresent()) {
@@ -93,6 +104,7 @@ public final class SpringFencingGuard implements BeanFactoryAware {
           guard.admit(tx, resource, lease.token());
           return true;
         });
+    SuspendedClaims.add(row);
   }
 
   /** Creates the table if it does not exist, outside the current transaction. */

@@ -8,8 +8,11 @@ import io.tenure.internal.spring.AnnotatedMethods;
 import io.tenure.internal.spring.Fencing;
 import io.tenure.internal.spring.SetupException;
 import io.tenure.internal.spring.job.Candidacies;
+import io.tenure.internal.spring.job.FencedJobProcessor;
+import io.tenure.internal.spring.job.LeaderBean;
 import io.tenure.internal.spring.job.LeaderScheduledTasks;
 import io.tenure.internal.spring.lock.WithLockProcessor;
+import io.tenure.internal.spring.store.BundleFiles;
 import io.tenure.internal.spring.store.DatabaseStore;
 import io.tenure.internal.spring.store.IdleTransactions;
 import io.tenure.internal.support.SetupWarnings;
@@ -21,7 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -50,8 +52,8 @@ import org.springframework.util.function.SingletonSupplier;
 /**
  * Creates one {@link CoordinationClient} for the application, and runs the methods that are
  * annotated with {@link LeaderScheduled}. The store comes from a bean of type {@link Backend}, from
- * the property {@code tenure.store}, or from the application's database. The client is closed after
- * the web server has stopped.
+ * the property {@code tenure.store}, or from the application's database or Redis. The client is
+ * closed after the web server has stopped.
  *
  * <pre>{@code
  * # application.properties
@@ -71,16 +73,16 @@ public class TenureAutoConfiguration {
   CoordinationClient coordinationClient(
       TenureProperties properties,
       ObjectProvider<Backend> backend,
-      ObjectProvider<DataSource> source,
-      ObjectProvider<DatabaseStore> database,
+      BundleFiles files,
       ApplicationContext context) {
-    List<String> warnings = new ArrayList<>();
+    List<String> warnings = new ArrayList<>(UnknownProperties.warnings(context.getEnvironment()));
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();
     try {
       ClientBuilder builder =
           CoordinationClient.builder(
-              backend.getIfAvailable(() -> backend(properties, source, database, warnings::add)));
+              backend.getIfAvailable(
+                  () -> new BackendChoice(context, properties, files).backend(warnings::add)));
       properties.applyTo(builder, warnings::add);
       // The client's threads inherit the context class loader, so set it to the application's class
       // loader. With Spring Boot's devtools, that loader differs from the loader of Tenure's
@@ -96,20 +98,9 @@ public class TenureAutoConfiguration {
     }
   }
 
-  /**
-   * Chooses the backend. The application's database is the default only if there is a single or
-   * primary data source.
-   */
-  private static Backend backend(
-      TenureProperties properties,
-      ObjectProvider<DataSource> source,
-      ObjectProvider<DatabaseStore> database,
-      Consumer<String> warnings) {
-    boolean isClear = properties.hasNoStore() && source.getIfUnique() != null;
-    DatabaseStore own = isClear ? database.getIfAvailable() : null;
-    return own == null
-        ? properties.backend(warnings)
-        : own.backend(properties.database(warnings), properties.parsedLeaseTtl());
+  @Bean
+  BundleFiles tenureBundleFiles() {
+    return new BundleFiles();
   }
 
   @Bean
@@ -127,12 +118,20 @@ public class TenureAutoConfiguration {
         context.getBeanFactory(),
         SingletonSupplier.of(() -> client.getObject())::obtain,
         fencing(context),
+        () -> context.getBeanFactory().containsSingleton(DatabaseStore.BEAN),
         LockNotAcquiredException::new,
         warning -> health.getObject().warn(warning));
   }
 
+  @Bean
+  static FencedJobProcessor tenureFencedJobs(
+      ConfigurableApplicationContext context, ObjectProvider<LeaderScheduledTasks> health) {
+    return new FencedJobProcessor(
+        context.getBeanFactory(), fencing(context), warning -> health.getObject().warn(warning));
+  }
+
   private static Fencing fencing(ConfigurableApplicationContext context) {
-    return leases -> GuardChoice.guard(context.getBeanFactory(), leases);
+    return new GuardChoice(context.getBeanFactory());
   }
 
   @Bean
@@ -141,14 +140,16 @@ public class TenureAutoConfiguration {
   }
 
   /**
-   * Excludes jobs and tasks from lazy initialization, because they would never run unless another
-   * bean used them.
+   * Excludes jobs, tasks and leader-only beans from lazy initialization, because they would never
+   * run unless another bean used them.
    */
   @Bean
-  static LazyInitializationExcludeFilter leaderScheduledBeans() {
+  static LazyInitializationExcludeFilter leaderScheduledBeans(
+      ConfigurableApplicationContext context) {
     return (name, definition, type) ->
         SingletonTask.class.isAssignableFrom(type)
-            || AnnotatedMethods.existIn(type, LeaderScheduled.class);
+            || AnnotatedMethods.existIn(type, LeaderScheduled.class)
+            || LeaderBean.annotationOf(context.getBeanFactory(), name).isPresent();
   }
 
   /** Adds the health indicator for Spring Boot 4. A standby replica counts as healthy. */

@@ -34,14 +34,14 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
  */
 @Endpoint(id = "tenure")
 final class TenureEndpoint {
-  /** What the endpoint shows. */
+  /** What the endpoint shows. The jobs are null if the store has not listed them. */
   record State(
       String candidate,
       Health.Status status,
       List<String> problems,
       List<Election> elections,
       List<Lock> locks,
-      List<EndpointJob> jobs) {}
+      @Nullable List<EndpointJob> jobs) {}
 
   /**
    * An election in which this process is a candidate. The token is null while it is a standby, and
@@ -86,17 +86,23 @@ final class TenureEndpoint {
 
   @ReadOperation
   State state() {
-    List<CompletableFuture<List<JobStatus>>> jobs =
+    List<CompletableFuture<Optional<List<JobStatus>>>> jobs =
         clients.stream().map(TenureEndpoint::jobs).toList();
     List<Health> health = clients.stream().map(CoordinationClient::health).toList();
     List<CompletableFuture<Election>> elections =
         clients.stream()
             .flatMap(client -> client.latches().stream().map(latch -> election(client, latch)))
             .toList();
+    boolean knowsJobs = jobs.stream().allMatch(list -> list.join().isPresent());
+    List<String> unknown =
+        knowsJobs
+            ? List.of()
+            : List.of(
+                "the list of jobs is unknown, because the store has not provided it within a second");
     return new State(
         clients.stream().map(CoordinationClient::candidate).collect(Collectors.joining(", ")),
         health.stream().map(Health::status).max(Comparator.naturalOrder()).orElseThrow(),
-        Stream.concat(health.stream().map(Health::problems), Stream.of(problems.get()))
+        Stream.concat(health.stream().map(Health::problems), Stream.of(problems.get(), unknown))
             .flatMap(List::stream)
             .distinct()
             .toList(),
@@ -106,27 +112,31 @@ final class TenureEndpoint {
             .map(TenureEndpoint::lock)
             .sorted(Comparator.comparing(Lock::name))
             .toList(),
-        jobs.stream().flatMap(list -> list.join().stream()).map(EndpointJob::of).toList());
+        knowsJobs
+            ? jobs.stream()
+                .flatMap(list -> list.join().orElseThrow().stream())
+                .map(EndpointJob::of)
+                .toList()
+            : null);
   }
 
   /**
-   * Lists a client's jobs. The future completes within {@link #READ_MILLIS}, with an empty list if
-   * the store does not answer.
+   * Lists a client's jobs. The future completes within {@link #READ_MILLIS}, and is empty if the
+   * store does not answer.
    */
-  private static CompletableFuture<List<JobStatus>> jobs(CoordinationClient client) {
-    CompletableFuture<List<JobStatus>> jobs = new CompletableFuture<>();
+  private static CompletableFuture<Optional<List<JobStatus>>> jobs(CoordinationClient client) {
+    CompletableFuture<Optional<List<JobStatus>>> jobs = new CompletableFuture<>();
     Runnable read =
         () -> {
           try {
-            jobs.complete(client.jobs().list());
+            jobs.complete(Optional.of(client.jobs().list()));
           } catch (InterruptedException | RuntimeException e) {
-            // Show no jobs if they cannot be read. The error can be dropped, because the endpoint
-            // already shows its cause among the client's problems.
-            jobs.complete(List.of());
+            // The endpoint already shows the cause among the client's problems.
+            jobs.complete(Optional.empty());
           }
         };
     DaemonThread.of("tenure-endpoint", read).start();
-    return jobs.completeOnTimeout(List.of(), READ_MILLIS, TimeUnit.MILLISECONDS);
+    return jobs.completeOnTimeout(Optional.empty(), READ_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /** Runs, pauses or resumes a job, whichever replica leads it. */

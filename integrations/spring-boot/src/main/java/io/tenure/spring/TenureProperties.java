@@ -5,7 +5,7 @@ import static java.util.function.Predicate.not;
 import io.tenure.ClientBuilder;
 import io.tenure.internal.spring.store.StoreUri;
 import io.tenure.internal.support.SettingText;
-import io.tenure.spi.Backend;
+import io.tenure.spi.StoreAccess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -23,7 +23,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param store where the leases are kept: a URI such as {@code etcd://host:port,host:port}, {@code
  *     postgresql://host:port/database}, {@code mysql://host:port/database}, {@code sqlite:file} or
  *     {@code memory:}. The default is the application's database, if it is PostgreSQL, MySQL or
- *     MariaDB and its backend is on the class path
+ *     MariaDB and its backend is on the class path, and else the application's Redis
  * @param username the user name for the store
  * @param password the user's password, or the token for Consul
  * @param schema the schema of Tenure's tables in PostgreSQL, MySQL or MariaDB
@@ -37,6 +37,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param renewEvery the interval between two renewals
  * @param requestTimeout the time after which an unanswered request has an unknown outcome
  * @param crashDirectory the directory through which other clients on this machine notice a crash
+ * @param allowTwoHoldersAfterDataLoss whether to turn off the quarantine of Redis, MySQL and
+ *     MariaDB
+ * @param ssl the properties for TLS
+ * @param jobs the properties of jobs and leader-only beans
  * @param endpoint the properties of the actuator endpoint
  */
 @ConfigurationProperties("tenure")
@@ -54,7 +58,24 @@ record TenureProperties(
     @Nullable String renewEvery,
     @Nullable String requestTimeout,
     @Nullable String crashDirectory,
+    @DefaultValue("false") boolean allowTwoHoldersAfterDataLoss,
+    @DefaultValue Ssl ssl,
+    @DefaultValue Jobs jobs,
     @DefaultValue Endpoint endpoint) {
+  /**
+   * The properties for TLS.
+   *
+   * @param bundle the name of the SSL bundle for connections to the store
+   */
+  record Ssl(@Nullable String bundle) {}
+
+  /**
+   * The properties of jobs. Their post-processor exists before this record, and reads them itself.
+   *
+   * @param enabled whether this replica runs jobs and leader-only beans
+   */
+  record Jobs(@DefaultValue("true") boolean enabled) {}
+
   /**
    * The properties of the actuator endpoint.
    *
@@ -97,19 +118,12 @@ record TenureProperties(
         .map(given -> SettingText.durationOrMillis("tenure." + property, given, warnings));
   }
 
-  /** Returns whether neither a store nor credentials are configured. */
-  boolean hasNoStore() {
-    return (store == null || store.isBlank()) && username == null && password == null;
-  }
-
-  Backend backend(Consumer<String> warnings) {
-    return StoreUri.backend(store, username, password, database(warnings));
-  }
-
-  StoreUri.Database database(Consumer<String> warnings) {
-    return new StoreUri.Database(
+  StoreUri.Settings settings(StoreAccess tls, Consumer<String> warnings) {
+    return new StoreUri.Settings(
         Optional.ofNullable(schema).filter(not(String::isEmpty)),
-        duration("poll-every", pollEvery, warnings));
+        duration("poll-every", pollEvery, warnings),
+        allowTwoHoldersAfterDataLoss,
+        tls);
   }
 
   /**

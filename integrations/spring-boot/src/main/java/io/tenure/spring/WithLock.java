@@ -18,7 +18,11 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <p>The lock is acquired before the method's transaction begins, and released after it has ended.
  * If the caller's transaction is already open, the release waits for its end. Above READ COMMITTED
- * such a call is refused, because the transaction's snapshot is older than the lock.
+ * such a call is refused, because the transaction's snapshot is older than the lock. Neither
+ * applies to a method with {@code REQUIRES_NEW}.
+ *
+ * <p>With Hibernate, a call that takes a new lock refreshes the entities that its caller has
+ * loaded, except for those with unflushed changes.
  *
  * <p>If the method returns a {@code CompletionStage} or a {@code CompletableFuture}, the caller
  * waits for the lock, and the lock is held until the stage completes. A {@code Mono} acquires the
@@ -41,8 +45,9 @@ public @interface WithLock {
   /**
    * The names of the locks, which are acquired together. A name may contain placeholders, and
    * expressions such as {@code #{#id}} or {@code #{#order.customer}} that refer to the method's
-   * parameters. The values of arguments are never evaluated. If a name is a single expression that
-   * yields a collection, each element is a name.
+   * parameters. The values of arguments are never evaluated. If an expression yields a collection
+   * or an array, each element gets its own name. A value without its own {@code toString} is
+   * refused.
    *
    * @return 1 to 16 names
    */

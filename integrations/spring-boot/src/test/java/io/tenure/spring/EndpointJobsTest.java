@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.CoordinationClient;
 import io.tenure.SingletonTask;
 import io.tenure.inmemory.InMemoryBackend;
+import io.tenure.testkit.FaultyBackend;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -52,5 +53,22 @@ class EndpointJobsTest {
                           .extracting(EndpointJob.Run::due, EndpointJob.Run::outcome)
                           .containsExactly(due, "succeeded");
                     }));
+  }
+
+  @Test
+  void jobsThatTheStoreDoesNotListAreUnknownAndNotAbsent() {
+    FaultyBackend slow = FaultyBackend.around(store);
+    try (CoordinationClient client = CoordinationClient.create(slow)) {
+      TenureEndpoint endpoint = new TenureEndpoint(List.of(client), List::of);
+      eventually(() -> assertThat(endpoint.state().jobs()).isEmpty());
+      slow.cutOff();
+
+      TenureEndpoint.State state = endpoint.state();
+
+      assertThat(state.jobs()).isNull();
+      assertThat(state.problems())
+          .anyMatch(problem -> problem.startsWith("the list of jobs is unknown"));
+      slow.heal();
+    }
   }
 }

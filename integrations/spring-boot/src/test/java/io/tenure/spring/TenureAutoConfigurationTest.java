@@ -196,7 +196,16 @@ class TenureAutoConfigurationTest {
         .containsKeys(
             Stream.of(TenureProperties.class.getRecordComponents())
                 .map(RecordComponent::getName)
-                .map(name -> name.equals("endpoint") ? "endpoint.controlJobs" : name)
+                .map(
+                    name ->
+                        Map.of(
+                                "endpoint",
+                                "endpoint.controlJobs",
+                                "ssl",
+                                "ssl.bundle",
+                                "jobs",
+                                "jobs.enabled")
+                            .getOrDefault(name, name))
                 .map(name -> "tenure." + name.replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT))
                 .toArray(String[]::new));
   }

@@ -53,9 +53,10 @@ final class ReadmeTest {
         + " integrations/shedlock/src/test/java/io/tenure/shedlock/MigratedApplicationTest.java",
     "docs/guides/spring-boot.md,"
         + " integrations/spring-boot/src/test/java/io/tenure/spring/NightlyReports.java"
-        + " integrations/spring-boot/src/test/java/io/tenure/internal/spring/lock/DebitProgram.java"
+        + " integrations/spring-boot/src/test/java/io/tenure/internal/spring/job/OrderListener.java"
         + " examples/spring-reports/src/main/java/io/tenure/examples/reports/NightlyReports.java"
-        + " examples/spring-reports/src/test/java/io/tenure/examples/reports/NightlyReportsTest.java"
+        + " examples/spring-bank/src/main/java/io/tenure/examples/bank/Accounts.java"
+        + " examples/spring-bank/src/test/java/io/tenure/examples/bank/BankTest.java"
   })
   void everyLineOfJavaInADocumentIsCompiled(String document, String sources) throws IOException {
     StringBuilder compiled = new StringBuilder();

@@ -1,6 +1,7 @@
 package io.tenure.internal.spring;
 
 import io.tenure.Lease;
+import java.util.Collection;
 import java.util.Map;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -9,8 +10,16 @@ import org.springframework.transaction.PlatformTransactionManager;
 /** Guards the transactions of fenced jobs and methods. */
 public interface Fencing {
   /**
-   * Returns the action that guards a transaction. Call this method before the transaction begins,
-   * because choosing the guards may need a connection.
+   * Creates the guards that leases like these need, which may take a connection of the pool.
+   *
+   * @param leases empty if no lease is at hand
+   */
+  void prepare(Collection<Lease> leases);
+
+  /**
+   * Returns the action that guards a transaction. The action uses only the transaction's
+   * connection. Call this method before the transaction begins, because the first call may have to
+   * {@link #prepare}.
    *
    * @param leases the lease of each resource, in the order in which they are admitted
    */

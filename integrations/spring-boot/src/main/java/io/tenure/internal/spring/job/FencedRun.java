@@ -8,6 +8,7 @@ import io.tenure.spring.LeaderScheduled;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.Map;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -29,14 +30,12 @@ final class FencedRun {
     Fencing.requireDatabase(beans);
   }
 
-  static void run(
-      ConfigurableListableBeanFactory beans,
-      Fencing fencing,
-      Lease lease,
-      Object bean,
-      Method method,
-      Object[] arguments)
-      throws Throwable {
+  /** The work of a run. */
+  interface Body {
+    void run() throws Throwable;
+  }
+
+  static void run(BeanFactory beans, Fencing fencing, Lease lease, Body body) throws Throwable {
     Runnable guard = fencing.guard(Map.of(lease.name(), lease));
     try {
       new TransactionTemplate(beans.getBean(PlatformTransactionManager.class))
@@ -44,7 +43,7 @@ final class FencedRun {
               status -> {
                 guard.run();
                 try {
-                  JobCall.run(bean, method, arguments);
+                  body.run();
                 } catch (Throwable e) {
                   ReflectionUtils.rethrowRuntimeException(e);
                 }

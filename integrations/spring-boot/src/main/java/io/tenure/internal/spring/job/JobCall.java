@@ -45,7 +45,7 @@ final class JobCall extends ReflectiveMethodInvocation {
 
   /**
    * Calls the method without the advice of {@code @Async}, because a job already has its own
-   * thread.
+   * thread, and without {@link FencedCall}, because a scheduled run is already fenced.
    */
   private static @Nullable Object call(Object bean, Method method, Object... arguments)
       throws Throwable {
@@ -55,7 +55,11 @@ final class JobCall extends ReflectiveMethodInvocation {
           DefaultAdvisorChainFactory.INSTANCE.getInterceptorsAndDynamicInterceptionAdvice(
               proxy, method, target.getClass());
       List<Object> here =
-          advice.stream().filter(each -> !(each instanceof AsyncExecutionInterceptor)).toList();
+          advice.stream()
+              .filter(
+                  each ->
+                      !(each instanceof AsyncExecutionInterceptor || each instanceof FencedCall))
+              .toList();
       if (here.size() < advice.size()) {
         return new JobCall(bean, target, method, arguments, here).proceed();
       }

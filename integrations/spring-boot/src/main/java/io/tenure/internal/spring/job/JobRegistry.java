@@ -11,21 +11,21 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The scheduled methods of an application's existing beans. They run between {@link #start} and
+ * The jobs and leader-only beans that exist in an application. They run between {@link #start} and
  * {@link #stop}.
  */
 final class JobRegistry {
   private final Supplier<CoordinationClient> client;
-  private final List<ScheduledMethod> waiting = new ArrayList<>();
-  private final IdentityHashMap<ScheduledMethod, SingletonTask> running = new IdentityHashMap<>();
+  private final List<LeaderWork> waiting = new ArrayList<>();
+  private final IdentityHashMap<LeaderWork, SingletonTask> running = new IdentityHashMap<>();
   private boolean started;
 
   JobRegistry(Supplier<CoordinationClient> client) {
     this.client = client;
   }
 
-  /** Adds a method, and starts it if the registry has been started. */
-  void add(ScheduledMethod added) {
+  /** Adds work, and starts it if the registry has been started. */
+  void add(LeaderWork added) {
     synchronized (this) {
       all().forEach(added::requireOtherName);
       waiting.add(added);
@@ -49,8 +49,8 @@ final class JobRegistry {
     CoordinationClient found = client.get();
     synchronized (this) {
       while (!isIdle()) {
-        ScheduledMethod method = waiting.remove(0);
-        running.put(method, method.start(found));
+        LeaderWork work = waiting.remove(0);
+        running.put(work, work.start(found));
       }
     }
   }
@@ -59,7 +59,7 @@ final class JobRegistry {
     return !started || waiting.isEmpty();
   }
 
-  /** Stops all methods until the next start, and waits for runs in progress. */
+  /** Stops all work until the next start, and waits for runs in progress. */
   void stop() {
     List<SingletonTask> stopped;
     synchronized (this) {
@@ -71,21 +71,25 @@ final class JobRegistry {
     closeAll(stopped, SingletonTask::close);
   }
 
-  /** Removes the methods of a bean, and waits for runs in progress. */
+  /** Removes the work of a bean, and waits for runs in progress. */
   void remove(Object target) {
     List<SingletonTask> stopped = new ArrayList<>();
     synchronized (this) {
-      waiting.removeIf(method -> method.isOf(target));
+      waiting.removeIf(work -> work.isOf(target));
       running.entrySet().removeIf(job -> job.getKey().isOf(target) && stopped.add(job.getValue()));
     }
     closeAll(stopped, SingletonTask::close);
   }
 
-  synchronized boolean anyMatch(Predicate<ScheduledMethod> condition) {
+  synchronized boolean anyMatch(Predicate<LeaderWork> condition) {
     return all().anyMatch(condition);
   }
 
-  private Stream<ScheduledMethod> all() {
+  synchronized List<LeaderBean> beans() {
+    return all().filter(LeaderBean.class::isInstance).map(LeaderBean.class::cast).toList();
+  }
+
+  private Stream<LeaderWork> all() {
     return Stream.concat(waiting.stream(), running.keySet().stream());
   }
 

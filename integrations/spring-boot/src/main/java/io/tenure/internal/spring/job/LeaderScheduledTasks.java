@@ -8,12 +8,14 @@ import io.tenure.internal.spring.AnnotatedMethods;
 import io.tenure.internal.spring.Fencing;
 import io.tenure.internal.spring.SetupException;
 import io.tenure.spi.ClientLog;
+import io.tenure.spring.LeaderOnly;
 import io.tenure.spring.LeaderScheduled;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CountDownLatch;
@@ -23,27 +25,33 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.BeanNameAware;
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.EmbeddedValueResolverAware;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextStartedEvent;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.StringValueResolver;
 
 /**
- * Finds the methods that are annotated with {@link LeaderScheduled}. It starts them when the
- * application is ready, and stops them before anything else stops. If a bean is created later, its
- * jobs start with the bean and stop before the bean is destroyed.
+ * Finds the methods with {@link LeaderScheduled} and the beans with {@link LeaderOnly}. It starts
+ * them when the application is ready, and stops them before anything else stops. If a bean is
+ * created later, its jobs start with the bean and stop before the bean is destroyed.
  */
 public final class LeaderScheduledTasks
     implements DestructionAwareBeanPostProcessor,
         EmbeddedValueResolverAware,
-        ApplicationListener<ApplicationReadyEvent>,
+        BeanNameAware,
+        ApplicationListener<ApplicationEvent>,
         SmartLifecycle {
   private static final ClientLog log = ClientLog.of("io.tenure.spring.LeaderScheduledTasks");
 
@@ -62,6 +70,7 @@ public final class LeaderScheduledTasks
    */
   private final Duration maxStartDelay;
 
+  private final boolean enabled;
   private final JobRegistry jobs;
   private final CountDownLatch ready = new CountDownLatch(1);
   private final Set<String> withJobs = new ConcurrentSkipListSet<>();
@@ -72,6 +81,7 @@ public final class LeaderScheduledTasks
   /** The number of {@link SingletonTask} beans that have not ended. */
   private final AtomicInteger tasks = new AtomicInteger();
 
+  private Optional<String> ownName = Optional.empty();
   private StringValueResolver placeholders = text -> text;
   private @Nullable Thread keepAliveThread;
   private volatile boolean running;
@@ -83,6 +93,10 @@ public final class LeaderScheduledTasks
       Duration maxStartDelay) {
     this.fencing = fencing;
     this.context = context;
+    this.enabled =
+        Binder.get(context.getEnvironment())
+            .bind("tenure.jobs.enabled", Boolean.class)
+            .orElseGet(() -> true);
     this.maxStartDelay = maxStartDelay;
     this.jobs = new JobRegistry(() -> uniqueClient(client));
   }
@@ -100,6 +114,11 @@ public final class LeaderScheduledTasks
   }
 
   @Override
+  public void setBeanName(String name) {
+    ownName = Optional.of(name);
+  }
+
+  @Override
   public void setEmbeddedValueResolver(StringValueResolver resolver) {
     placeholders = resolver;
   }
@@ -111,6 +130,9 @@ public final class LeaderScheduledTasks
     if (!(bean instanceof AopInfrastructureBean)) {
       AnnotatedMethods.of(AopProxyUtils.ultimateTargetClass(bean), LeaderScheduled.class)
           .forEach((method, annotation) -> add(bean, beanName, method, annotation));
+      LeaderBean.annotationOf(context.getBeanFactory(), beanName)
+          .filter(annotation -> !(bean instanceof FactoryBean))
+          .ifPresent(annotation -> add(bean, beanName, annotation));
     }
     if (bean instanceof SingletonTask task) {
       keepAliveFor(task);
@@ -153,6 +175,19 @@ public final class LeaderScheduledTasks
     updateKeepAliveThread();
   }
 
+  private void add(Object bean, String beanName, LeaderOnly annotation) {
+    withJobs.add(beanName);
+    present.add(beanName);
+    jobs.add(new LeaderBean(bean, beanName, annotation, context, placeholders, this::warn));
+    if (bean instanceof SmartLifecycle && context.isSingleton(beanName)) {
+      // Spring stops a dependent first. It would otherwise stop a listener container itself, and
+      // the
+      // lease could be released while a listener is still running.
+      ownName.ifPresent(name -> context.getBeanFactory().registerDependentBean(beanName, name));
+    }
+    updateKeepAliveThread();
+  }
+
   /** Logs a configuration mistake once, and lists it in the health report. */
   public void warn(String mistake) {
     if (mistakes.add(mistake)) {
@@ -179,7 +214,7 @@ public final class LeaderScheduledTasks
 
   @Override
   public boolean requiresDestruction(Object bean) {
-    return jobs.anyMatch(method -> method.isOf(bean));
+    return jobs.anyMatch(work -> work.isOf(bean));
   }
 
   @Override
@@ -201,14 +236,22 @@ public final class LeaderScheduledTasks
   }
 
   @Override
-  public void onApplicationEvent(ApplicationReadyEvent event) {
-    if (event.getApplicationContext() == context) {
+  public void onApplicationEvent(ApplicationEvent event) {
+    if (event instanceof ApplicationReadyEvent started
+        && started.getApplicationContext() == context) {
       ready.countDown();
       startJobs();
+    } else if (event instanceof ContextStartedEvent) {
+      jobs.beans().forEach(LeaderBean::stopUnlessLeading);
     }
   }
 
   private void startJobs() {
+    jobs.beans().forEach(LeaderBean::stopUnlessLeading);
+    if (!enabled) {
+      log.info("jobs and leader-only beans do not run, because tenure.jobs.enabled is false");
+      return;
+    }
     jobs.start();
     UncreatedBeans uncreated = new UncreatedBeans(context);
     withJobs.addAll(uncreated.withJobs());
@@ -226,7 +269,8 @@ public final class LeaderScheduledTasks
    * Returns a sentence for each configuration mistake and for each bean whose jobs are not running.
    */
   public List<String> problems() {
-    return Stream.concat(mistakes.stream(), absent()).toList();
+    Stream<String> failures = jobs.beans().stream().flatMap(bean -> bean.problem().stream());
+    return Stream.concat(Stream.concat(mistakes.stream(), absent()), failures).toList();
   }
 
   /**
@@ -234,7 +278,8 @@ public final class LeaderScheduledTasks
    * the application may have no other thread.
    */
   private synchronized void updateKeepAliveThread() {
-    boolean isNeeded = running && (tasks.get() > 0 || jobs.anyMatch(method -> !method.isOff()));
+    boolean isNeeded =
+        running && (tasks.get() > 0 || (enabled && jobs.anyMatch(work -> !work.isOff())));
     if (isNeeded && keepAliveThread == null) {
       keepAliveThread = new Thread(this::awaitStop, "tenure-jobs");
       keepAliveThread.setDaemon(false);

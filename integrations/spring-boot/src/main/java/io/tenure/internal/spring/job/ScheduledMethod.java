@@ -20,9 +20,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringValueResolver;
@@ -39,7 +39,8 @@ record ScheduledMethod(
     Optional<Fencing> fencedBy,
     ClassLoader classLoader,
     boolean isCronInUtc,
-    List<String> warnings) {
+    List<String> warnings)
+    implements LeaderWork {
   private static final Set<Class<?>> PARAMETERS = Set.of(Lease.class, Instant.class);
 
   static ScheduledMethod of(
@@ -104,12 +105,16 @@ record ScheduledMethod(
     if (cron.isEmpty() == every.isEmpty()) {
       throw new IllegalArgumentException("set either cron or every");
     }
+    if (every.equals(Scheduled.CRON_DISABLED)) {
+      return Schedule.never();
+    }
     return cron.isEmpty()
         ? Schedule.every(SettingText.durationOrMillis("every", every, warn))
         : CronSchedule.of(cron, resolve.apply(annotation.zone()));
   }
 
-  SingletonTask start(CoordinationClient client) {
+  @Override
+  public SingletonTask start(CoordinationClient client) {
     if (client instanceof SetupWarnings health) {
       warnings.forEach(health::listInHealth);
     }
@@ -131,7 +136,7 @@ record ScheduledMethod(
             .toArray();
     try {
       if (fencedBy.isPresent()) {
-        FencedRun.run(beans, fencedBy.get(), lease, bean, method, arguments);
+        FencedRun.run(beans, fencedBy.get(), lease, () -> JobCall.run(bean, method, arguments));
       } else {
         JobCall.run(bean, method, arguments);
       }
@@ -140,39 +145,13 @@ record ScheduledMethod(
     }
   }
 
-  /**
-   * Returns whether the job is disabled, so that it is never due. Such a job is still started, but
-   * only to record in the store that it is disabled.
-   */
-  boolean isOff() {
+  @Override
+  public boolean isOff() {
     return schedule == Schedule.never();
   }
 
-  /**
-   * Returns whether this method belongs to the given object, which must be the bean itself and not
-   * a proxy. The bean that this record holds may be a proxy, and is unwrapped for the comparison.
-   */
-  boolean isOf(Object target) {
-    Object found = bean;
-    for (Object next = bean; next != null; next = AopProxyUtils.getSingletonTarget(next)) {
-      found = next;
-    }
-    return found == target;
-  }
-
-  /**
-   * Throws if another method has the same job name. Both methods would compete in the same
-   * election, so one of them would never run. The same method of a new instance of the same bean is
-   * allowed, because it takes over from the former instance.
-   */
-  void requireOtherName(ScheduledMethod other) {
-    if (name.equals(other.name)
-        && !isOff()
-        && !other.isOff()
-        && !(beanName.equals(other.beanName) && method.equals(other.method))) {
-      throw new SetupException(
-          "two methods are scheduled as '%s': %s and %s".formatted(name, other.method, method),
-          null);
-    }
+  @Override
+  public String origin() {
+    return method.toString();
   }
 }

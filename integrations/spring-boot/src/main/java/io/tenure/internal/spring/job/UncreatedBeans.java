@@ -30,14 +30,17 @@ final class UncreatedBeans {
     this.context = context;
   }
 
-  /** Returns the names of the beans whose declared class has jobs. */
+  /** Returns the names of the beans that are leader-only, or whose declared class has jobs. */
   List<String> withJobs() {
     return names()
         .filter(
             name ->
                 type(name)
                     .filter(type -> !AopInfrastructureBean.class.isAssignableFrom(type))
-                    .filter(type -> AnnotatedMethods.existIn(type, LeaderScheduled.class))
+                    .filter(
+                        type ->
+                            AnnotatedMethods.existIn(type, LeaderScheduled.class)
+                                || LeaderBean.annotationOf(context, name).isPresent())
                     .isPresent())
         .toList();
   }

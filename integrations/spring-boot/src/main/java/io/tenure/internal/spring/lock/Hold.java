@@ -3,6 +3,7 @@ package io.tenure.internal.spring.lock;
 import io.tenure.Lease;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -17,11 +18,17 @@ final class Hold {
   final int holders;
 
   private final AtomicInteger users = new AtomicInteger(1);
+  private final AtomicBoolean guarded = new AtomicBoolean();
 
   Hold(Lease lease, List<String> names, int holders) {
     this.lease = lease;
     this.names = names;
     this.holders = holders;
+  }
+
+  /** Records that a guard has passed, and returns whether it was the first. */
+  boolean markGuarded() {
+    return !guarded.getAndSet(true);
   }
 
   Hold retain() {

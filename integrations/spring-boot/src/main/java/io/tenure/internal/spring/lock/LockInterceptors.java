@@ -22,13 +22,16 @@ import org.springframework.util.ClassUtils;
 /**
  * The two method interceptors that implement {@link WithLock}. The outer interceptor acquires the
  * lock before the method's transaction begins. The inner interceptor runs inside that transaction,
- * where it performs the fencing check and keeps the lease until the transaction ends.
+ * where it runs the guard, refreshes the loaded entities, and keeps the lease until the transaction
+ * ends.
  */
 final class LockInterceptors {
   static final boolean HAS_TRANSACTIONS =
-      ClassUtils.isPresent(
-          "org.springframework.transaction.interceptor.TransactionInterceptor",
-          LockInterceptors.class.getClassLoader());
+      isPresent("org.springframework.transaction.interceptor.TransactionInterceptor");
+  private static final boolean HAS_HIBERNATE =
+      HAS_TRANSACTIONS
+          && isPresent("org.springframework.orm.jpa.EntityManagerHolder")
+          && isPresent("org.hibernate.event.spi.RefreshContext");
 
   private final ConfigurableListableBeanFactory beans;
   private final Supplier<CoordinationClient> client;
@@ -46,12 +49,17 @@ final class LockInterceptors {
     this.client = client;
   }
 
+  private static boolean isPresent(String type) {
+    return ClassUtils.isPresent(type, LockInterceptors.class.getClassLoader());
+  }
+
   @Nullable Object outer(LockedMethod method, MethodInvocation invocation) throws Throwable {
     List<String> names = method.names().evaluate(invocation.getThis(), invocation.getArguments());
     if (method.result() == LockedMethod.Result.MONO) {
       return LockedMono.of(
           (ProxyMethodInvocation) invocation,
-          body -> acquireAndRun(new LockedCall(method, names, List.of()), body));
+          () -> new LockedCall(method, names, List.of()),
+          this::acquireAndRun);
     }
     LockedCall call =
         new LockedCall(method, names, HAS_TRANSACTIONS ? LockTransactions.kept() : List.of());
@@ -74,11 +82,11 @@ final class LockInterceptors {
   private void prepare(LockedCall call) throws SQLException {
     if (!call.missing.isEmpty()) {
       if (HAS_TRANSACTIONS) {
-        LockTransactions.requireFreshSnapshots(call.missing);
+        LockTransactions.checkAcquire(call);
       }
       call.acquired(acquire(call));
     }
-    if (HAS_TRANSACTIONS) {
+    if (HAS_TRANSACTIONS && call.method.joining() != Joining.SUSPENDS) {
       LockTransactions.keep(call);
     }
     if (call.method.fenced()) {
@@ -135,11 +143,20 @@ final class LockInterceptors {
     return result;
   }
 
-  @Nullable Object inner(MethodInvocation invocation) throws Throwable {
+  @Nullable Object inner(LockedMethod method, MethodInvocation invocation) throws Throwable {
+    if (method.result() == LockedMethod.Result.MONO && !isInBlockingTransaction(method)) {
+      return LockedMono.inner(invocation);
+    }
     LockedCall call = LockedCall.innermost().orElseThrow();
     return call.method.fenced()
         ? LockTransactions.inTransaction(beans, () -> guarded(call, invocation))
         : guarded(call, invocation);
+  }
+
+  private static boolean isInBlockingTransaction(LockedMethod method) {
+    return HAS_TRANSACTIONS
+        && LockTransactions.isOpen()
+        && LockedCall.innermost().filter(call -> call.method == method).isPresent();
   }
 
   private static @Nullable Object guarded(LockedCall call, MethodInvocation invocation)
@@ -147,7 +164,9 @@ final class LockInterceptors {
     if (HAS_TRANSACTIONS) {
       LockTransactions.keep(call);
     }
-    call.fence.run();
+    if (call.passGuard() && HAS_HIBERNATE) {
+      LoadedEntities.refresh(call.method.warnings());
+    }
     Object result = invocation.proceed();
     if (call.method.result() == LockedMethod.Result.VALUE) {
       call.ensureHeld();

@@ -1,13 +1,18 @@
 package io.tenure.internal.spring.lock;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.tenure.spring.WithLock;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.expression.MethodBasedEvaluationContext;
@@ -29,22 +34,31 @@ import org.springframework.expression.spel.standard.SpelExpressionParser;
 final class LockNames {
   private static final SpelExpressionParser PARSER = new SpelExpressionParser();
   private static final ParameterNameDiscoverer PARAMETERS = new DefaultParameterNameDiscoverer();
+  private static final Pattern VARIABLE = Pattern.compile("[#{](\\w+)");
+
+  // The limits of CoordinationClient.lockAll.
+  private static final int MAX_NAMES = 16;
+  private static final int MAX_BYTES = 255;
 
   private final Method method;
+  private final Consumer<String> warnings;
 
   /** For each name, its literal texts and its expressions. */
   private final List<List<Expression>> templates;
 
-  LockNames(Method method, List<String> texts) {
+  LockNames(Method method, List<String> texts, Consumer<String> warnings) {
     if (texts.isEmpty() || texts.contains("")) {
       throw new IllegalArgumentException("the lock needs a name");
     }
     this.method = method;
+    this.warnings = warnings;
     this.templates = texts.stream().map(LockNames::parse).toList();
     for (List<Expression> template : templates) {
       for (Expression part : template) {
         if (part instanceof SpelExpression expression) {
           checkVariables(expression.getAST());
+        } else {
+          checkLiteral(part.getExpressionString());
         }
       }
     }
@@ -62,20 +76,38 @@ final class LockNames {
    * every call.
    */
   private void checkVariables(SpelNode node) {
-    List<String> named =
-        List.of(Objects.requireNonNullElse(PARAMETERS.getParameterNames(method), new String[0]));
     if (node instanceof VariableReference) {
       String variable = node.toStringAST().substring(1);
-      boolean isPosition =
-          IntStream.range(0, method.getParameterCount())
-              .anyMatch(i -> variable.matches("[ap]" + i));
-      if (!isPosition && !named.contains(variable) && !variable.equals("this")) {
+      if (!isParameter(variable) && !variable.equals("this")) {
         throw new IllegalArgumentException(
             "#%s is none of the parameters %s; compile with -parameters, or write #p0"
-                .formatted(variable, named));
+                .formatted(variable, parameterNames()));
       }
     }
     IntStream.range(0, node.getChildCount()).mapToObj(node::getChild).forEach(this::checkVariables);
+  }
+
+  private boolean isParameter(String variable) {
+    return parameterNames().contains(variable)
+        || IntStream.range(0, method.getParameterCount())
+            .anyMatch(i -> variable.matches("[ap]" + i));
+  }
+
+  private List<String> parameterNames() {
+    return List.of(Objects.requireNonNullElse(PARAMETERS.getParameterNames(method), new String[0]));
+  }
+
+  /** Warns about the spelling of {@code @Cacheable} or of a path, which is plain text here. */
+  private void checkLiteral(String text) {
+    Matcher variables = VARIABLE.matcher(text);
+    while (variables.find()) {
+      String variable = variables.group(1);
+      if (isParameter(variable) || variable.equals("root")) {
+        warnings.accept(
+            "'%s' is plain text, so all calls share one lock: write #{#%s} for a lock for each value"
+                .formatted(text, variable));
+      }
+    }
   }
 
   /** Returns the names of one call, sorted and without duplicates. */
@@ -83,19 +115,69 @@ final class LockNames {
     EvaluationContext context =
         new MethodBasedEvaluationContext(target, method, arguments, PARAMETERS);
     SortedSet<String> names = new TreeSet<>();
+    SortedSet<String> whole = new TreeSet<>();
+    boolean allStable = true;
     for (List<Expression> template : templates) {
       List<Object> values =
           template.stream().map(part -> present(part, part.getValue(context))).toList();
-      if (values.size() == 1 && values.get(0) instanceof Collection<?> several) {
-        several.forEach(element -> names.add(present(template.get(0), element).toString()));
-      } else {
-        names.add(values.stream().map(Object::toString).collect(Collectors.joining()));
-      }
+      List<String> expanded = expand(template, values);
+      names.addAll(expanded);
+      Optional<List<String>> unexpanded = unexpanded(values);
+      whole.addAll(unexpanded.orElse(expanded));
+      allStable &= unexpanded.isPresent();
     }
+    names.addAll(whole);
     if (names.isEmpty()) {
       throw new IllegalArgumentException("@WithLock on " + method + ": the list of names is empty");
     }
+    if (names.size() > MAX_NAMES && whole.size() <= MAX_NAMES && allStable) {
+      warnings.accept(
+          "a list is too long for the limit of %d names, so its whole text is one name, which does not exclude calls for its elements: split the list"
+              .formatted(MAX_NAMES));
+      return List.copyOf(whole);
+    }
     return List.copyOf(names);
+  }
+
+  /** Returns a name for each combination of elements, but stops soon after the limit. */
+  private List<String> expand(List<Expression> template, List<Object> values) {
+    List<String> names = List.of("");
+    for (int i = 0; i < values.size(); i++) {
+      List<String> texts = texts(template.get(i), values.get(i));
+      names =
+          names.stream()
+              .flatMap(start -> texts.stream().map(start::concat))
+              .distinct()
+              .limit(MAX_NAMES + 1)
+              .toList();
+    }
+    return names;
+  }
+
+  private List<String> texts(Expression source, Object value) {
+    try {
+      return new NameValues(source.getExpressionString(), warnings).texts(value);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("@WithLock on " + method + ": " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Returns the names with the whole text of each list, such as {@code accounts/[1, 2]}, if they
+   * are usable. Replicas with an older version of Tenure take only those, so every call takes them
+   * too.
+   */
+  private static Optional<List<String>> unexpanded(List<Object> values) {
+    Collection<?> all =
+        values.size() == 1 && values.get(0) instanceof Collection<?> several ? several : values;
+    if (!all.stream().allMatch(NameValues::isStable)) {
+      return Optional.empty();
+    }
+    List<String> texts = all.stream().map(Object::toString).toList();
+    List<String> names = values.size() == 1 ? texts : List.of(String.join("", texts));
+    return names.stream().allMatch(name -> name.getBytes(UTF_8).length <= MAX_BYTES)
+        ? Optional.of(names)
+        : Optional.empty();
   }
 
   private Object present(Expression source, @Nullable Object value) {

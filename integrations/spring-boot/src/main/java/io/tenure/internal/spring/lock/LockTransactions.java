@@ -1,7 +1,9 @@
 package io.tenure.internal.spring.lock;
 
+import io.tenure.internal.spring.SuspendedClaims;
 import io.tenure.spi.Printable;
 import io.tenure.spring.WithLock;
+import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -11,8 +13,12 @@ import org.springframework.aop.Advisor;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
+import org.springframework.transaction.reactive.TransactionContext;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
@@ -29,11 +35,14 @@ final class LockTransactions {
 
   private LockTransactions() {}
 
-  /** Keeps a lease until a transaction has ended, and stops the commit if the lease is lost. */
+  /**
+   * Keeps a hold until a transaction has ended. It runs before the after-commit listeners, which
+   * may want the same lock.
+   */
   private record Kept(Hold hold) implements TransactionSynchronization {
     @Override
-    public void beforeCommit(boolean readOnly) {
-      hold.lease.ensureHeld(Duration.ZERO);
+    public int getOrder() {
+      return HIGHEST_PRECEDENCE;
     }
 
     @Override
@@ -42,7 +51,17 @@ final class LockTransactions {
     }
   }
 
-  private static boolean isOpen() {
+  /** Stops the commit if the lease is lost. */
+  private record Checked(Hold hold) implements TransactionSynchronization {
+    @Override
+    public void beforeCommit(boolean readOnly) {
+      hold.lease.ensureHeld(Duration.ZERO);
+    }
+  }
+
+  private record Claim(String name, boolean exclusive) {}
+
+  static boolean isOpen() {
     return TransactionSynchronizationManager.isSynchronizationActive()
         && TransactionSynchronizationManager.isActualTransactionActive();
   }
@@ -61,27 +80,50 @@ final class LockTransactions {
   static void keep(LockedCall call) {
     if (isOpen()) {
       List<Hold> already = kept();
-      call.holds().stream()
-          .filter(hold -> !already.contains(hold))
-          .forEach(
-              hold ->
-                  TransactionSynchronizationManager.registerSynchronization(
-                      new Kept(hold.retain())));
+      call.holds().stream().filter(hold -> !already.contains(hold)).forEach(LockTransactions::keep);
     }
   }
 
-  /**
-   * Throws if a new lock is requested inside a transaction with an isolation level above READ
-   * COMMITTED. Such a transaction's snapshot is older than the lock, and so may lack the previous
-   * holder's writes.
-   */
-  static void requireFreshSnapshots(List<String> names) throws SQLException {
-    if (isOpen() && isolation() > Connection.TRANSACTION_READ_COMMITTED) {
-      throw new IllegalStateException(
-          Printable.line(
-              "the lock %s is requested inside a transaction above READ COMMITTED, whose snapshot is older than the lock: put @WithLock on the method that begins the transaction"
-                  .formatted(names)));
+  private static void keep(Hold hold) {
+    TransactionSynchronizationManager.registerSynchronization(new Kept(hold.retain()));
+    TransactionSynchronizationManager.registerSynchronization(new Checked(hold));
+    hold.names.forEach(name -> SuspendedClaims.add(new Claim(name, hold.holders == 1)));
+  }
+
+  /** Throws if the thread's transactions make it futile or unsafe to acquire the missing locks. */
+  static void checkAcquire(LockedCall call) throws SQLException {
+    Joining joining = call.method.joining();
+    for (String name : call.missing) {
+      if (SuspendedClaims.contains(new Claim(name, true))
+          || (call.method.holders() == 1 && SuspendedClaims.contains(new Claim(name, false)))) {
+        throw refusal(
+            "the lock [%s] is kept by a suspended transaction of this thread, so the call would wait for itself: call the method in that transaction, or after it",
+            name);
+      }
     }
+    if (joining == Joining.WRITES && isCompleted()) {
+      throw refusal(
+          "the lock %s is requested in an after-commit listener, where the method would join a transaction that has ended: give the method @Transactional(propagation = REQUIRES_NEW)",
+          call.missing);
+    }
+    // Above READ COMMITTED, the snapshot may lack the writes of the lock's previous holder.
+    if (joining != Joining.SUSPENDS
+        && isOpen()
+        && isolation() > Connection.TRANSACTION_READ_COMMITTED) {
+      throw refusal(
+          "the lock %s is requested inside a transaction above READ COMMITTED, whose snapshot is older than the lock: put @WithLock on the method that begins the transaction, give the method REQUIRES_NEW, or use READ COMMITTED",
+          call.missing);
+    }
+  }
+
+  private static IllegalStateException refusal(String sentence, Object names) {
+    return new IllegalStateException(Printable.line(sentence.formatted(names)));
+  }
+
+  /** Returns whether the thread still has the resources of a transaction that has ended. */
+  private static boolean isCompleted() {
+    return TransactionSynchronizationManager.isActualTransactionActive()
+        && !TransactionSynchronizationManager.isSynchronizationActive();
   }
 
   /**
@@ -110,7 +152,12 @@ final class LockTransactions {
       return body.run();
     }
     PlatformTransactionManager manager = beans.getBean(PlatformTransactionManager.class);
-    TransactionStatus transaction = manager.getTransaction(null);
+    TransactionStatus transaction =
+        manager.getTransaction(
+            new DefaultTransactionDefinition(
+                isCompleted()
+                    ? TransactionDefinition.PROPAGATION_REQUIRES_NEW
+                    : TransactionDefinition.PROPAGATION_REQUIRED));
     Object result;
     try {
       result = body.run();
@@ -124,5 +171,31 @@ final class LockTransactions {
 
   static boolean beginsTransactions(Advisor advisor) {
     return advisor.getAdvice() instanceof TransactionInterceptor;
+  }
+
+  /** Reads the propagation that the proxy's transaction advice gives a method. */
+  static Joining joining(Advisor[] advisors, Method method, Class<?> type) {
+    for (Advisor advisor : advisors) {
+      TransactionAttributeSource source =
+          advisor.getAdvice() instanceof TransactionInterceptor advice
+              ? advice.getTransactionAttributeSource()
+              : null;
+      TransactionDefinition declared =
+          source == null ? null : source.getTransactionAttribute(method, type);
+      if (declared != null) {
+        return switch (declared.getPropagationBehavior()) {
+          case TransactionDefinition.PROPAGATION_REQUIRES_NEW,
+              TransactionDefinition.PROPAGATION_NOT_SUPPORTED ->
+              Joining.SUSPENDS;
+          default -> declared.isReadOnly() ? Joining.PASSIVE : Joining.WRITES;
+        };
+      }
+    }
+    return Joining.PASSIVE;
+  }
+
+  /** Returns the key under which Reactor's context has a reactive transaction. */
+  static Object reactiveKey() {
+    return TransactionContext.class;
   }
 }

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The leases of one call of a method with {@link WithLock}. */
 public final class LockedCall {
-  private static final ThreadLocal<@Nullable LockedCall> INNERMOST = new ThreadLocal<>();
+  private static final ThreadLocal<@Nullable Frame> INNERMOST = new ThreadLocal<>();
+
+  /** A call on a thread's stack. A {@code Mono} can be on several stacks at once. */
+  private record Frame(LockedCall call, @Nullable Frame outer) {}
 
   final LockedMethod method;
 
@@ -29,7 +32,6 @@ public final class LockedCall {
   final List<String> missing = new ArrayList<>();
 
   private final SortedMap<String, Hold> holds = new TreeMap<>();
-  private @Nullable LockedCall outer;
 
   /**
    * The action that performs the fencing check in the call's transaction. It does nothing unless
@@ -49,8 +51,8 @@ public final class LockedCall {
   LockedCall(LockedMethod method, List<String> names, List<Hold> inTransaction) {
     this.method = method;
     List<Hold> available = new ArrayList<>(inTransaction);
-    for (LockedCall call = INNERMOST.get(); call != null; call = call.outer) {
-      available.addAll(call.holds());
+    for (Frame frame = INNERMOST.get(); frame != null; frame = frame.outer()) {
+      available.addAll(frame.call().holds());
     }
     for (String name : names) {
       available.stream()
@@ -71,7 +73,7 @@ public final class LockedCall {
   }
 
   public static Optional<LockedCall> innermost() {
-    return Optional.ofNullable(INNERMOST.get());
+    return Optional.ofNullable(INNERMOST.get()).map(Frame::call);
   }
 
   void acquired(Lease lease) {
@@ -97,6 +99,21 @@ public final class LockedCall {
     return requireNonNull(holds.get(missing.isEmpty() ? holds.firstKey() : missing.get(0))).lease;
   }
 
+  /**
+   * Runs the guard. Returns whether earlier reads may be stale, because a lock is new or because
+   * the guard may have waited for a former holder's transaction.
+   */
+  boolean passGuard() {
+    fence.run();
+    boolean isNew = !missing.isEmpty();
+    if (method.fenced()) {
+      for (Hold hold : holds()) {
+        isNew |= hold.markGuarded();
+      }
+    }
+    return isNew;
+  }
+
   /** Throws a {@link LeaseLostException} if a lease has ended. */
   void ensureHeld() {
     holds().forEach(hold -> hold.lease.ensureHeld(Duration.ZERO));
@@ -105,8 +122,8 @@ public final class LockedCall {
   /** Runs the method, during which nested calls in this thread can share the leases. */
   @Nullable Object run(Body body) throws Throwable {
     ensureHeld();
-    outer = INNERMOST.get();
-    INNERMOST.set(this);
+    Frame outer = INNERMOST.get();
+    INNERMOST.set(new Frame(this, outer));
     try {
       return body.run();
     } finally {

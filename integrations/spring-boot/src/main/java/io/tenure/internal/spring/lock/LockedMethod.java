@@ -21,8 +21,16 @@ import org.springframework.core.ReactiveAdapterRegistry;
  * A method with {@link WithLock} that has been validated.
  *
  * @param holders how many simultaneous holders the method allows, including itself
+ * @param warnings logs each sentence about this method once
  */
-record LockedMethod(LockNames names, Duration waitFor, int holders, boolean fenced, Result result) {
+record LockedMethod(
+    LockNames names,
+    Duration waitFor,
+    int holders,
+    boolean fenced,
+    Result result,
+    Joining joining,
+    Consumer<String> warnings) {
   private static final int ANY_NUMBER = Integer.MAX_VALUE;
 
   /** The kind of the method's result, which determines when its work is over. */
@@ -35,6 +43,7 @@ record LockedMethod(LockNames names, Duration waitFor, int holders, boolean fenc
   static LockedMethod of(
       Method method,
       WithLock annotation,
+      Joining joining,
       UnaryOperator<String> placeholders,
       Consumer<String> warnings) {
     int modifiers = method.getModifiers();
@@ -62,11 +71,13 @@ record LockedMethod(LockNames names, Duration waitFor, int holders, boolean fenc
     List<String> texts = Stream.of(annotation.name()).map(placeholders).toList();
     texts.forEach(text -> SettingText.suspiciousName("the name", text).ifPresent(warnings));
     return new LockedMethod(
-        new LockNames(method, texts),
+        new LockNames(method, texts, warnings),
         waitFor,
         annotation.shared() ? ANY_NUMBER : annotation.permits(),
         annotation.fenced(),
-        result);
+        result,
+        joining,
+        warnings);
   }
 
   private static Result result(Method method) {

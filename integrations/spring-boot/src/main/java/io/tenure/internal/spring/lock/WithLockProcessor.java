@@ -5,21 +5,26 @@ import static java.util.Objects.requireNonNull;
 import io.tenure.CoordinationClient;
 import io.tenure.internal.spring.AnnotatedMethods;
 import io.tenure.internal.spring.Fencing;
+import io.tenure.internal.spring.MethodAdvisors;
 import io.tenure.internal.spring.SetupException;
 import io.tenure.spring.LockNotAcquiredException;
 import io.tenure.spring.WithLock;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.aopalliance.intercept.MethodInterceptor;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
@@ -27,8 +32,8 @@ import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.aop.support.DefaultPointcutAdvisor;
-import org.springframework.aop.support.StaticMethodMatcherPointcut;
+import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.Ordered;
@@ -40,21 +45,34 @@ import org.springframework.util.ClassUtils;
  * that, because Spring's transaction advisor already has the lowest precedence, so this class edits
  * the proxy's list of advisors directly.
  */
-public final class WithLockProcessor implements BeanPostProcessor, Ordered {
+public final class WithLockProcessor
+    implements BeanPostProcessor, SmartInitializingSingleton, Ordered {
   private final ConfigurableListableBeanFactory beans;
   private final LockInterceptors interceptors;
+  private final Supplier<CoordinationClient> client;
+  private final Fencing fencing;
+  private final BooleanSupplier sharesPool;
   private final Consumer<String> warnings;
+  private volatile boolean hasMethods;
+  private volatile boolean hasFencedMethods;
 
   /**
-   * Creates the processor. {@code timeouts} is the exception's constructor, which is not public.
+   * Creates the processor.
+   *
+   * @param sharesPool whether the client, once it exists, uses the application's pool
+   * @param timeouts the exception's constructor, which is not public
    */
   public WithLockProcessor(
       ConfigurableListableBeanFactory beans,
       Supplier<CoordinationClient> client,
       Fencing fencing,
+      BooleanSupplier sharesPool,
       BiFunction<List<String>, Duration, LockNotAcquiredException> timeouts,
       Consumer<String> warnings) {
     this.beans = beans;
+    this.client = client;
+    this.fencing = fencing;
+    this.sharesPool = sharesPool;
     this.interceptors = new LockInterceptors(beans, client, fencing, timeouts);
     this.warnings = warnings;
   }
@@ -75,20 +93,27 @@ public final class WithLockProcessor implements BeanPostProcessor, Ordered {
       return bean;
     }
     Class<?> type = ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean));
+    if (bean instanceof Advised proxy) {
+      refuseGeneratedMethods(proxy, type);
+    }
     Map<Method, LockedMethod> methods = new HashMap<>();
     AnnotatedMethods.of(type, WithLock.class)
-        .forEach((method, annotation) -> methods.put(method, check(bean, method, annotation)));
+        .forEach(
+            (method, annotation) -> methods.put(method, check(bean, type, method, annotation)));
     if (methods.isEmpty()) {
       return bean;
     }
     Function<Method, @Nullable LockedMethod> find =
         method -> methods.get(AopUtils.getMostSpecificMethod(method, type));
+    Predicate<Method> isLocked = method -> find.apply(method) != null;
     Advisor outer =
-        advisor(
-            find,
-            invocation ->
-                interceptors.outer(requireNonNull(find.apply(invocation.getMethod())), invocation));
-    Advisor inner = advisor(find, interceptors::inner);
+        MethodAdvisors.of(
+            isLocked,
+            call -> interceptors.outer(requireNonNull(find.apply(call.getMethod())), call));
+    Advisor inner =
+        MethodAdvisors.of(
+            isLocked,
+            call -> interceptors.inner(requireNonNull(find.apply(call.getMethod())), call));
     if (bean instanceof Advised proxy) {
       proxy.addAdvisor(beforeTransaction(proxy.getAdvisors()), outer);
       proxy.addAdvisor(inner);
@@ -100,13 +125,62 @@ public final class WithLockProcessor implements BeanPostProcessor, Ordered {
     return factory.getProxy(beans.getBeanClassLoader());
   }
 
-  private LockedMethod check(Object bean, Method method, WithLock annotation) {
+  @Override
+  public void afterSingletonsInstantiated() {
+    if (hasMethods) {
+      CoordinationClient found;
+      try {
+        found = client.get();
+      } catch (NoUniqueBeanDefinitionException e) {
+        warnings.accept(
+            "@WithLock needs one CoordinationClient: mark one of "
+                + e.getBeanNamesFound()
+                + " as @Primary");
+        return;
+      }
+      if (hasFencedMethods || sharesPool.getAsBoolean()) {
+        WarmUp.run(found, hasFencedMethods ? Optional.of(fencing) : Optional.empty());
+      }
+    }
+  }
+
+  /**
+   * Refuses the annotation on a method that a framework implements inside its proxy, as Spring Data
+   * does for repositories. Such a call never reaches further advice.
+   */
+  private void refuseGeneratedMethods(Advised proxy, Class<?> target) {
+    for (Class<?> declared : proxy.getProxiedInterfaces()) {
+      for (Method method : AnnotatedMethods.of(declared, WithLock.class).keySet()) {
+        Class<?> owner = method.getDeclaringClass();
+        boolean hasTarget = owner.isAssignableFrom(target) && target != proxy.getClass();
+        if (!hasTarget && !hasFragment(owner)) {
+          throw new SetupException(
+              "@WithLock on "
+                  + method
+                  + ": a repository or another generated bean cannot take the lock: put the annotation on a method of a service that calls it",
+              null);
+        }
+      }
+    }
+  }
+
+  /** Returns whether a bean of its own implements a part of a repository, and so takes the lock. */
+  private boolean hasFragment(Class<?> owner) {
+    return Stream.of(beans.getBeanNamesForType(owner, true, false))
+        .map(name -> beans.getType(name, false))
+        .anyMatch(type -> type != null && !type.isInterface() && !Proxy.isProxyClass(type));
+  }
+
+  private LockedMethod check(Object bean, Class<?> type, Method method, WithLock annotation) {
     String where = "@WithLock on " + method + ": ";
     try {
       LockedMethod locked =
           LockedMethod.of(
               method,
               annotation,
+              LockInterceptors.HAS_TRANSACTIONS && bean instanceof Advised proxy
+                  ? LockTransactions.joining(proxy.getAdvisors(), method, type)
+                  : Joining.PASSIVE,
               text -> String.valueOf(beans.resolveEmbeddedValue(text)),
               warning -> warnings.accept(where + warning));
       if (Modifier.isFinal(bean.getClass().getModifiers()) && !(bean instanceof Advised)) {
@@ -115,7 +189,9 @@ public final class WithLockProcessor implements BeanPostProcessor, Ordered {
       AopUtils.selectInvocableMethod(method, bean.getClass());
       if (locked.fenced()) {
         Fencing.requireDatabase(beans);
+        hasFencedMethods = true;
       }
+      hasMethods = true;
       return locked;
     } catch (RuntimeException e) {
       throw new SetupException(where + e.getMessage(), e);
@@ -130,17 +206,5 @@ public final class WithLockProcessor implements BeanPostProcessor, Ordered {
                     && LockTransactions.beginsTransactions(advisors[i]))
         .findFirst()
         .orElse(advisors.length);
-  }
-
-  private static Advisor advisor(
-      Function<Method, @Nullable LockedMethod> find, MethodInterceptor interceptor) {
-    return new DefaultPointcutAdvisor(
-        new StaticMethodMatcherPointcut() {
-          @Override
-          public boolean matches(Method method, Class<?> targetClass) {
-            return find.apply(method) != null;
-          }
-        },
-        interceptor);
   }
 }

@@ -4,7 +4,8 @@
  * <p>{@code WithLockProcessor} validates each method as a {@code LockedMethod}, and puts the two
  * {@code LockInterceptors} around its transaction. Each invocation is a {@code LockedCall}. A
  * <i>hold</i> is a lease that nested calls and transactions share, and that its last user releases.
- * A transaction <i>keeps</i> a hold if the release has to wait for the transaction's end.
+ * A transaction <i>keeps</i> a hold if the release has to wait for the transaction's end. {@code
+ * LoadedEntities} refreshes what JPA has read before a new lock.
  */
 @NullMarked
 package io.tenure.internal.spring.lock;

@@ -27,7 +27,7 @@ public final class DatabaseStore {
      */
     boolean serves(String product);
 
-    Backend backend(DataSource source, StoreUri.Database settings, Optional<Duration> leaseTtl);
+    Backend backend(DataSource source, StoreUri.Settings settings, Optional<Duration> leaseTtl);
   }
 
   public DatabaseStore(DataSource source, List<Kind> available) {
@@ -41,16 +41,14 @@ public final class DatabaseStore {
    *
    * @throws IllegalArgumentException if no backend on the class path supports the database
    */
-  public Backend backend(StoreUri.Database settings, Optional<Duration> leaseTtl) {
-    Kind kind;
-    try (Connection connection = source.getConnection()) {
-      kind = kindOf(connection.getMetaData().getDatabaseProductName());
-    } catch (SQLException e) {
-      // The database is down and cannot name its product, so assume the first kind of database
-      // whose backend is on the class path. The client keeps retrying, and its health report shows
-      // the reason.
-      kind = available.get(0);
+  public Backend backend(StoreUri.Settings settings, Optional<Duration> leaseTtl) {
+    if (settings.tls().tls()) {
+      throw new IllegalArgumentException(
+          "tenure.ssl.bundle needs tenure.store, because the application's DataSource has its own settings for TLS");
     }
+    // If the database is down and cannot name its product, assume the first kind whose backend is
+    // on the class path. The client keeps retrying, and its health report shows the reason.
+    Kind kind = productOf(source).map(this::kindOf).orElse(available.get(0));
     isPostgres = kind.serves("PostgreSQL");
     return kind.backend(source, settings, leaseTtl);
   }
@@ -59,12 +57,22 @@ public final class DatabaseStore {
     return available.stream()
         .filter(kind -> kind.serves(product))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "tenure.store is not set, and the application's database is "
-                        + product
-                        + remedy(product)));
+        .orElseThrow(() -> unusable(product));
+  }
+
+  /** Returns empty if the database is down. */
+  public static Optional<String> productOf(DataSource source) {
+    try (Connection connection = source.getConnection()) {
+      return Optional.of(connection.getMetaData().getDatabaseProductName());
+    } catch (SQLException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the error for a database that no backend on the class path supports. */
+  public static IllegalArgumentException unusable(String product) {
+    return new IllegalArgumentException(
+        "tenure.store is not set, and the application's database is " + product + remedy(product));
   }
 
   private static String remedy(String product) {
@@ -72,8 +80,7 @@ public final class DatabaseStore {
       case "PostgreSQL" -> ": add the dependency io.tenure:tenure-backend-postgresql";
       case "MySQL", "MariaDB" -> ": add the dependency io.tenure:tenure-backend-jdbc";
       default ->
-          ", which cannot keep leases: name a store, or for a test set tenure.store=memory:"
-              + " and add the dependency io.tenure:tenure-backend-inmemory";
+          ", which cannot keep leases for several replicas: check spring.datasource.url, name a store, or for a single process set tenure.store=memory:";
     };
   }
 
@@ -94,7 +101,7 @@ public final class DatabaseStore {
 
     @Override
     public Backend backend(
-        DataSource source, StoreUri.Database settings, Optional<Duration> leaseTtl) {
+        DataSource source, StoreUri.Settings settings, Optional<Duration> leaseTtl) {
       PostgresBackend.Builder builder = PostgresBackend.builder(source);
       settings.schema().ifPresent(builder::schema);
       settings.pollEvery().ifPresent(builder::pollEvery);
@@ -115,7 +122,7 @@ public final class DatabaseStore {
      */
     @Override
     public Backend backend(
-        DataSource source, StoreUri.Database settings, Optional<Duration> leaseTtl) {
+        DataSource source, StoreUri.Settings settings, Optional<Duration> leaseTtl) {
       if (settings.pollEvery().isPresent()) {
         throw new IllegalArgumentException(
             "tenure.poll-every is a setting of PostgreSQL, but the store is MySQL or MariaDB");
@@ -124,6 +131,9 @@ public final class DatabaseStore {
       settings.schema().ifPresent(builder::schema);
       Duration limit = builder.build().traits().maxTtl();
       leaseTtl.filter(ttl -> ttl.compareTo(limit) > 0).ifPresent(builder::maxTtl);
+      if (settings.allowsTwoHolders()) {
+        builder.allowTwoHoldersAfterDataLoss();
+      }
       return builder.build();
     }
   }

@@ -4,24 +4,40 @@ import io.tenure.spi.Backend;
 import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreAddress;
 import io.tenure.spi.StoreProvider;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the backend for the URI in {@code tenure.store}. */
 public final class StoreUri {
   private static final String SETTING = "tenure.store";
   private static final String OTHERWISE =
-      "; for TLS and ACLs define a bean of type " + Backend.class.getName() + " instead";
+      "; for further settings define a bean of type " + Backend.class.getName() + " instead";
 
   private StoreUri() {}
 
-  /** The properties that apply only to SQL databases. */
-  public record Database(Optional<String> schema, Optional<Duration> pollEvery) {
-    static final Database NONE = new Database(Optional.empty(), Optional.empty());
+  /**
+   * The properties that apply to a store, other than its address and login.
+   *
+   * @param tls has only the settings for TLS
+   */
+  public record Settings(
+      Optional<String> schema,
+      Optional<Duration> pollEvery,
+      boolean allowsTwoHolders,
+      StoreAccess tls) {
+    static final Settings NONE =
+        new Settings(Optional.empty(), Optional.empty(), false, StoreAccess.NONE);
+
+    Settings with(StoreAccess other) {
+      return new Settings(schema, pollEvery, allowsTwoHolders, other);
+    }
   }
 
-  private record Access(Optional<String> user, Optional<String> password, Database database)
+  private record Access(Optional<String> user, Optional<String> password, Settings settings)
       implements StoreAccess {
     /**
      * Returns the schema as a quoted SQL identifier, which is the form that the PostgreSQL backend
@@ -29,12 +45,32 @@ public final class StoreUri {
      */
     @Override
     public Optional<String> root() {
-      return database.schema().map(name -> '"' + name.replace("\"", "\"\"") + '"');
+      return settings.schema().map(name -> '"' + name.replace("\"", "\"\"") + '"');
     }
 
     @Override
     public Optional<Duration> pollEvery() {
-      return database.pollEvery();
+      return settings.pollEvery();
+    }
+
+    @Override
+    public boolean tls() {
+      return settings.tls().tls();
+    }
+
+    @Override
+    public Optional<Path> trust() {
+      return settings.tls().trust();
+    }
+
+    @Override
+    public Optional<Path> certificate() {
+      return settings.tls().certificate();
+    }
+
+    @Override
+    public Optional<Path> key() {
+      return settings.tls().key();
     }
 
     @Override
@@ -43,23 +79,17 @@ public final class StoreUri {
     }
   }
 
-  static Backend backend(
-      @Nullable String uri, @Nullable String username, @Nullable String password) {
-    return backend(uri, username, password, Database.NONE);
+  static Backend backend(String uri, @Nullable String username, @Nullable String password) {
+    return backend(uri, username, password, Settings.NONE);
   }
 
   public static Backend backend(
-      @Nullable String uri,
-      @Nullable String username,
-      @Nullable String password,
-      Database database) {
-    if (uri == null || uri.isBlank()) {
-      throw new IllegalArgumentException(
-          SETTING
-              + " is not set: set it to etcd://host:port or the URI of another store"
-              + OTHERWISE);
-    }
-    StoreAddress store = StoreAddress.parseConfidential(SETTING, uri, remedyForCredentials(uri));
+      String uri, @Nullable String username, @Nullable String password, Settings settings) {
+    StoreAddress store =
+        StoreAddress.parseConfidential(
+            SETTING,
+            settings.allowsTwoHolders() ? withoutQuarantine(uri) : uri,
+            remedyForCredentials(uri));
     StoreProvider provider = store.provider().orElseThrow(() -> missing(store, uri));
     switch (provider.login()) {
       case USER ->
@@ -75,15 +105,34 @@ public final class StoreUri {
               provider.scheme() + " uses neither tenure.username nor tenure.password");
     }
     if (!provider.scheme().startsWith("postgres")) {
-      refuseSettings(database, provider.scheme());
+      refuseSettings(settings, provider.scheme());
     }
     return store.connect(
-        new Access(Optional.ofNullable(username), Optional.ofNullable(password), database));
+        new Access(Optional.ofNullable(username), Optional.ofNullable(password), settings));
   }
 
-  private static void refuseSettings(Database database, String scheme) {
+  /** Adds the parameter that turns the quarantine off, if the store has a quarantine. */
+  private static String withoutQuarantine(String uri) {
+    String parameter = "allowTwoHoldersAfterDataLoss=";
+    boolean hasQuarantine = uri.strip().matches("(?is)(jdbc:)?(rediss?|mysql|mariadb):.*");
+    return hasQuarantine && !uri.contains(parameter)
+        ? uri.strip() + (uri.contains("?") ? "&" : "?") + parameter + "true"
+        : uri;
+  }
+
+  /** Returns the schemes of the stores on the class path that several replicas can share. */
+  public static List<String> schemes() {
+    return ServiceLoader.load(StoreProvider.class, StoreProvider.class.getClassLoader()).stream()
+        .map(ServiceLoader.Provider::get)
+        .filter(StoreProvider::isShared)
+        .map(provider -> provider.scheme() + "://")
+        .sorted()
+        .toList();
+  }
+
+  private static void refuseSettings(Settings settings, String scheme) {
     boolean hasSchemas = scheme.equals("mysql") || scheme.equals("mariadb");
-    if (database.pollEvery().isPresent() || (database.schema().isPresent() && !hasSchemas)) {
+    if (settings.pollEvery().isPresent() || (settings.schema().isPresent() && !hasSchemas)) {
       throw new IllegalArgumentException(
           "tenure.schema and tenure.poll-every are settings of PostgreSQL, and tenure.schema also of MySQL and MariaDB, but the store is "
               + scheme);
@@ -117,16 +166,18 @@ public final class StoreUri {
     String artifact =
         switch (store.scheme()) {
           case "memory" -> "inmemory";
-          case "postgres" -> "postgresql";
+          case "postgres", "postgresql" -> "postgresql";
           case "mysql", "mariadb", "sqlite" -> "jdbc";
-          case "rediss" -> "redis";
-          default -> store.scheme();
+          case "redis", "rediss" -> "redis";
+          case "consul", "etcd", "kubernetes", "zookeeper" -> store.scheme();
+          default -> "";
         };
-    return new IllegalArgumentException(
-        unknown.getMessage()
-            + "; for another store that Tenure supports add the dependency"
-            + " io.tenure:tenure-backend-"
-            + artifact);
+    return artifact.isEmpty()
+        ? unknown
+        : new IllegalArgumentException(
+            unknown.getMessage()
+                + "; for this store add the dependency io.tenure:tenure-backend-"
+                + artifact);
   }
 
   private static void refuse(boolean wrong, String why) {

@@ -129,10 +129,7 @@ class LifecycleTest {
           LeaderScheduledTasks.class,
           () ->
               new LeaderScheduledTasks(
-                  context,
-                  context.getBeanProvider(CoordinationClient.class),
-                  leases -> () -> {},
-                  Duration.ZERO));
+                  context, context.getBeanProvider(CoordinationClient.class), null, Duration.ZERO));
       context.register(Job.class);
       context.refresh();
       context.getBean(Job.class).ran.await();

@@ -120,7 +120,8 @@ class DatabaseStoreTest {
                   """
                   SELECT string_agg(DISTINCT CASE relname WHEN 'tenure_entry' THEN 'require'
                     WHEN 'tenure_fence' THEN 'admit' END, ' and ')
-                  FROM pg_locks JOIN pg_class ON oid = relation WHERE pid = pg_backend_pid()""",
+                  FROM pg_locks JOIN pg_class ON oid = relation
+                  WHERE pid = pg_backend_pid() AND mode <> 'AccessShareLock'""",
                   String.class));
     }
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import io.tenure.CoordinationClient;
+import io.tenure.spi.StoreAccess;
 import java.io.File;
 import java.lang.reflect.Method;
 import java.net.InetAddress;
@@ -12,8 +13,10 @@ import java.net.InetSocketAddress;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -103,5 +106,30 @@ class StoreUriTest {
     } finally {
       consul.stop(0);
     }
+  }
+
+  @Test
+  void noArtifactIsSuggestedForAStoreThatTenureLacks() {
+    assertThatThrownBy(() -> StoreUri.backend("mongodb://db", null, null))
+        .hasMessageContaining("must begin with")
+        .hasMessageNotContaining("tenure-backend");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "redis://cache",
+        "rediss://cache?root=a",
+        "jdbc:mariadb://db/app?user=a",
+        "mysql://db/app",
+        "redis://cache?allowTwoHoldersAfterDataLoss=true"
+      })
+  void thePropertyTurnsTheQuarantineOff(String uri) {
+    StoreUri.Settings off =
+        new StoreUri.Settings(Optional.empty(), Optional.empty(), true, StoreAccess.NONE);
+
+    // Only a store with a quarantine limits the TTL to seconds.
+    assertThat(StoreUri.backend(uri, null, null, off).traits().maxTtl())
+        .isGreaterThan(Duration.ofHours(1));
   }
 }

@@ -1,0 +1,2 @@
+CREATE TABLE account (id BIGINT PRIMARY KEY, balance BIGINT NOT NULL);
+CREATE TABLE daily_total (due_second BIGINT PRIMARY KEY, total BIGINT NOT NULL);

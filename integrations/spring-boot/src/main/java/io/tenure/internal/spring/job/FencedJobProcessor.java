@@ -1,0 +1,142 @@
+package io.tenure.internal.spring.job;
+
+import io.tenure.Lease;
+import io.tenure.internal.spring.AnnotatedMethods;
+import io.tenure.internal.spring.Fencing;
+import io.tenure.internal.spring.MethodAdvisors;
+import io.tenure.internal.support.Causes;
+import io.tenure.spring.LeaderScheduled;
+import java.lang.reflect.Member;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopConfigException;
+import org.springframework.aop.framework.AopInfrastructureBean;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
+import org.springframework.core.Ordered;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Adds a {@link FencedCall} to the beans whose fenced jobs take a lease. A bean that a proxy would
+ * break stays as it is, with a warning.
+ */
+public final class FencedJobProcessor implements SmartInstantiationAwareBeanPostProcessor, Ordered {
+  private final ConfigurableListableBeanFactory beans;
+  private final FencedCall advice;
+  private final Consumer<String> warnings;
+  private final Set<String> injectedEarly = ConcurrentHashMap.newKeySet();
+
+  public FencedJobProcessor(
+      ConfigurableListableBeanFactory beans, Fencing fencing, Consumer<String> warnings) {
+    this.beans = beans;
+    this.advice = new FencedCall(beans, fencing);
+    this.warnings = warnings;
+  }
+
+  /** Runs after the processor for {@code @WithLock}, and before that for {@code @Async}. */
+  @Override
+  public int getOrder() {
+    return LOWEST_PRECEDENCE - 50;
+  }
+
+  @Override
+  public Object getEarlyBeanReference(Object bean, String beanName) {
+    injectedEarly.add(beanName);
+    return bean;
+  }
+
+  @Override
+  public Object postProcessAfterInitialization(Object bean, String beanName) {
+    if (bean instanceof AopInfrastructureBean) {
+      return bean;
+    }
+    Class<?> type = ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean));
+    Set<Method> jobs = new HashSet<>();
+    AnnotatedMethods.of(type, LeaderScheduled.class)
+        .forEach(
+            (method, job) -> {
+              if (job.fenced() && List.of(method.getParameterTypes()).contains(Lease.class)) {
+                obstacle(bean, beanName, method)
+                    .ifPresentOrElse(why -> warn(method, why), () -> jobs.add(method));
+              }
+            });
+    if (jobs.isEmpty()) {
+      return bean;
+    }
+    try {
+      return advised(
+          bean,
+          MethodAdvisors.of(
+              method -> jobs.contains(AopUtils.getMostSpecificMethod(method, type)), advice));
+    } catch (AopConfigException e) {
+      jobs.forEach(method -> warn(method, Causes.message(e)));
+      return bean;
+    }
+  }
+
+  private Object advised(Object bean, Advisor advisor) {
+    if (bean instanceof Advised proxy) {
+      proxy.addAdvisor(0, advisor);
+      return bean;
+    }
+    ProxyFactory factory = new ProxyFactory(bean);
+    factory.setProxyTargetClass(true);
+    factory.addAdvisor(advisor);
+    return factory.getProxy(beans.getBeanClassLoader());
+  }
+
+  private Optional<String> obstacle(Object bean, String beanName, Method job) {
+    if ((job.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) != 0) {
+      return Optional.of("the method is private, static or final");
+    }
+    if (bean instanceof Advised) {
+      return Optional.empty();
+    }
+    Class<?> type = ClassUtils.getUserClass(bean);
+    if (Modifier.isFinal(type.getModifiers())) {
+      return Optional.of("the class is final");
+    }
+    if (injectedEarly.contains(beanName)) {
+      return Optional.of("the bean is part of a circular reference");
+    }
+    return Stream.<Member>concat(
+            Stream.of(type.getFields()),
+            Stream.of(
+                    ReflectionUtils.getUniqueDeclaredMethods(
+                        type, ReflectionUtils.USER_DECLARED_METHODS))
+                .filter(FencedJobProcessor::bypassesProxy))
+        .filter(member -> !Modifier.isStatic(member.getModifiers()))
+        .findFirst()
+        .map(member -> member + " would not work through a proxy");
+  }
+
+  /** Spring calls some private methods through the proxy, such as jobs and event listeners. */
+  private static boolean bypassesProxy(Method method) {
+    return Modifier.isPrivate(method.getModifiers())
+        ? Stream.of(method.getAnnotations())
+            .anyMatch(
+                annotation ->
+                    !annotation.annotationType().getName().startsWith("jakarta.annotation."))
+        : Modifier.isFinal(method.getModifiers());
+  }
+
+  private void warn(Method method, String why) {
+    warnings.accept(
+        method
+            + " is fenced in its scheduled runs, but not if the application calls it, because "
+            + why);
+  }
+}

@@ -1,0 +1,221 @@
+package io.tenure.internal.spring.job;
+
+import io.tenure.CoordinationClient;
+import io.tenure.LeaderLatch;
+import io.tenure.Lease;
+import io.tenure.SingletonTask;
+import io.tenure.internal.spring.SetupException;
+import io.tenure.internal.support.Causes;
+import io.tenure.internal.support.SettingText;
+import io.tenure.spi.ClientLog;
+import io.tenure.spring.LeaderOnly;
+import io.tenure.spring.LeadershipEvent;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.Lifecycle;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.util.StringValueResolver;
+
+/** A bean with {@link LeaderOnly} that has been validated. Each term starts and stops it once. */
+public final class LeaderBean implements LeaderWork {
+  private static final ClientLog log = ClientLog.of(LeaderOnly.class);
+  private static final long CHECK_MILLIS = 1_000;
+
+  private final String name;
+  private final Optional<Duration> drainWithin;
+  private final Lifecycle bean;
+  private final String beanName;
+  private final ApplicationContext context;
+
+  /** Held during a term, so that a new task's term waits for a bean that is still stopping. */
+  private final ReentrantLock term = new ReentrantLock();
+
+  private volatile Optional<String> problem = Optional.empty();
+
+  LeaderBean(
+      Object bean,
+      String beanName,
+      LeaderOnly annotation,
+      ApplicationContext context,
+      StringValueResolver placeholders,
+      Consumer<String> warnings) {
+    this.beanName = beanName;
+    this.context = context;
+    try {
+      this.bean = lifecycle(bean);
+      name = String.valueOf(placeholders.resolveStringValue(annotation.name()));
+      SettingText.suspiciousName("the election's name", name).ifPresent(warnings);
+      drainWithin =
+          Optional.ofNullable(placeholders.resolveStringValue(annotation.drainWithin()))
+              .filter(text -> !text.isBlank())
+              .map(text -> SettingText.durationOrMillis("drainWithin", text, warnings));
+    } catch (IllegalArgumentException e) {
+      throw mistake(e);
+    }
+  }
+
+  /** Reads the annotation from a bean's class or its factory method, and creates no bean. */
+  public static Optional<LeaderOnly> annotationOf(ListableBeanFactory beans, String beanName) {
+    return beans.containsBeanDefinition(beanName)
+        ? Optional.ofNullable(beans.findAnnotationOnBean(beanName, LeaderOnly.class, false))
+        : Optional.empty();
+  }
+
+  private static Lifecycle lifecycle(Object bean) {
+    if (!(bean instanceof Lifecycle lifecycle)) {
+      throw new IllegalArgumentException("it must implement " + Lifecycle.class.getName());
+    }
+    if (bean instanceof SmartLifecycle smart && smart.isAutoStartup()) {
+      throw new IllegalArgumentException(
+          "Spring would start it in every replica: let isAutoStartup() return false, for example with setAutoStartup(false)");
+    }
+    return lifecycle;
+  }
+
+  private SetupException mistake(IllegalArgumentException cause) {
+    return new SetupException("@LeaderOnly on " + origin() + ": " + cause.getMessage(), cause);
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public Object bean() {
+    return bean;
+  }
+
+  @Override
+  public String beanName() {
+    return beanName;
+  }
+
+  @Override
+  public String origin() {
+    return "the bean '" + beanName + "'";
+  }
+
+  /** Says why the bean's latest term in this replica has failed, if it has. */
+  Optional<String> problem() {
+    return problem;
+  }
+
+  @Override
+  public SingletonTask start(CoordinationClient client) {
+    try {
+      LeaderLatch latch = client.leaderLatch(name);
+      return SingletonTask.start(
+          drainWithin.map(latch::drainWithin).orElse(latch),
+          SingletonTask.OnFailure.RESIGN,
+          this::lead);
+    } catch (IllegalArgumentException e) {
+      throw mistake(e);
+    }
+  }
+
+  /**
+   * Stops a bean that something else has started. Spring starts a plain {@code Lifecycle} in {@code
+   * context.start()}, and before any {@code SmartLifecycle} that depends on it.
+   */
+  void stopUnlessLeading() {
+    if (term.tryLock()) {
+      try {
+        if (bean.isRunning()) {
+          log.warn(
+              "{} was started although this replica does not lead '{}', and is stopped",
+              origin(),
+              name);
+          stop();
+        }
+      } finally {
+        term.unlock();
+      }
+    }
+  }
+
+  /** Returns after a failure instead of throwing, so that the task pauses before its next term. */
+  private void lead(Lease lease) throws InterruptedException {
+    Thread.currentThread().setContextClassLoader(context.getClassLoader());
+    term.lockInterruptibly();
+    try {
+      publish(new LeadershipEvent.Gained(lease));
+      runWhileHeld(lease);
+    } finally {
+      try {
+        Thread.interrupted();
+        stop();
+        publish(new LeadershipEvent.Lost(lease));
+      } finally {
+        term.unlock();
+      }
+    }
+  }
+
+  private void runWhileHeld(Lease lease) throws InterruptedException {
+    if (!lease.isHeld()) {
+      return;
+    }
+    try {
+      bean.start();
+    } catch (RuntimeException | LinkageError e) {
+      // The health report names only the class, because the message may hold a secret.
+      problem = Optional.of(origin() + " failed to start with " + e.getClass().getName());
+      log.error(
+          "{} failed to start, so this replica gives up '{}': {}",
+          origin(),
+          name,
+          Causes.describe(e),
+          e);
+      return;
+    }
+    problem = Optional.empty();
+    boolean hasRun = bean.isRunning();
+    while (lease.isHeld()) {
+      Thread.sleep(CHECK_MILLIS);
+      boolean isRunning = bean.isRunning();
+      if (hasRun && !isRunning) {
+        problem = Optional.of(origin() + " has stopped by itself");
+        log.warn("{} has stopped by itself, so this replica gives up '{}'", origin(), name);
+        return;
+      }
+      hasRun |= isRunning;
+    }
+  }
+
+  /** Waits for the callback, because a listener container's plain stop leaves listeners running. */
+  private void stop() {
+    try {
+      if (bean instanceof SmartLifecycle smart) {
+        CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+        boolean wasRunning = smart.isRunning();
+        smart.stop(() -> stopped.complete(true));
+        if (wasRunning) {
+          stopped.join();
+        }
+      } else {
+        bean.stop();
+      }
+    } catch (RuntimeException e) {
+      problem = Optional.of(origin() + " failed to stop with " + e.getClass().getName());
+      log.error(
+          "{} failed to stop, and may run beside the next leader's: {}",
+          origin(),
+          Causes.describe(e),
+          e);
+    }
+  }
+
+  private void publish(LeadershipEvent event) {
+    try {
+      context.publishEvent(event);
+    } catch (RuntimeException e) {
+      log.error("a listener of the election '{}' failed: {}", name, Causes.describe(e), e);
+    }
+  }
+}

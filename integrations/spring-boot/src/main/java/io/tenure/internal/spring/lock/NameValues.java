@@ -1,0 +1,75 @@
+package io.tenure.internal.spring.lock;
+
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ObjectUtils;
+
+/** Turns the value of an expression into the texts that lock names are made of. */
+final class NameValues {
+  /** What {@link Object#toString} makes of an array or an object. */
+  private static final Pattern HASHED =
+      Pattern.compile("(\\[[A-Z]|;|[\\w$]\\.[A-Z][\\w$]*|\\$\\w+)@[0-9a-f]{1,8}\\b");
+
+  private final String expression;
+  private final Consumer<String> warnings;
+
+  NameValues(String expression, Consumer<String> warnings) {
+    this.expression = expression;
+    this.warnings = warnings;
+  }
+
+  /**
+   * Returns a text for each element of a collection or an array, or the text of a single value.
+   *
+   * @throws IllegalArgumentException if a value is null, or has no text that identifies it
+   */
+  List<String> texts(@Nullable Object value) {
+    if (value == null) {
+      throw new IllegalArgumentException(expression + " is null");
+    }
+    if (value instanceof byte[] || value instanceof char[]) {
+      throw withoutText(value);
+    }
+    Object values =
+        value.getClass().isArray() ? Arrays.asList(ObjectUtils.toObjectArray(value)) : value;
+    return values instanceof Collection<?> several
+        ? several.stream().flatMap(element -> texts(element).stream()).toList()
+        : List.of(text(value));
+  }
+
+  private String text(Object value) {
+    String text = value.toString();
+    if (isIdentity(value, text)) {
+      throw withoutText(value);
+    }
+    if (!(value instanceof CharSequence) && HASHED.matcher(text).find()) {
+      warnings.accept(
+          "the text of %s, a %s, contains a hash code, which may differ between equal values and between replicas: name a field of the value instead"
+              .formatted(expression, value.getClass().getTypeName()));
+    }
+    return text;
+  }
+
+  private IllegalArgumentException withoutText(Object value) {
+    return new IllegalArgumentException(
+        "%s is a %s, which has no toString(), so equal values would get different locks: name a field of the value, or convert it to text"
+            .formatted(expression, value.getClass().getTypeName()));
+  }
+
+  /** Returns whether the text of the value as a whole is the same in every call. */
+  static boolean isStable(Object value) {
+    return !isIdentity(value, value.toString())
+        && (!(value instanceof Collection<?> several)
+            || several.stream().allMatch(NameValues::isStable));
+  }
+
+  private static boolean isIdentity(Object value, String text) {
+    return text.indexOf('@') >= 0
+        && text.equals(
+            value.getClass().getName() + "@" + Integer.toHexString(System.identityHashCode(value)));
+  }
+}

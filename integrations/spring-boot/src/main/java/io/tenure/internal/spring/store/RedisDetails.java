@@ -1,0 +1,152 @@
+package io.tenure.internal.spring.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.tenure.spi.Backend;
+import io.tenure.spi.StoreAccess;
+import java.lang.reflect.Method;
+import java.net.URLEncoder;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.context.ApplicationContext;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Spring Boot's connection details for Redis. They are read by reflection, because Spring Boot 3
+ * and 4 have the same getters in different types.
+ */
+public final class RedisDetails {
+  private static final List<String> TYPES =
+      List.of(
+          "org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails",
+          "org.springframework.boot.autoconfigure.data.redis.RedisConnectionDetails");
+
+  private final Object details;
+  private final Optional<String> url;
+
+  private RedisDetails(Object details, Optional<String> url) {
+    this.details = details;
+    this.url = url;
+  }
+
+  /**
+   * Returns the details, unless they are only Spring Boot's default of localhost. With that
+   * default, each replica could find its own server and lead.
+   */
+  public static Optional<RedisDetails> of(ApplicationContext context) {
+    ClassLoader loader = context.getClassLoader();
+    return TYPES.stream()
+        .filter(type -> ClassUtils.isPresent(type, loader))
+        .<Object>flatMap(
+            type ->
+                Stream.ofNullable(
+                    context
+                        .getBeanProvider(ClassUtils.resolveClassName(type, loader))
+                        .getIfUnique()))
+        .findFirst()
+        .flatMap(details -> configured(details, Binder.get(context.getEnvironment())));
+  }
+
+  private static Optional<RedisDetails> configured(Object details, Binder properties) {
+    if (!details
+        .getClass()
+        .getName()
+        .matches("org\\.springframework\\.boot\\..*\\.Properties\\w+")) {
+      return Optional.of(new RedisDetails(details, Optional.empty()));
+    }
+    Optional<String> url = property(properties, "url");
+    boolean isSet =
+        url.isPresent()
+            || property(properties, "host").isPresent()
+            || Stream.of("getSentinel", "getCluster", "getMasterReplica")
+                .anyMatch(getter -> get(details, getter).isPresent());
+    return isSet ? Optional.of(new RedisDetails(details, url)) : Optional.empty();
+  }
+
+  private static Optional<String> property(Binder properties, String name) {
+    String value = properties.bind("spring.data.redis." + name, String.class).orElseGet(() -> "");
+    return Optional.of(value).filter(text -> !text.isBlank());
+  }
+
+  public Backend backend(StoreUri.Settings settings, BundleFiles files) {
+    Optional<StoreAccess> tls =
+        get(details, "getSslBundle")
+            .filter(any -> !settings.tls().tls())
+            .map(bundle -> files.write((SslBundle) bundle));
+    return StoreUri.backend(
+        address(),
+        text(details, "getUsername").orElse(null),
+        text(details, "getPassword").orElse(null),
+        tls.map(settings::with).orElse(settings));
+  }
+
+  String address() {
+    String scheme =
+        url.filter(text -> text.startsWith("rediss:")).isPresent() ? "rediss://" : "redis://";
+    return scheme
+        + get(details, "getSentinel")
+            .map(RedisDetails::sentinels)
+            .or(() -> get(details, "getCluster").map(RedisDetails::nodes))
+            .orElseGet(this::standalone);
+  }
+
+  private String standalone() {
+    Optional<Object> server = get(details, "getStandalone");
+    if (server.isEmpty() || get(details, "getMasterReplica").isPresent()) {
+      throw new IllegalArgumentException(
+          "the application's settings for Redis do not say which server is the primary: set tenure.store to its address");
+    }
+    return endpoint(server.get(), "getHost", "getPort")
+        + "/"
+        + text(server.get(), "getDatabase").orElseThrow();
+  }
+
+  private static String sentinels(Object sentinel) {
+    return nodes(sentinel)
+        + "/"
+        + text(sentinel, "getDatabase").orElseThrow()
+        + "?sentinelMaster="
+        + encode(text(sentinel, "getMaster").orElse(""))
+        + text(sentinel, "getUsername").map(user -> "&sentinelUser=" + encode(user)).orElse("")
+        + text(sentinel, "getPassword")
+            .map(secret -> "&sentinelPassword=" + encode(secret))
+            .orElse("");
+  }
+
+  private static String nodes(Object group) {
+    return ((List<?>) get(group, "getNodes").orElse(List.of()))
+        .stream().map(node -> endpoint(node, "host", "port")).collect(Collectors.joining(","));
+  }
+
+  private static String endpoint(Object node, String hostGetter, String portGetter) {
+    String host = text(node, hostGetter).orElse("");
+    return (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host)
+        + text(node, portGetter)
+            .filter(port -> !port.equals("-1"))
+            .map(port -> ":" + port)
+            .orElse("");
+  }
+
+  private static String encode(String text) {
+    return URLEncoder.encode(text, UTF_8).replace("+", "%20");
+  }
+
+  private static Optional<String> text(Object target, String getter) {
+    return get(target, getter).map(Object::toString).filter(text -> !text.isEmpty());
+  }
+
+  /** Returns empty if the value is null, or if this version of Spring Boot lacks the getter. */
+  private static Optional<Object> get(Object target, String getter) {
+    Method method = ReflectionUtils.findMethod(target.getClass(), getter);
+    if (method == null) {
+      return Optional.empty();
+    }
+    ReflectionUtils.makeAccessible(method);
+    return Optional.ofNullable(ReflectionUtils.invokeMethod(method, target));
+  }
+}

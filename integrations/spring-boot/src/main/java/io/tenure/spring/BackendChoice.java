@@ -1,0 +1,107 @@
+package io.tenure.spring;
+
+import io.tenure.internal.spring.store.BundleFiles;
+import io.tenure.internal.spring.store.DatabaseStore;
+import io.tenure.internal.spring.store.RedisDetails;
+import io.tenure.internal.spring.store.StoreUri;
+import io.tenure.internal.spring.store.TestStores;
+import io.tenure.spi.Backend;
+import io.tenure.spi.StoreAccess;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
+import org.springframework.boot.ssl.NoSuchSslBundleException;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ApplicationContext;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Chooses the backend of an application that has no such bean: the store in {@code tenure.store},
+ * else the application's database, else its Redis.
+ */
+final class BackendChoice {
+  private final ApplicationContext context;
+  private final TenureProperties properties;
+  private final BundleFiles files;
+
+  BackendChoice(ApplicationContext context, TenureProperties properties, BundleFiles files) {
+    this.context = context;
+    this.properties = properties;
+    this.files = files;
+  }
+
+  Backend backend(Consumer<String> warnings) {
+    StoreUri.Settings settings = properties.settings(tls(), warnings);
+    String store = properties.store();
+    if (store != null && !store.isBlank()) {
+      return StoreUri.backend(store, properties.username(), properties.password(), settings);
+    }
+    if (properties.username() != null || properties.password() != null) {
+      throw notSet(", but tenure.username or tenure.password is");
+    }
+    Optional<DataSource> source =
+        Optional.ofNullable(context.getBeanProvider(DataSource.class).getIfUnique());
+    // A database with a backend is never passed over for Redis, even if it is unusable. Replicas
+    // with and without its URL would otherwise choose different stores.
+    boolean usesDatabase = source.isPresent() && context.containsBean(DatabaseStore.BEAN);
+    Optional<RedisDetails> redis = usesDatabase ? Optional.empty() : RedisDetails.of(context);
+    if (redis.isPresent() && hasRedisBackend()) {
+      return redis.get().backend(settings, files);
+    }
+    Optional<Backend> forTest = source.flatMap(database -> TestStores.find(context, database));
+    if (forTest.isPresent()) {
+      return forTest.get();
+    }
+    if (usesDatabase) {
+      return context.getBean(DatabaseStore.class).backend(settings, properties.parsedLeaseTtl());
+    }
+    throw noStore(source, redis.isPresent());
+  }
+
+  private boolean hasRedisBackend() {
+    return ClassUtils.isPresent("io.tenure.redis.RedisBackend", context.getClassLoader());
+  }
+
+  private StoreAccess tls() {
+    String name = properties.ssl().bundle();
+    if (name == null || name.isBlank()) {
+      return StoreAccess.NONE;
+    }
+    try {
+      return files.write(
+          context
+              .getBeanProvider(SslBundles.class)
+              .getIfAvailable(DefaultSslBundleRegistry::new)
+              .getBundle(name));
+    } catch (NoSuchSslBundleException e) {
+      throw new IllegalArgumentException(
+          "tenure.ssl.bundle is '" + name + "', but spring.ssl.bundle defines no such bundle", e);
+    }
+  }
+
+  private IllegalArgumentException noStore(Optional<DataSource> source, boolean hasRedis) {
+    if (hasRedis) {
+      return new IllegalArgumentException(
+          "tenure.store is not set, and the application has Redis: add the dependency io.tenure:tenure-backend-redis");
+    }
+    if (hasRedisBackend()) {
+      return notSet(", and Spring Data Redis has no spring.data.redis.host");
+    }
+    return source
+        .flatMap(DatabaseStore::productOf)
+        .map(DatabaseStore::unusable)
+        .orElseGet(() -> notSet(""));
+  }
+
+  private static IllegalArgumentException notSet(String circumstance) {
+    List<String> schemes = StoreUri.schemes();
+    return new IllegalArgumentException(
+        "tenure.store is not set"
+            + circumstance
+            + (schemes.isEmpty()
+                ? ": add a backend such as io.tenure:tenure-backend-postgresql, or for a single process set tenure.store=memory:"
+                : ": set it to an address that begins with " + String.join(" or ", schemes)));
+  }
+}

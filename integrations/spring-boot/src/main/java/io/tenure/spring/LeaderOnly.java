@@ -1,0 +1,48 @@
+package io.tenure.spring;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Runs a {@link org.springframework.context.Lifecycle} bean only in the replica that leads an
+ * election. Put the annotation on the bean's class or on its {@code @Bean} method.
+ *
+ * <pre><code>
+ * &#64;Component
+ * &#64;LeaderOnly(name = "outbox")
+ * class OutboxPoller implements Lifecycle { … }
+ * </code></pre>
+ *
+ * <p>The replica enters the election when the application is ready. It starts the bean when it is
+ * elected, and stops it before it releases the lease, or as soon as the lease is lost. The bean
+ * must therefore be able to start again. Both calls, and each {@link LeadershipEvent}, come from
+ * one thread for each term. If the bean fails to start or stops by itself, the replica gives up
+ * leadership and enters the election again after a pause.
+ *
+ * <p>A frozen replica cannot stop its bean, so two beans can be active for a while. Guard their
+ * writes with the lease of {@link LeadershipEvent.Gained}.
+ *
+ * <p>A {@code SmartLifecycle} whose {@code isAutoStartup()} is true is refused, because Spring
+ * would start it in every replica.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.TYPE, ElementType.METHOD})
+public @interface LeaderOnly {
+  /**
+   * The name of the election, which may contain placeholders.
+   *
+   * @return a name that no job and no other bean in the namespace has
+   */
+  String name();
+
+  /**
+   * How long the replica waits for the bean to stop before it releases the lease anyway.
+   *
+   * @return a duration such as {@code 30s}, or empty for the default of 10 seconds
+   */
+  String drainWithin() default "";
+}

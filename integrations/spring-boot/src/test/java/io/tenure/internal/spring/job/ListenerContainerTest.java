@@ -1,0 +1,105 @@
+package io.tenure.internal.spring.job;
+
+import static io.tenure.testkit.Eventually.answer;
+import static io.tenure.testkit.Eventually.eventually;
+import static io.tenure.testkit.Eventually.throughout;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.CoordinationClient;
+import io.tenure.Lease;
+import io.tenure.inmemory.InMemoryBackend;
+import io.tenure.spi.Backend;
+import io.tenure.spring.TenureAutoConfiguration;
+import jakarta.jms.ConnectionFactory;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.broker.BrokerService;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.jms.annotation.EnableJms;
+import org.springframework.jms.config.DefaultJmsListenerContainerFactory;
+import org.springframework.jms.core.JmsTemplate;
+
+/** Spring's container for JMS listeners, with a broker in this JVM. */
+@Tag("full")
+class ListenerContainerTest {
+  private final InMemoryBackend store = InMemoryBackend.create();
+  private final ConnectionFactory broker =
+      new ActiveMQConnectionFactory("vm://orders?create=false");
+
+  @Configuration(proxyBeanMethods = false)
+  @EnableJms
+  static class Messaging {
+    @Bean
+    DefaultJmsListenerContainerFactory withoutAutoStartup(ConnectionFactory broker) {
+      DefaultJmsListenerContainerFactory factory = new DefaultJmsListenerContainerFactory();
+      factory.setConnectionFactory(broker);
+      factory.setAutoStartup(false);
+      factory.setReceiveTimeout(50L);
+      return factory;
+    }
+  }
+
+  private ApplicationContextRunner replica(Consumer<String> orders) {
+    return new ApplicationContextRunner()
+        .withConfiguration(AutoConfigurations.of(TenureAutoConfiguration.class))
+        .withPropertyValues("tenure.lease-ttl=5m")
+        .withBean(Backend.class, () -> store)
+        .withBean(ConnectionFactory.class, () -> broker)
+        .withBean(Consumer.class, () -> orders)
+        .withUserConfiguration(Messaging.class, OrderListener.class);
+  }
+
+  @Test
+  void onlyTheLeaderListensAndItKeepsItsLeaseUntilItsListenerHasReturned() throws Exception {
+    BrokerService service = new BrokerService();
+    service.setBrokerName("orders");
+    service.setPersistent(false);
+    service.setUseJmx(false);
+    service.start();
+    JmsTemplate jms = new JmsTemplate(broker);
+    CompletableFuture<String> first = new CompletableFuture<>();
+    CompletableFuture<Boolean> mayReturn = new CompletableFuture<>();
+    CompletableFuture<String> second = new CompletableFuture<>();
+    try {
+      replica(
+              order -> {
+                first.complete(order);
+                mayReturn.join();
+              })
+          .run(
+              leader -> {
+                jms.convertAndSend("orders", "first");
+                assertThat(answer(first)).isEqualTo("first");
+                Lease lease = leader.getBean(CoordinationClient.class).leases().get(0);
+                OrderListener listener = leader.getBean(OrderListener.class);
+                replica(second::complete)
+                    .run(
+                        standby -> {
+                          CompletableFuture<Void> closed =
+                              CompletableFuture.runAsync(leader::close);
+                          try {
+                            eventually(() -> assertThat(listener.isRunning()).isFalse());
+                            throughout(
+                                Duration.ofMillis(200), () -> assertThat(lease.isHeld()).isTrue());
+                            assertThat(standby.getBean(OrderListener.class).isRunning()).isFalse();
+                          } finally {
+                            mayReturn.complete(true);
+                          }
+                          answer(closed);
+
+                          jms.convertAndSend("orders", "second");
+                          assertThat(answer(second)).isEqualTo("second");
+                        });
+              });
+    } finally {
+      service.stop();
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package io.tenure.internal.spring.lock;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.springframework.util.ReflectionUtils;
+
+class LockNamesTest {
+  private final List<String> warnings = new ArrayList<>();
+
+  private LockNames template(String text) {
+    Method method = ReflectionUtils.findMethod(getClass(), "locked", Object.class);
+    return new LockNames(method, List.of(text), warnings::add);
+  }
+
+  void locked(Object id) {}
+
+  private List<String> names(String template, Object id) {
+    return template(template).evaluate(this, new Object[] {id});
+  }
+
+  @Test
+  void aListInATemplateLocksEachElementAndTheNameOfOlderVersions() {
+    assertThat(names("accounts/#{#id}", List.of(1, 2)))
+        .containsExactly("accounts/1", "accounts/2", "accounts/[1, 2]");
+    assertThat(names("accounts/#{#id}", List.of())).containsExactly("accounts/[]");
+    assertThat(names("#{#id}", List.of("b", "a"))).containsExactly("a", "b");
+    assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void anArrayLocksEachElement() {
+    assertThat(names("accounts/#{#id}", new long[] {1, 2}))
+        .containsExactly("accounts/1", "accounts/2");
+    assertThat(names("#{#id}", new String[] {"a", "b"})).containsExactly("a", "b");
+  }
+
+  @Test
+  void aListThatIsTooLongKeepsItsWholeTextWithAWarning() {
+    assertThat(names("a/#{#id}", IntStream.range(0, 15).boxed().toList())).hasSize(16);
+    assertThat(warnings).isEmpty();
+
+    List<Integer> many = IntStream.range(0, 16).boxed().toList();
+    assertThat(names("a/#{#id}", many)).containsExactly("a/" + many);
+    assertThat(warnings).singleElement().asString().contains("too long");
+  }
+
+  @Test
+  void aWholeTextThatIsNoValidNameIsLeftOut() {
+    List<String> ids = List.of("x".repeat(200), "y".repeat(200));
+    assertThat(names("a/#{#id}", ids)).containsExactly("a/" + ids.get(0), "a/" + ids.get(1));
+  }
+
+  @Test
+  void aValueWithoutATextIsRefused() {
+    for (Object id : List.of(new Object(), List.of(new Object()), new byte[] {1})) {
+      assertThatThrownBy(() -> names("accounts/#{#id}", id))
+          .hasMessageContainingAll("#id is a ", "has no toString()");
+    }
+  }
+
+  static final class Hashed {
+    @Override
+    public int hashCode() {
+      return 42;
+    }
+  }
+
+  record Wrapped(long[] parts) {}
+
+  @Test
+  void aTextWithAHashCodeIsKeptWithAWarning() {
+    assertThat(names("#{#id}", "john.Doe@cafe.com")).hasSize(1);
+    assertThat(warnings).isEmpty();
+
+    assertThat(names("#{#id}", new Hashed())).containsExactly(Hashed.class.getName() + "@2a");
+    names("#{#id}", new Wrapped(new long[0]));
+    assertThat(warnings).hasSize(2).allMatch(warning -> warning.contains("hash code"));
+  }
+
+  @Test
+  void theSpellingsOfOtherAnnotationsAreOneLockWithAWarning() {
+    template("channel #general/#{#id}");
+    assertThat(warnings).isEmpty();
+
+    assertThat(names("#id", 7)).containsExactly("#id");
+    template("'accounts/' + #id");
+    template("accounts/{id}");
+    assertThat(warnings).hasSize(3).allMatch(warning -> warning.contains("write #{#id}"));
+  }
+}
