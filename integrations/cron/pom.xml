@@ -22,11 +22,6 @@
 
   <dependencies>
     <dependency>
-      <groupId>com.cronutils</groupId>
-      <artifactId>cron-utils</artifactId>
-      <version>9.2.1</version>
-    </dependency>
-    <dependency>
       <groupId>io.tenure</groupId>
       <artifactId>tenure-core</artifactId>
     </dependency>

@@ -3,11 +3,11 @@ package io.tenure.cron;
 import io.tenure.Schedule;
 import io.tenure.spi.Printable;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.IntStream;
 
 /**
  * Creates schedules from cron expressions.
@@ -17,9 +17,9 @@ import java.util.stream.IntStream;
  * }</pre>
  */
 public final class Cron {
-  private static final List<String> FIELDS =
-      List.of("second", "minute", "hour", "day of month", "month", "day of week");
+  private static final int FIELDS = 6;
   private static final int DAY_OF_MONTH = 3;
+  private static final int MONTH = 4;
   private static final int DAY_OF_WEEK = 5;
 
   private static final Map<String, String> MACROS =
@@ -53,6 +53,10 @@ public final class Cron {
    *       {@code @midnight} or {@code @hourly}.
    * </ul>
    *
+   * <p>A range may wrap around, as {@code NOV-MAR} does. Sunday is 0 or 7, and Monday is 1.
+   * <b>Quartz and AWS count from 1 for Sunday</b>, so use names such as {@code MON} in an
+   * expression that you copy from there.
+   *
    * @param expression the expression
    * @param zone the zone of the expression's times, which must be the same in all replicas
    * @return a schedule that handles daylight saving time as {@link Schedule#inZone} describes
@@ -64,23 +68,22 @@ public final class Cron {
     List<String> fields =
         new ArrayList<>(
             List.of(MACROS.getOrDefault(text.toLowerCase(Locale.ROOT), text).split("\\s+")));
-    boolean isUnix = fields.size() == FIELDS.size() - 1;
+    boolean isUnix = fields.size() == FIELDS - 1;
     if (isUnix) {
       fields.add(0, "0");
     }
     try {
-      if (fields.size() != FIELDS.size()) {
+      if (fields.size() != FIELDS) {
         throw new IllegalArgumentException(
             "it needs five fields, six fields, or a word such as @daily");
+      }
+      if (!isUnix) {
+        refuseOtherForms(fields);
       }
       // In the day of the week, "*/n" counts from Sunday in Unix and from Monday in Spring, so the
       // star is replaced by an explicit range.
       List<String> explicit = new ArrayList<>(fields);
       explicit.set(DAY_OF_WEEK, fields.get(DAY_OF_WEEK).replace("*/", isUnix ? "0-6/" : "1-7/"));
-      List<CronField> parsed =
-          IntStream.range(0, FIELDS.size())
-              .mapToObj(i -> CronField.parse(i, FIELDS.get(i), explicit.get(i)))
-              .toList();
       // In Unix cron, a day is due if either day field matches, but only if both fields are
       // restricted. Unix cron decides that by the first character alone, so a field such as "*/2"
       // counts as unrestricted.
@@ -88,11 +91,40 @@ public final class Cron {
           isUnix
               && !fields.get(DAY_OF_MONTH).matches("[*?].*")
               && !fields.get(DAY_OF_WEEK).matches("[*?].*");
-      return Schedule.inZone(zone, new CronTimes(parsed, eitherDay));
+      return Schedule.inZone(zone, new CronTimes(explicit, eitherDay));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
           "the cron expression '" + Printable.line(expression) + "' is invalid: " + e.getMessage(),
           e);
+    }
+  }
+
+  /**
+   * Refuses six fields that are valid, but almost certainly do not mean what their author meant.
+   */
+  private static void refuseOtherForms(List<String> fields) {
+    if (fields.get(MONTH).equals("?")) {
+      throw CronField.MONTH.refusal(
+          "?",
+          "as in the form of AWS, which ends with a year; remove the last field, because six fields begin with the second");
+    }
+    for (int i = 1; i < FIELDS; i++) {
+      if (fields.get(i - 1).equals("*")
+          && fields.get(i).startsWith("/")
+          && isValid(String.join(" ", fields).replace("* /", "*/"))) {
+        throw CronField.values()[i].refusal(
+            fields.get(i),
+            "which follows a star and a blank; remove the blank, or add another star");
+      }
+    }
+  }
+
+  private static boolean isValid(String expression) {
+    try {
+      schedule(expression, ZoneOffset.UTC);
+      return true;
+    } catch (IllegalArgumentException e) {
+      return false;
     }
   }
 }

@@ -1,87 +1,184 @@
 package io.tenure.cron;
 
-import com.cronutils.model.CronType;
-import com.cronutils.model.definition.CronDefinitionBuilder;
-import com.cronutils.model.time.ExecutionTime;
-import com.cronutils.parser.CronParser;
 import io.tenure.spi.Printable;
-import java.time.DateTimeException;
 import java.time.DayOfWeek;
-import java.time.LocalDateTime;
-import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Locale;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * One field of a cron expression. The cron-utils library parses and evaluates each field
- * separately, as part of an expression whose other fields match everything. An error can therefore
- * name its field, and {@link CronTimes} decides how the two day fields combine.
- */
-final class CronField {
-  private static final int FIELDS = 6;
-  private static final CronParser PARSER =
-      new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.SPRING53));
+/** The grammar of each field of a cron expression. A field is a list of items. */
+enum CronField {
+  SECOND("second", 0, 59, "0-59", ""),
+  MINUTE("minute", 0, 59, "0-59", ""),
+  HOUR("hour", 0, 23, "0-23", ""),
+  DAY_OF_MONTH("day of month", 1, 31, "1-31, L, L-1 to L-30, LW or 1W to 31W", ""),
+  MONTH("month", 1, 12, "1-12 or JAN-DEC", "JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC"),
+  DAY_OF_WEEK(
+      "day of week",
+      0,
+      7,
+      "0-7, SUN-SAT, a day with L or a day with #1 to #5",
+      "SUN MON TUE WED THU FRI SAT");
 
-  private static final List<String> ALLOWED =
-      List.of("0-59", "0-59", "0-23", "1-31, L or W", "1-12 or JAN-DEC", "0-7, SUN-SAT, L or #");
+  private static final Pattern RANGE =
+      Pattern.compile("(?:(?<from>[+\\w]+)(?:-(?<to>[+\\w]+))?|\\*|(?=/))(?:/(?<step>.+))?");
+  private static final Pattern NUMBER = Pattern.compile("\\+?\\d{1,9}");
+  private static final int WEEK = 7;
 
-  /**
-   * The comma-separated parts of this field. The field matches a time if any of its parts matches.
-   */
-  private final List<Predicate<ZonedDateTime>> parts;
+  private final String label;
+  private final int min;
+  private final int max;
+  private final String allowed;
 
-  private CronField(List<Predicate<ZonedDateTime>> parts) {
-    this.parts = parts;
+  /** The names of the values from {@link #min} on, separated by blanks. */
+  private final String names;
+
+  CronField(String label, int min, int max, String allowed, String names) {
+    this.label = label;
+    this.min = min;
+    this.max = max;
+    this.allowed = allowed;
+    this.names = names;
   }
 
-  static CronField parse(int position, String name, String text) {
+  /** Parses any field except the two day fields. */
+  NavigableSet<Integer> numbers(String text) {
+    NavigableSet<Integer> values = new TreeSet<>();
+    items(text, this::range).forEach(values::addAll);
+    return values;
+  }
+
+  /** Parses one of the two day fields. */
+  Predicate<LocalDate> days(String text) {
+    List<Predicate<LocalDate>> rules = items(text, this::dayRule);
+    return day -> rules.stream().anyMatch(rule -> rule.test(day));
+  }
+
+  private Predicate<LocalDate> dayRule(String item) {
+    return (this == DAY_OF_WEEK ? specialWeekday(item) : specialDay(item))
+        .orElseGet(() -> dayIn(range(item)));
+  }
+
+  private Predicate<LocalDate> dayIn(NavigableSet<Integer> values) {
+    return day -> values.contains(this == DAY_OF_WEEK ? weekday(day) : day.getDayOfMonth());
+  }
+
+  private <T> List<T> items(String text, Function<String, T> parser) {
     try {
-      return new CronField(
-          Stream.of(text.split(",", -1)).map(part -> part(position, part)).toList());
-    } catch (RuntimeException e) {
-      throw new IllegalArgumentException(
-          "the field '%s' is '%s', but it allows %s, with *, ranges, lists and steps"
-              .formatted(name, Printable.line(text), ALLOWED.get(position)),
-          e);
+      return Stream.of(text.toUpperCase(Locale.ROOT).split(",", -1))
+          .distinct()
+          .map(parser)
+          .toList();
+    } catch (IllegalArgumentException e) {
+      throw refusal(text, "but it allows " + allowed + ", with *, ranges, lists and steps");
     }
   }
 
-  private static Predicate<ZonedDateTime> part(int position, String text) {
-    List<String> fields = new ArrayList<>(Collections.nCopies(FIELDS, "*"));
-    // The smaller time units are set to 0, so that cron-utils has fewer times to enumerate.
-    for (int smaller = 0; smaller < Math.min(position, 3); smaller++) {
-      fields.set(smaller, "0");
-    }
-    fields.set(position, text.equals("?") && position >= 3 ? "*" : text.toUpperCase(Locale.ROOT));
-    ExecutionTime times = ExecutionTime.forCron(PARSER.parse(String.join(" ", fields)).validate());
-    // W means the nearest weekday, but at the end of a month cron-utils may wrongly match a Sunday,
-    // so Sundays are excluded here.
-    boolean needsWeekday = text.toUpperCase(Locale.ROOT).endsWith("W");
-    return at -> matches(times, at) && !(needsWeekday && at.getDayOfWeek() == DayOfWeek.SUNDAY);
+  IllegalArgumentException refusal(String text, String why) {
+    return new IllegalArgumentException(
+        "the field '%s' is '%s', %s".formatted(label, Printable.line(text), why));
   }
 
-  /**
-   * Returns whether this field matches a time. The caller must set the time units that are smaller
-   * than this field's unit to 0, for example the seconds for the minute field.
-   */
-  boolean matches(LocalDateTime time) {
-    ZonedDateTime at = time.atZone(ZoneOffset.UTC);
-    return parts.stream().anyMatch(part -> part.test(at));
+  /** Parses a value or a range, with or without a step. A range may wrap around. */
+  private NavigableSet<Integer> range(String item) {
+    boolean isAny = item.equals("?") && compareTo(DAY_OF_MONTH) >= 0;
+    Matcher parts = RANGE.matcher(isAny ? "*" : item);
+    if (!parts.matches()) {
+      throw new IllegalArgumentException(item);
+    }
+    String first = parts.group("from");
+    String last = parts.group("to");
+    String step = parts.group("step");
+    // Sunday is both 0 and 7. As the start of a range, it is 0.
+    int from = first == null ? min : normal(value(first));
+    int to = last != null ? value(last) : first == null || step != null ? max : from;
+    if (first != null && first.equals(last)) {
+      // "7-7" is Sunday, although "0-7" is the whole week.
+      to = from;
+    }
+    int period = this == DAY_OF_WEEK ? WEEK : max - min + 1;
+    int end = to < from ? to + period : to;
+    int stride = step == null ? 1 : number(step, 1, max);
+    NavigableSet<Integer> values = new TreeSet<>();
+    for (int value = from; value <= end; value += stride) {
+      values.add(min + (value - min) % period);
+    }
+    return values;
   }
 
-  private static boolean matches(ExecutionTime part, ZonedDateTime at) {
-    try {
-      return part.nextExecution(at.minusSeconds(1)).filter(at::isEqual).isPresent();
-    } catch (DateTimeException e) {
-      // For "31W" (the weekday nearest to the 31st), cron-utils throws when its search reaches a
-      // month without a 31st. The search has then passed the given time, so that time does not
-      // match.
-      return false;
+  private int normal(int value) {
+    return this == DAY_OF_WEEK ? value % WEEK : value;
+  }
+
+  private int value(String word) {
+    int index = List.of(names.split(" ")).indexOf(word);
+    return word.isEmpty() || index < 0 ? number(word, min, max) : min + index;
+  }
+
+  private static int number(String word, int least, int most) {
+    int number = NUMBER.matcher(word).matches() ? Integer.parseInt(word) : -1;
+    if (number < least || number > most) {
+      throw new IllegalArgumentException(word);
     }
+    return number;
+  }
+
+  /** Parses L (the last day), L-3 (three days before it), and W (the nearest weekday). */
+  private Optional<Predicate<LocalDate>> specialDay(String item) {
+    if (item.equals("L") || item.startsWith("L-")) {
+      int before = item.equals("L") ? 0 : number(item.substring(2), 1, max - 1);
+      return Optional.of(day -> day.getDayOfMonth() == day.lengthOfMonth() - before);
+    }
+    if (item.equals("LW")) {
+      return Optional.of(day -> isNearestWeekday(day, day.lengthOfMonth()));
+    }
+    if (item.endsWith("W")) {
+      int target = value(item.substring(0, item.length() - 1));
+      return Optional.of(day -> target <= day.lengthOfMonth() && isNearestWeekday(day, target));
+    }
+    return Optional.empty();
+  }
+
+  /** The nearest weekday never lies in another month. */
+  private static boolean isNearestWeekday(LocalDate day, int target) {
+    int shift =
+        switch (day.withDayOfMonth(target).getDayOfWeek()) {
+          case SATURDAY -> target == 1 ? 2 : -1;
+          case SUNDAY -> target == day.lengthOfMonth() ? -2 : 1;
+          default -> 0;
+        };
+    return day.getDayOfMonth() == target + shift;
+  }
+
+  /** Parses L (Sunday), FRIL (the month's last Friday), and FRI#2 (its second Friday). */
+  private Optional<Predicate<LocalDate>> specialWeekday(String item) {
+    if (item.equals("L")) {
+      return Optional.of(day -> day.getDayOfWeek() == DayOfWeek.SUNDAY);
+    }
+    if (item.endsWith("L")) {
+      int target = normal(value(item.substring(0, item.length() - 1)));
+      return Optional.of(
+          day -> weekday(day) == target && day.getDayOfMonth() + WEEK > day.lengthOfMonth());
+    }
+    int hash = item.indexOf('#');
+    if (hash >= 0) {
+      int target = normal(value(item.substring(0, hash)));
+      int week = number(item.substring(hash + 1), 1, 5);
+      return Optional.of(
+          day -> weekday(day) == target && (day.getDayOfMonth() - 1) / WEEK + 1 == week);
+    }
+    return Optional.empty();
+  }
+
+  private static int weekday(LocalDate day) {
+    return day.getDayOfWeek().getValue() % WEEK;
   }
 }

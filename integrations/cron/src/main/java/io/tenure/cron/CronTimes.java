@@ -8,12 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** Finds the next local time that matches the six fields of a cron expression. Thread-safe. */
 final class CronTimes implements UnaryOperator<LocalDateTime> {
@@ -23,14 +20,12 @@ final class CronTimes implements UnaryOperator<LocalDateTime> {
    */
   private static final int YEARS_SEARCHED = 40;
 
-  private static final LocalDateTime ANY_DAY = LocalDateTime.of(2024, 1, 1, 0, 0);
-
   private final NavigableSet<Integer> seconds;
   private final NavigableSet<Integer> minutes;
   private final NavigableSet<Integer> hours;
   private final NavigableSet<Integer> months;
-  private final CronField dayOfMonth;
-  private final CronField dayOfWeek;
+  private final Predicate<LocalDate> dayOfMonth;
+  private final Predicate<LocalDate> dayOfWeek;
   private final boolean eitherDay;
 
   /**
@@ -41,22 +36,15 @@ final class CronTimes implements UnaryOperator<LocalDateTime> {
 
   private record Shape(int day, DayOfWeek weekday, int lengthOfMonth) {}
 
-  CronTimes(List<CronField> fields, boolean eitherDay) {
-    this.seconds = values(fields.get(0), 0, 59, ANY_DAY::withSecond);
-    this.minutes = values(fields.get(1), 0, 59, ANY_DAY::withMinute);
-    this.hours = values(fields.get(2), 0, 23, ANY_DAY::withHour);
-    this.dayOfMonth = fields.get(3);
-    this.months = values(fields.get(4), 1, 12, ANY_DAY::withMonth);
-    this.dayOfWeek = fields.get(5);
+  /** Parses the six fields. */
+  CronTimes(List<String> fields, boolean eitherDay) {
+    this.seconds = CronField.SECOND.numbers(fields.get(0));
+    this.minutes = CronField.MINUTE.numbers(fields.get(1));
+    this.hours = CronField.HOUR.numbers(fields.get(2));
+    this.dayOfMonth = CronField.DAY_OF_MONTH.days(fields.get(3));
+    this.months = CronField.MONTH.numbers(fields.get(4));
+    this.dayOfWeek = CronField.DAY_OF_WEEK.days(fields.get(5));
     this.eitherDay = eitherDay;
-  }
-
-  private static NavigableSet<Integer> values(
-      CronField field, int first, int last, IntFunction<LocalDateTime> time) {
-    return IntStream.rangeClosed(first, last)
-        .filter(value -> field.matches(time.apply(value)))
-        .boxed()
-        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   @Override
@@ -78,13 +66,13 @@ final class CronTimes implements UnaryOperator<LocalDateTime> {
     return months.contains(day.getMonthValue())
         && days.computeIfAbsent(
             new Shape(day.getDayOfMonth(), day.getDayOfWeek(), day.lengthOfMonth()),
-            shape -> matches(day.atStartOfDay()));
+            shape -> matches(day));
   }
 
-  private boolean matches(LocalDateTime day) {
+  private boolean matches(LocalDate day) {
     return eitherDay
-        ? dayOfMonth.matches(day) || dayOfWeek.matches(day)
-        : dayOfMonth.matches(day) && dayOfWeek.matches(day);
+        ? dayOfMonth.test(day) || dayOfWeek.test(day)
+        : dayOfMonth.test(day) && dayOfWeek.test(day);
   }
 
   private Optional<LocalTime> firstTime(LocalTime earliest) {

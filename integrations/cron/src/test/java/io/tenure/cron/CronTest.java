@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -87,6 +88,10 @@ class CronTest {
           0 0 * * */2      | 2026-12-26T23:00:00Z
           0 0 0 1W 5 *     | 2027-05-02T22:00:00Z
           0 0 0 31W 7 *    | 2027-07-29T22:00:00Z
+          0 0 0 31W 1 *    | 2027-01-28T23:00:00Z
+          0 /5 * * * *     | 2026-12-26T12:05:00Z
+          0 0 0 * * /2     | 2026-12-26T23:00:00Z
+          0 0 1 ? *        | 2026-12-31T23:00:00Z
           @daily           | 2026-12-26T23:00:00Z
           @WEEKLY          | 2026-12-26T23:00:00Z
           @hourly          | 2026-12-26T13:00:00Z
@@ -110,7 +115,18 @@ class CronTest {
           0 0 * * FUN   | the field 'day of week' is 'FUN'
           */0 * * * *   | the field 'minute' is '*/0'
           1,,2 * * * *  | the field 'minute' is '1,,2'
-          0 22-2 * * *  | the field 'hour' is '22-2'
+          0 12 * * ? *  | the field 'month' is '?', as in the form of AWS
+          0 12 ? * 2 *  | the field 'hour' is '?'
+          * /5 * * * *  | the field 'minute' is '/5'
+          0 * /2 * * *  | the field 'hour' is '/2'
+          0 0 * * MON#6 | the field 'day of week' is 'MON#6'
+          0 0 * * MON#0 | the field 'day of week' is 'MON#0'
+          0 0 * * L-2   | the field 'day of week' is 'L-2'
+          0 0 L-31 * *  | the field 'day of month' is 'L-31'
+          0 0 5L * *    | the field 'day of month' is '5L'
+          0 0 W * *     | the field 'day of month' is 'W'
+          */60 * * * *  | the field 'minute' is '*/60'
+          0 0 L-30 2 *  | no date matches
           0 0 30 2 *    | no date matches
           * * * *       | five fields
           @reboot       | five fields
@@ -119,5 +135,31 @@ class CronTest {
     assertThatThrownBy(() -> Cron.schedule(expression, ZoneOffset.UTC))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContainingAll(expression, message);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          0 0 1 NOV-MAR *   | 0 0 1 1,2,3,11,12 *
+          0 0 30-2 * *      | 0 0 1,2,30,31 * *
+          0 22-2 * * *      | 0 0,1,2,22,23 * * *
+          0 22-3/2 * * *    | 0 0,2,22 * * *
+          58-1 0 * * *      | 0,1,58,59 0 * * *
+          0 0 * * FRI-MON   | 0 0 * * 0,1,5,6
+          0 0 * * FRI-TUE/2 | 0 0 * * 0,2,5
+          0 0 * * 7-2       | 0 0 * * 0,1,2
+          0 0 * * 7-7       | 0 0 * * 0
+          0 0 * * 0-7       | 0 0 * * *
+          """)
+  void aRangeMayWrapAround(String expression, String meant) {
+    assertThat(times(expression)).isEqualTo(times(meant));
+  }
+
+  private static List<Instant> times(String expression) {
+    return Stream.iterate(SATURDAY, Cron.schedule(expression, ZoneOffset.UTC)::next)
+        .limit(40)
+        .toList();
   }
 }
