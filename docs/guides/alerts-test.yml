@@ -99,7 +99,7 @@ tests:
         exp_alerts:
           - exp_labels: {election: reports, job: billing}
             exp_annotations:
-              summary: A run of reports has failed three times.
+              summary: A run of reports was given up.
   - name: the store is unavailable and leases are lost
     interval: 1m
     input_series:

@@ -31,7 +31,7 @@ groups:
       - alert: TenureJobGivenUp
         expr: sum by (job, election) (increase(tenure_job_runs_total{outcome="given_up"}[1h])) > 0
         annotations:
-          summary: A run of {{ $labels.election }} has failed three times.
+          summary: A run of {{ $labels.election }} was given up.
       - alert: TenureTaskProblem
         expr: increase(tenure_problems_total{event=~"TaskFailed|TaskStuck|RunInterrupted|RunsMissed"}[5m]) > 0
         annotations:

@@ -113,8 +113,8 @@ public interface CoordinationClient extends AutoCloseable {
   Cells cells();
 
   /**
-   * Returns the scheduled jobs of this client's namespace, including those of other replicas. Does
-   * no I/O.
+   * Returns the scheduled jobs of this client's namespace, including those of other replicas. The
+   * view also {@linkplain Jobs#named schedules} new jobs. Does no I/O.
    *
    * @return a view with nothing to close
    * @throws UnsupportedOperationException if this client was not built by {@link ClientBuilder}

@@ -218,8 +218,8 @@ public sealed interface CoordinationEvent {
   }
 
   /**
-   * A run of a scheduled task was started three times and never finished, so its due time is
-   * skipped.
+   * A run of a scheduled task is given up although it never finished, because it has used all its
+   * attempts, or because of a {@linkplain Jobs#pause pause}.
    *
    * @param name the election
    * @param due the due time
@@ -229,8 +229,8 @@ public sealed interface CoordinationEvent {
 
   /**
    * A run of a scheduled task was interrupted because its replica was stopped or resigned, and the
-   * run is being restarted. Such a restart does not count toward the limit of three attempts, so a
-   * run that takes longer than the time between two deployments never finishes.
+   * run is being restarted. Such a restart does not count toward the limit on attempts, so a run
+   * that takes longer than the time between two deployments never finishes.
    *
    * @param name the election
    * @param due the due time

@@ -1,5 +1,6 @@
 package io.tenure;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -20,8 +21,7 @@ public interface JobEvent {
   String name();
 
   /**
-   * An attempt to run the job has ended in this replica, or this replica has given up on a run
-   * after three unfinished attempts.
+   * An attempt to run the job has ended in this replica, or this replica has given up on a run.
    *
    * @param name the job's name
    * @param run the attempt and its outcome
@@ -40,4 +40,26 @@ public interface JobEvent {
   record Planned(
       String name, Optional<Instant> lastSuccess, Optional<Instant> nextDue, boolean paused)
       implements JobEvent {}
+
+  /**
+   * An attempt of a job without a {@linkplain JobBuilder#timeLimit time limit} takes so long that
+   * it may hang. No other run can start in any replica until it ends. An attempt has overrun when
+   * it has lasted ten minutes, the job's interval or one day (whichever is shorter), and twice as
+   * long as the longest success that the leader knows. The event comes once for an attempt.
+   *
+   * @param name the job's name
+   * @param due the run's due time
+   * @param running how long the attempt has lasted so far, by the wall clock
+   */
+  record RunOverran(String name, Instant due, Duration running) implements JobEvent {}
+
+  /**
+   * The store has lost data, or the job's records disappeared while this replica was cut off. A
+   * standby reports this event too.
+   *
+   * @param name the job's name
+   * @param restored true if this replica led until the loss and has written the job's progress and
+   *     pause back. If false, runs and a pause may be lost, unless another replica restores them
+   */
+  record RecordsLost(String name, boolean restored) implements JobEvent {}
 }

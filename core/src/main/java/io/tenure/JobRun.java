@@ -13,11 +13,12 @@ import java.util.Optional;
  * @param duration how long the attempt took
  * @param replica the candidate id of the client that ran it
  * @param attempt the attempt's number, counted from 1. An attempt that a shutdown interrupted does
- *     not count
+ *     not count, unless the job has only one attempt
  * @param manual whether an operator has requested the run
  * @param outcome how it ended
  * @param error the class name of the exception, if the work threw. The message is not stored,
- *     because it may contain secrets
+ *     because it may contain secrets. A time limit gives {@code TimeoutException}, and a cancel
+ *     gives {@code CancellationException}
  */
 public record JobRun(
     Instant due,
@@ -32,15 +33,19 @@ public record JobRun(
   public enum Outcome {
     /** The work returned normally. */
     SUCCEEDED,
-    /** The work threw an exception. The run starts again, unless this was its third attempt. */
+    /**
+     * The work threw an exception, exceeded its time limit or was cancelled. The run starts again,
+     * unless it was cancelled or this was its last attempt.
+     */
     FAILED,
     /**
      * The replica's term of leadership ended while the work was running. The next leader starts the
-     * run again.
+     * run again if it has an attempt left.
      */
     INTERRUPTED,
     /**
-     * The run was started three times and never completed successfully, so it is not started again.
+     * The run never succeeded and is not started again, because it has used all its attempts, or
+     * because of a cancel or a pause.
      */
     GIVEN_UP
   }

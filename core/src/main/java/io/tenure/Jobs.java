@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Shows and controls the {@linkplain SingletonTask#schedule scheduled jobs} of a namespace, in
- * whichever replica they run. Get it from {@link CoordinationClient#jobs} or {@link Operator#jobs}.
+ * Schedules, shows and controls the {@linkplain SingletonTask#schedule scheduled jobs} of a
+ * namespace, in whichever replica they run. Get it from {@link CoordinationClient#jobs} or {@link
+ * Operator#jobs}.
  *
  * <pre>{@code
  * Jobs jobs = client.jobs();
@@ -15,17 +16,30 @@ import java.util.Optional;
  * Optional<JobRun.Outcome> outcome = jobs.awaitRun("nightly-report", due, Duration.ofMinutes(5));
  * }</pre>
  *
- * <p>Each method blocks the calling thread, and does not retry a failed request. It throws a {@link
- * BackendUnavailableException} if nothing was changed, and an {@link OutcomeUnknownException} if
- * something may have been changed. Repeating a command is safe. Thread-safe.
+ * <p>Each method except {@link #named} blocks the calling thread, and does not retry a failed
+ * request. It throws a {@link BackendUnavailableException} if nothing was changed, and an {@link
+ * OutcomeUnknownException} if something may have been changed. Repeating a command is safe.
+ * Thread-safe.
  *
  * <p>The job's leader acts on a command within one {@linkplain ClientBuilder#renewEvery renewal
- * interval}. If a run is in progress, the leader acts on the command when that run has ended. If
- * any candidate's version of Tenure is too old to obey commands, {@link #runNow} and {@link #pause}
- * throw an {@link IllegalStateException} that names those replicas. All commands throw an {@link
- * IllegalStateException} if there is no such job.
+ * interval}. If an attempt is in progress, only {@link #cancel} takes effect before it has ended.
+ * If any candidate's version of Tenure is too old to obey commands, {@link #runNow} and {@link
+ * #pause} throw an {@link IllegalStateException} that names those replicas. All commands throw an
+ * {@link IllegalStateException} if there is no such job.
  */
 public interface Jobs {
+  /**
+   * Begins to define a job that this client's process will run. Does no I/O.
+   *
+   * @param name the name of the job and of its election, with at most 246 bytes
+   * @return a builder with the default settings
+   * @throws IllegalArgumentException if the name is invalid
+   * @throws UnsupportedOperationException if this view is not from {@link CoordinationClient#jobs}
+   */
+  default JobBuilder named(String name) {
+    throw new UnsupportedOperationException("only CoordinationClient.jobs() can schedule a job");
+  }
+
   /**
    * Lists the jobs, including jobs whose replicas are all down.
    *
@@ -44,9 +58,32 @@ public interface Jobs {
   Optional<JobStatus> status(String name) throws InterruptedException;
 
   /**
+   * Like {@link #list}, but with further facts about each job.
+   *
+   * @return the jobs, sorted by name
+   * @throws UnsupportedOperationException if this view was not created by Tenure
+   * @throws InterruptedException if the thread is interrupted
+   */
+  default List<JobDetails> details() throws InterruptedException {
+    throw new UnsupportedOperationException(getClass().getName() + " has no details of jobs");
+  }
+
+  /**
+   * Like {@link #status}, but with further facts about the job.
+   *
+   * @param name the job's name
+   * @return empty if there is no such job
+   * @throws UnsupportedOperationException if this view was not created by Tenure
+   * @throws InterruptedException if the thread is interrupted
+   */
+  default Optional<JobDetails> details(String name) throws InterruptedException {
+    return details().stream().filter(job -> job.status().name().equals(name)).findFirst();
+  }
+
+  /**
    * Asks the leader for an extra run, even if the job is paused. The run does not overlap another
-   * run, gets up to three attempts, and does not shift the schedule. If an extra run was already
-   * requested and has not finished, this method does not add another.
+   * run, gets as many attempts as any run, and does not shift the schedule. If an extra run was
+   * already requested and has not finished, this method does not add another.
    *
    * @param name the job's name
    * @return the run's due time, which is the time of the request
@@ -72,7 +109,9 @@ public interface Jobs {
 
   /**
    * Stops the job from starting scheduled runs. The pause survives restarts and failovers, and does
-   * not interrupt a run in progress.
+   * not interrupt an attempt in progress. An unfinished scheduled run gets no further attempt
+   * during the pause. A manual run that was requested before the pause is given up instead of being
+   * retried.
    *
    * @param name the job's name
    * @throws InterruptedException if the thread is interrupted
@@ -80,7 +119,8 @@ public interface Jobs {
   void pause(String name) throws InterruptedException;
 
   /**
-   * Resumes a paused job. The runs that were due during the pause are skipped.
+   * Resumes a paused job. The due times that have passed are skipped. An unfinished run gets its
+   * remaining attempts, unless a later due time has passed, in which case it is given up.
    *
    * @param name the job's name
    * @throws InterruptedException if the thread is interrupted
@@ -88,12 +128,45 @@ public interface Jobs {
   void resume(String name) throws InterruptedException;
 
   /**
+   * Cancels the job's unfinished runs, as {@link #cancel(String, Instant)} does. These are the
+   * scheduled run that has started, and the requested manual run. If you repeat this call, it may
+   * find a later run.
+   *
+   * @param name the job's name
+   * @return the due times of the cancelled runs; empty if there was nothing to cancel
+   * @throws IllegalStateException if a candidate's version of Tenure is too old to cancel a run
+   * @throws UnsupportedOperationException if this view was not created by Tenure
+   * @throws InterruptedException if the thread is interrupted
+   */
+  default List<Instant> cancel(String name) throws InterruptedException {
+    throw new UnsupportedOperationException(getClass().getName() + " cannot cancel a run");
+  }
+
+  /**
+   * Cancels the unfinished run for one due time, and never affects a later run. An attempt in
+   * progress is ended as at its {@linkplain JobBuilder#timeLimit time limit}, and the run is given
+   * up with a {@link java.util.concurrent.CancellationException} as its error. A manual run that
+   * has not started is withdrawn. This method does not wait for the work to stop, so the run may
+   * still succeed before the leader learns of the command.
+   *
+   * @param name the job's name
+   * @param due the result of {@link #runNow}, or of {@link JobStatus#running()}
+   * @return false if the job has no unfinished run for that due time
+   * @throws IllegalStateException if a candidate's version of Tenure is too old to cancel a run
+   * @throws UnsupportedOperationException if this view was not created by Tenure
+   * @throws InterruptedException if the thread is interrupted
+   */
+  default boolean cancel(String name, Instant due) throws InterruptedException {
+    throw new UnsupportedOperationException(getClass().getName() + " cannot cancel a run");
+  }
+
+  /**
    * Clears the stored record of which due times have already run. Use this method, for example,
    * after a leader with a wrong clock has recorded a due time in the future as done. <b>A due time
    * that has already run may then run again.</b>
    *
    * @param name the job's name
-   * @throws IllegalStateException if a run is in progress
+   * @throws IllegalStateException if an attempt is in progress
    * @throws InterruptedException if the thread is interrupted
    */
   void reset(String name) throws InterruptedException;

@@ -2,6 +2,7 @@ package io.tenure;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tenure.internal.recipe.job.FixedDelay;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -84,5 +85,22 @@ public interface Schedule {
     }
     return after ->
         Instant.ofEpochSecond((Math.floorDiv(after.getEpochSecond(), seconds) + 1) * seconds);
+  }
+
+  /**
+   * Returns a schedule whose next run is due a given time after the last scheduled run has ended or
+   * was given up, in whichever replica. The first run of a new job is due at once. The delay
+   * survives failovers and restarts, and no due time is ever missed. A manual run does not shift
+   * it.
+   *
+   * <p>Pass the result to Tenure as it is. A schedule that wraps it is an ordinary schedule, which
+   * counts from the last due time.
+   *
+   * @param delay one second to 36,500 days
+   * @return the schedule
+   * @throws IllegalArgumentException if the delay is out of range
+   */
+  static Schedule fixedDelay(Duration delay) {
+    return new FixedDelay(delay);
   }
 }

@@ -5,7 +5,6 @@ import io.tenure.internal.recipe.task.LatchTask;
 import io.tenure.internal.recipe.task.ShardedTask;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -60,8 +59,9 @@ public interface SingletonTask extends AutoCloseable {
      *
      * @param lease the term's lease, with the token for guarded writes
      * @param due the due time, which is the same in every attempt of one run
-     * @throws InterruptedException if the work was interrupted because the term is ending
-     * @throws Exception if the work failed; the run is then retried, at most twice
+     * @throws InterruptedException if the work was interrupted because the term is ending, or by a
+     *     time limit or a cancel
+     * @throws Exception if the work failed; the run is then retried if it has an attempt left
      */
     void run(Lease lease, Instant due) throws Exception;
   }
@@ -121,7 +121,8 @@ public interface SingletonTask extends AutoCloseable {
   }
 
   /**
-   * Runs the work once for each due time, in the replica that leads.
+   * Runs the work once for each due time, in the replica that leads. {@link Jobs#named} does the
+   * same, and also offers a time limit and another number of attempts.
    *
    * <pre>{@code
    * SingletonTask job = SingletonTask.schedule(
@@ -170,8 +171,7 @@ public interface SingletonTask extends AutoCloseable {
    * @throws ClientClosedException if the latch or its client is closed
    */
   static SingletonTask schedule(LeaderLatch latch, Schedule schedule, DueWork work) {
-    ZoneId zone = schedule instanceof ZonedSchedule zoned ? zoned.zone() : ZoneId.of("UTC");
-    return ScheduledWork.start(latch, schedule, zone, work);
+    return ScheduledWork.start(latch, schedule, work);
   }
 
   /**

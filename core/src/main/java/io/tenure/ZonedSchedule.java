@@ -1,5 +1,6 @@
 package io.tenure;
 
+import io.tenure.internal.recipe.job.ScheduledWork;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * job is due once for each local due time. If that time occurs twice, the job is due at the first
  * occurrence. If the clock skips that time, the job is delayed by the length of the gap.
  */
-record ZonedSchedule(ZoneId zone, UnaryOperator<LocalDateTime> times) implements Schedule {
+record ZonedSchedule(ZoneId zone, UnaryOperator<LocalDateTime> times)
+    implements ScheduledWork.Zoned {
   /**
    * The schedule that {@link Schedule#never()} returns to disable a task. It has no time zone.
    * There is only one instance, so that Tenure can recognize a disabled task by comparing

@@ -44,6 +44,8 @@ class LayersTest {
           "io.tenure.ClientBuilder",
           "io.tenure.Operator",
           "io.tenure.SingletonTask",
+          "io.tenure.Schedule",
+          "io.tenure.ZonedSchedule",
           "io.tenure.Standing",
           "io.tenure.CellWrite",
           "io.tenure.spi.RequestGroups",

@@ -16,6 +16,7 @@ enum Action {
   JOB_RUN("job run", true, "--wait", "--json"),
   JOB_PAUSE("job pause", true, "--json"),
   JOB_RESUME("job resume", true, "--json"),
+  JOB_CANCEL("job cancel", true, "--due", "--json"),
   JOB_RESET("job reset", true, "--json"),
   JOB_REMOVE("job remove", true, "--json"),
   EXEC("exec", true, "--wait", "--ttl", "--kill-after"),

@@ -4,6 +4,8 @@ import io.tenure.FencingToken;
 import io.tenure.spi.Backend;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +21,7 @@ import java.util.Optional;
  * @param minGeneration the minimum to raise the generation to, or empty to raise it by one
  * @param waitTimeout how long to wait for the lock or for a job's run. If it is empty, {@code exec}
  *     waits without a limit and {@code job run} does not wait
+ * @param due the due time of the run to cancel, or empty for the current runs
  * @param ttl the time to live of the lock's session, or empty for the store's default
  * @param killAfter how long the program may keep running after SIGTERM, or empty to let it run for
  *     as long as the lock is held
@@ -36,6 +39,7 @@ record Arguments(
     boolean watch,
     Optional<Integer> minGeneration,
     Optional<Duration> waitTimeout,
+    Optional<Instant> due,
     Optional<Duration> ttl,
     Optional<Duration> killAfter,
     List<String> program,
@@ -68,6 +72,7 @@ record Arguments(
     private boolean watch;
     private Optional<Integer> minGeneration = Optional.empty();
     private Optional<Duration> waitTimeout = Optional.empty();
+    private Optional<Instant> due = Optional.empty();
     private Optional<Duration> ttl = Optional.empty();
     private Optional<Duration> killAfter = Optional.empty();
     private List<String> program = List.of();
@@ -110,10 +115,20 @@ record Arguments(
         case "--to" ->
             minGeneration = Optional.of((int) number(option, line, FencingToken.MAX_GENERATION));
         case "--wait" -> waitTimeout = Optional.of(Durations.parse(option, line.valueOf(option)));
+        case "--due" -> due = Optional.of(time(option, line));
         case "--ttl" -> ttl = Optional.of(Durations.parse(option, line.valueOf(option)));
         case "--kill-after" ->
             killAfter = Optional.of(Durations.parse(option, line.valueOf(option)));
         default -> throw CommandLine.unknown(option);
+      }
+    }
+
+    private static Instant time(String option, CommandLine line) {
+      try {
+        return Instant.parse(line.valueOf(option));
+      } catch (DateTimeParseException e) {
+        // Do not print the argument, because it may be a misplaced secret.
+        throw new IllegalArgumentException(option + " needs a time such as 2027-01-05T02:00:00Z");
       }
     }
 
@@ -163,6 +178,7 @@ record Arguments(
           watch,
           minGeneration,
           waitTimeout,
+          due,
           ttl,
           killAfter,
           program,

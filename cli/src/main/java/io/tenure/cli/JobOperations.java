@@ -1,6 +1,7 @@
 package io.tenure.cli;
 
 import io.tenure.JobRun;
+import io.tenure.JobStatus;
 import io.tenure.Jobs;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -22,6 +23,7 @@ record JobOperations(Jobs jobs, Arguments arguments) {
         jobs.resume(name);
         yield answer("resumed", "is resumed; the due times of the pause are not caught up");
       }
+      case JOB_CANCEL -> cancel(name);
       case JOB_RESET -> {
         jobs.reset(name);
         yield answer("reset", "is reset")
@@ -46,12 +48,43 @@ record JobOperations(Jobs jobs, Arguments arguments) {
     outcome.ifPresent(known -> json.put("result", OverviewJson.word(known)));
     boolean succeeded = outcome.equals(Optional.of(JobRun.Outcome.SUCCEEDED));
     String ending =
-        succeeded
-            ? "succeeded"
-            : outcome.isPresent() ? "was given up after three attempts" : "has not finished yet";
+        succeeded ? "succeeded" : outcome.isPresent() ? givenUp(name, due) : "has not finished yet";
     Answer answer =
         new Answer(List.of("job " + name + ": the run for " + due + " " + ending), json);
     return succeeded ? answer : answer.notDone();
+  }
+
+  /** Scripts may read the first wording, so it stays for a run that has had three attempts. */
+  private String givenUp(String name, Instant due) throws InterruptedException {
+    boolean hadThree =
+        jobs.status(name)
+            .flatMap(JobStatus::lastRun)
+            .filter(run -> run.due().equals(due) && run.attempt() == 3)
+            .isPresent();
+    return hadThree ? "was given up after three attempts" : "was given up";
+  }
+
+  private Answer cancel(String name) throws InterruptedException {
+    Optional<Instant> only = arguments.due();
+    List<Instant> cancelled;
+    if (only.isPresent()) {
+      cancelled = jobs.cancel(name, only.get()) ? List.of(only.get()) : List.of();
+    } else {
+      cancelled = jobs.cancel(name);
+    }
+    Map<String, Object> json = json(cancelled.isEmpty() ? "nothing_to_cancel" : "cancelled");
+    json.put("due", cancelled.stream().map(Instant::toString).toList());
+    List<String> lines =
+        cancelled.isEmpty()
+            ? List.of(
+                "job "
+                    + name
+                    + " has no unfinished run"
+                    + only.map(due -> " for " + due).orElse(""))
+            : cancelled.stream()
+                .map(due -> "job " + name + ": the run for " + due + " is cancelled")
+                .toList();
+    return new Answer(lines, json);
   }
 
   private Answer answer(String result, String sentence) {

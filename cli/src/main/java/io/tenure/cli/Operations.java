@@ -61,7 +61,7 @@ final class Operations {
 
   private Answer run() throws InterruptedException {
     return switch (arguments.action()) {
-      case JOB_RUN, JOB_PAUSE, JOB_RESUME, JOB_RESET, JOB_REMOVE ->
+      case JOB_RUN, JOB_PAUSE, JOB_RESUME, JOB_CANCEL, JOB_RESET, JOB_REMOVE ->
           new JobOperations(operator.jobs(), arguments).run();
       case LIST -> list();
       case SHOW -> show();

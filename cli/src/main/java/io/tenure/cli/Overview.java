@@ -1,7 +1,7 @@
 package io.tenure.cli;
 
 import io.tenure.Candidate;
-import io.tenure.JobStatus;
+import io.tenure.JobDetails;
 import io.tenure.Operator;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,13 +16,13 @@ import java.util.stream.Stream;
  *
  * @param elections the elections that do not belong to a job
  */
-record Overview(List<JobStatus> jobs, List<Queue> elections, List<Queue> locks) {
+record Overview(List<JobDetails> jobs, List<Queue> elections, List<Queue> locks) {
   /** A lock or an election that has at least one holder. */
   record Queue(String name, List<Candidate> holders, int waiting) {}
 
   static Overview read(Operator operator) throws InterruptedException {
-    List<JobStatus> jobs = operator.jobs().list();
-    Set<String> ofJobs = jobs.stream().map(JobStatus::name).collect(Collectors.toSet());
+    List<JobDetails> jobs = operator.jobs().details();
+    Set<String> ofJobs = jobs.stream().map(job -> job.status().name()).collect(Collectors.toSet());
     Map<String, List<Operator.Contender>> queues = operator.queues();
     return new Overview(
         jobs,
@@ -73,7 +73,9 @@ record Overview(List<JobStatus> jobs, List<Queue> elections, List<Queue> locks) 
 
   private Map<String, Candidate> leaders() {
     Map<String, Candidate> leaders = new TreeMap<>();
-    jobs.forEach(job -> job.leader().ifPresent(leader -> leaders.put(job.name(), leader)));
+    jobs.stream()
+        .map(JobDetails::status)
+        .forEach(job -> job.leader().ifPresent(leader -> leaders.put(job.name(), leader)));
     elections.forEach(election -> leaders.put(election.name(), election.holders().get(0)));
     return leaders;
   }

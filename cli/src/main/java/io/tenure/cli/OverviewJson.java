@@ -1,6 +1,7 @@
 package io.tenure.cli;
 
 import io.tenure.Candidate;
+import io.tenure.JobDetails;
 import io.tenure.JobRun;
 import io.tenure.JobStatus;
 import java.util.LinkedHashMap;
@@ -23,7 +24,8 @@ final class OverviewJson {
     return json;
   }
 
-  private static Map<String, Object> job(JobStatus job) {
+  private static Map<String, Object> job(JobDetails details) {
+    JobStatus job = details.status();
     Map<String, Object> json = named(job.name());
     job.leader().ifPresent(leader -> json.put("leader", holder(leader)));
     job.lastRun().ifPresent(run -> json.put("lastRun", run(run)));
@@ -33,6 +35,9 @@ final class OverviewJson {
     job.requested().ifPresent(time -> json.put("requested", time.toString()));
     job.pausedSince().ifPresent(time -> json.put("pausedSince", time.toString()));
     json.put("outdatedReplicas", job.outdatedReplicas());
+    json.put("state", word(details.state()));
+    details.runningSince().ifPresent(time -> json.put("runningSince", time.toString()));
+    details.lastFailure().ifPresent(run -> json.put("lastFailure", run(run)));
     return json;
   }
 
@@ -49,8 +54,8 @@ final class OverviewJson {
     return json;
   }
 
-  static String word(JobRun.Outcome outcome) {
-    return outcome.name().toLowerCase(Locale.ROOT);
+  static String word(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT);
   }
 
   private static Map<String, Object> election(Overview.Queue election) {

@@ -1,6 +1,7 @@
 package io.tenure.cli;
 
 import io.tenure.Candidate;
+import io.tenure.JobDetails;
 import io.tenure.JobRun;
 import io.tenure.JobStatus;
 import java.time.Duration;
@@ -10,6 +11,8 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.stream.Stream;
 
 /** Formats an overview as human-readable tables, with times in the time zone of {@code now}. */
@@ -26,9 +29,9 @@ record OverviewText(ZonedDateTime now, Terminal terminal) {
             job ->
                 jobs.add(
                     needsAttention(job),
-                    job.name(),
-                    job.leader().map(Candidate::id).orElse("none"),
-                    job.lastRun().map(this::lastRun).orElse("-"),
+                    job.status().name(),
+                    job.status().leader().map(Candidate::id).orElse("none"),
+                    job.status().lastRun().map(this::lastRun).orElse("-"),
                     nextRun(job)));
     Table elections = new Table("ELECTION", "LEADER", "TOKEN", "STANDBYS");
     overview.elections().forEach(election -> add(elections, election));
@@ -39,6 +42,7 @@ record OverviewText(ZonedDateTime now, Terminal terminal) {
     for (List<String> block :
         List.of(
             jobs.lines(terminal),
+            earlierFailures(overview),
             warnings(overview),
             elections.lines(terminal),
             locks.lines(terminal))) {
@@ -61,13 +65,35 @@ record OverviewText(ZonedDateTime now, Terminal terminal) {
         Integer.toString(queue.waiting()));
   }
 
-  private static boolean needsAttention(JobStatus job) {
-    return job.leader().isEmpty()
-        || job.lastRun().filter(run -> run.outcome() != JobRun.Outcome.SUCCEEDED).isPresent();
+  private static boolean needsAttention(JobDetails job) {
+    return job.state() != JobDetails.State.DISABLED
+        && (job.state() == JobDetails.State.NO_LEADER
+            || job.status()
+                .lastRun()
+                .filter(run -> run.outcome() != JobRun.Outcome.SUCCEEDED)
+                .isPresent());
+  }
+
+  /** Lists the failures of the last week that a later run has pushed out of the table. */
+  private List<String> earlierFailures(Overview overview) {
+    Instant weekAgo = now.minusWeeks(1).toInstant();
+    return overview.jobs().stream()
+        .filter(job -> !job.lastFailure().equals(job.status().lastRun()))
+        .flatMap(
+            job ->
+                job.lastFailure().stream()
+                    .filter(run -> run.started().isAfter(weekAgo))
+                    .map(
+                        run ->
+                            "%s: last failure %s, %s"
+                                .formatted(job.status().name(), when(run.started()), lastRun(run))))
+        .map(line -> Table.fit(line, Table.WIDTH))
+        .toList();
   }
 
   private List<String> warnings(Overview overview) {
     return overview.jobs().stream()
+        .map(JobDetails::status)
         .filter(job -> job.pausedSince().isPresent() && !job.outdatedReplicas().isEmpty())
         .flatMap(
             job ->
@@ -84,23 +110,37 @@ record OverviewText(ZonedDateTime now, Terminal terminal) {
       case SUCCEEDED -> when(run.started()) + ", succeeded in " + span(run.duration());
       case INTERRUPTED -> when(run.started()) + ", interrupted";
       case FAILED -> "failed in attempt " + run.attempt() + error;
-      case GIVEN_UP -> "failed " + run.attempt() + " times" + error;
+      case GIVEN_UP -> givenUp(run, error);
     };
   }
 
-  private String nextRun(JobStatus job) {
-    if (job.pausedSince().isPresent() && job.requested().isEmpty()) {
-      return "paused";
+  private static String givenUp(JobRun run, String error) {
+    if (run.error().equals(Optional.of(CancellationException.class.getName()))) {
+      return "cancelled";
     }
-    if (job.running().isPresent()) {
-      boolean hasFailed =
-          job.lastRun().filter(run -> run.due().equals(job.running().get())).isPresent();
-      return hasFailed ? "retrying" : "running";
-    }
-    return job.requested()
-        .map(any -> "requested")
-        .or(() -> job.nextDue().map(this::until))
-        .orElse("-");
+    return (run.attempt() > 1 ? "failed " + run.attempt() + " times" : "given up") + error;
+  }
+
+  private String nextRun(JobDetails details) {
+    JobStatus job = details.status();
+    boolean isPaused = job.pausedSince().isPresent();
+    return switch (details.state()) {
+      case RUNNING ->
+          "running " + since(details.runningSince().orElseThrow()) + (isPaused ? ", paused" : "");
+      case RETRYING -> "retrying";
+      case DISABLED -> "disabled";
+      case IDLE, PAUSED, NO_LEADER ->
+          job.requested()
+              .map(any -> "requested")
+              .or(() -> job.pausedSince().map(any -> "paused"))
+              .or(() -> job.nextDue().map(this::until))
+              .orElse("-");
+    };
+  }
+
+  /** The leader's clock may be ahead of this machine's. */
+  private String since(Instant start) {
+    return span(start.isAfter(now.toInstant()) ? Duration.ZERO : Duration.between(start, now));
   }
 
   private String until(Instant due) {

@@ -10,6 +10,7 @@ final class Usage {
         tenure job run NAME               start an extra run of a job
         tenure job pause NAME             stop a job's scheduled runs
         tenure job resume NAME            resume a paused job
+        tenure job cancel NAME            end the current run without a retry, and any requested run
         tenure job reset NAME             forget which runs are done; a run may then repeat
         tenure job remove NAME            delete the record of a retired job
         tenure list                       list the locks and elections that are in use
@@ -51,6 +52,9 @@ final class Usage {
 
       Options of "job run":
         --wait TIME         wait for the outcome; the exit code is 0 only if the run succeeded
+
+      Options of "job cancel":
+        --due TIME          cancel only the run for this due time, as "status --json" prints it
 
       Options of "revoke":
         --token N           the token of the client's entry, as "show" prints it

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.Candidate;
 import io.tenure.FencingToken;
+import io.tenure.JobDetails;
 import io.tenure.JobRun;
 import io.tenure.JobStatus;
 import java.io.IOException;
@@ -16,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class OverviewTextTest {
   private static final ZonedDateTime NOW = ZonedDateTime.parse("2027-01-05T12:12:00Z");
@@ -25,7 +28,21 @@ class OverviewTextTest {
     return new Candidate(id, "host", 1, Map.of(), FencingToken.of(token));
   }
 
-  private static JobStatus job(
+  private record Details(
+      JobStatus status,
+      JobDetails.State state,
+      Optional<Instant> runningSince,
+      Optional<JobRun> lastFailure)
+      implements JobDetails {}
+
+  private static JobDetails job(
+      String name, JobRun.Outcome outcome, Optional<Instant> paused, String... outdated) {
+    JobDetails.State state = paused.isPresent() ? JobDetails.State.PAUSED : JobDetails.State.IDLE;
+    return new Details(
+        status(name, outcome, paused, outdated), state, Optional.empty(), Optional.empty());
+  }
+
+  private static JobStatus status(
       String name, JobRun.Outcome outcome, Optional<Instant> paused, String... outdated) {
     JobRun run =
         new JobRun(
@@ -65,6 +82,40 @@ class OverviewTextTest {
 
     assertThat(Files.readString(Path.of("../docs/guides/operations.md")))
         .contains(String.join("\n", lines(overview)));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          RUNNING   | false | running 10h 12m
+          RUNNING   | true  | running 10h 12m, paused
+          RETRYING  | false | retrying
+          PAUSED    | true  | paused
+          DISABLED  | false | disabled
+          NO_LEADER | false | in 13h 48m
+          """)
+  void theLastColumnShowsTheState(JobDetails.State state, boolean isPaused, String shown) {
+    JobStatus status =
+        status("a", JobRun.Outcome.SUCCEEDED, Optional.of(TWO).filter(any -> isPaused));
+    JobDetails job = new Details(status, state, Optional.of(TWO), Optional.empty());
+
+    assertThat(lines(new Overview(List.of(job), List.of(), List.of())).get(1))
+        .endsWith("  " + shown);
+  }
+
+  @Test
+  void aFailureStaysVisibleAfterASuccess() {
+    JobDetails job =
+        new Details(
+            status("reports", JobRun.Outcome.SUCCEEDED, Optional.empty()),
+            JobDetails.State.IDLE,
+            Optional.empty(),
+            status("reports", JobRun.Outcome.FAILED, Optional.empty()).lastRun());
+
+    assertThat(lines(new Overview(List.of(job), List.of(), List.of())))
+        .contains("reports: last failure 02:00 today, failed in attempt 3: TimeoutException");
   }
 
   @Test

@@ -21,8 +21,10 @@ public final class ScheduledJobExample {
   public static void main(String... args) throws InterruptedException {
     try (CoordinationClient client = CoordinationClient.create(Stores.fromArguments(args))) {
       Schedule schedule = Schedule.every(Duration.ofSeconds(1));
-      SingletonTask.schedule(
-          client.leaderLatch("reports"), schedule, (lease, due) -> rebuild(lease.token(), due));
+      client
+          .jobs()
+          .named("reports")
+          .schedule(schedule, (lease, due) -> rebuild(lease.token(), due));
       RUNS.await(1, TimeUnit.MINUTES);
     }
   }
@@ -31,10 +33,19 @@ public final class ScheduledJobExample {
   static void runUntilStopped(
       CoordinationClient client, Schedule schedule, SingletonTask.DueWork job)
       throws InterruptedException {
-    SingletonTask.schedule(
-        client.leaderLatch("reports").drainWithin(Duration.ofMinutes(10)), schedule, job);
+    client.jobs().named("reports").drainWithin(Duration.ofMinutes(10)).schedule(schedule, job);
     Runtime.getRuntime().addShutdownHook(new Thread(client::close));
     new CountDownLatch(1).await();
+  }
+
+  /** Shows a job that must neither hang nor start twice. */
+  static void sendInvoices(CoordinationClient client, SingletonTask.DueWork job) {
+    client
+        .jobs()
+        .named("invoices")
+        .timeLimit(Duration.ofMinutes(30))
+        .attempts(1)
+        .schedule(nightly(), job);
   }
 
   static Schedule nightly() {

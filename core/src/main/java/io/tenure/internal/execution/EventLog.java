@@ -165,10 +165,10 @@ public final class EventLog {
           missed.due());
     } else if (event instanceof CoordinationEvent.RunSkipped skipped) {
       log.error(
-          "'{}': the run for {} was started {} times without finishing, and is given up",
+          "'{}': the run for {} was started {} without finishing, and is given up",
           skipped.name(),
           skipped.due(),
-          skipped.starts());
+          skipped.starts() == 1 ? "once" : skipped.starts() + " times");
     } else if (event instanceof CoordinationEvent.Unfit unfit && unfit.cause().isPresent()) {
       log.warn(
           "election '{}': {}: {}",

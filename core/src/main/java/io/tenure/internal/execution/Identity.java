@@ -45,6 +45,9 @@ public record Identity(String id, String host, long pid, Map<String, String> met
    */
   public static final String COMMANDS = "commands";
 
+  /** The lowest value of {@link #COMMANDS} with which a replica can also cancel a run. */
+  public static final int OBEYS_CANCEL = 2;
+
   /**
    * Copies metadata, and rejects control characters and line breaks, which could forge log lines.
    */

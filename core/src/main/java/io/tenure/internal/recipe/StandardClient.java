@@ -87,7 +87,7 @@ public final class StandardClient implements CoordinationClient, SetupWarnings {
   @Override
   public Jobs jobs() {
     requireOpen();
-    return StoreJobs.of(context);
+    return StoreJobs.of(context).scheduling(this::leaderLatch);
   }
 
   @Override

@@ -17,6 +17,7 @@ public abstract class SessionContext extends Context {
   public final StoreRequests calls;
   public final RetryGate gate;
   public final SessionKeeper sessions;
+  public final DataLosses dataLosses = new DataLosses();
 
   public SessionContext(ClientConfig config, Traits traits, StoreConnection store) {
     super(config);

@@ -304,6 +304,7 @@ public final class SessionKeeper {
   public boolean endIfLost(LiveSession session, StoreException e) {
     Optional<LossReason> reason = Failures.endOfSession(e);
     if (reason.isPresent() && isOpen(session)) {
+      context.dataLosses.inspect(e);
       end(session, reason.get(), Optional.of(e));
       knownGeneration.restoreIfLost();
     }

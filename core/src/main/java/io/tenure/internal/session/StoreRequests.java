@@ -24,11 +24,13 @@ public final class StoreRequests {
   private final Scheduler scheduler;
   private final String store;
   private final Set<PendingRequest<?>> open = new LinkedHashSet<>();
+  private Consumer<StoreException> onFailure = failure -> {};
   private long timeoutNanos;
   private boolean closed;
 
   StoreRequests(SessionContext context, long timeoutNanos) {
     this(context.lane, context.scheduler, context.traits.store(), timeoutNanos);
+    onFailure = context.dataLosses::inspect;
   }
 
   StoreRequests(Lane lane, Scheduler scheduler, String store, long timeoutNanos) {
@@ -136,6 +138,7 @@ public final class StoreRequests {
     private void fail(StoreException e) {
       if (!ended) {
         end();
+        onFailure.accept(e);
         failed.accept(e);
       }
     }

@@ -110,7 +110,7 @@ final class RecipeDefects {
           // A run that kills its process is then repeated forever.
           CoreDefect.of(
                   "START_OF_A_RUN_NOT_RECORDED",
-                  "internal/recipe/job/JobTerm.java",
+                  "internal/recipe/job/JobRuns.java",
                   "if (!progress.write(started)) { return; }",
                   "")
               .inContract("ScheduledTasks.aRunThatThrowsIsStartedThreeTimesAndThenSkipped"),

@@ -93,7 +93,7 @@ final class Candidacy implements Contender.Listener {
    * @param wake runs when an operator may have stored a new command
    */
   void acceptCommands(Runnable wake) {
-    commandsLine = Identity.number(Identity.COMMANDS, 1);
+    commandsLine = Identity.number(Identity.COMMANDS, Identity.OBEYS_CANCEL);
     onWake = wake;
   }
 

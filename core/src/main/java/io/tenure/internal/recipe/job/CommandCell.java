@@ -19,12 +19,9 @@ final class CommandCell {
     return commands;
   }
 
-  /**
-   * Reads the commands from the store. If the stored value is not in Tenure's format, it counts as
-   * having no commands, so the leader never overwrites it.
-   */
+  /** A foreign cell has no commands, so the leader never overwrites it. */
   void read() {
-    commands = cell.read().flatMap(JobCommands::decode).orElse(JobCommands.NONE);
+    commands = JobCommands.in(cell.read());
   }
 
   /**

@@ -1,8 +1,12 @@
 package io.tenure.internal.recipe.job;
 
+import io.tenure.OutcomeUnknownException;
 import io.tenure.Versioned;
 import io.tenure.internal.execution.Names;
 import io.tenure.internal.session.BlockingStore;
+import io.tenure.spi.Detail;
+import io.tenure.spi.Entry;
+import io.tenure.spi.EntrySpec;
 import io.tenure.spi.Mutation;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.WriteOutcome;
@@ -18,6 +22,7 @@ import java.util.function.UnaryOperator;
  */
 record JobCells(BlockingStore store, Names names) {
   private static final int ATTEMPTS = 10;
+  private static final long MARKS = 1_000_000_000_000L;
 
   CompletionStage<Optional<Versioned>> getAsync(String key) {
     return store.connection().get(names.cell(key));
@@ -53,6 +58,32 @@ record JobCells(BlockingStore store, Names names) {
       }
     }
     throw contended();
+  }
+
+  /**
+   * Makes the job's leader read its commands, by writing a random number into the payload of the
+   * queue entry that the leader watches. A change of leader cannot lose the command: this method
+   * looks up the leader after the command was written, and any later leader reads the commands when
+   * it takes over.
+   */
+  void wakeLeader(String name) throws InterruptedException {
+    long mark = 1 + (long) (store.scheduler().random() * MARKS);
+    try {
+      List<Entry> queue =
+          store
+              .read(() -> store.connection().read(names.election(name), Detail.PAYLOADS))
+              .entries();
+      if (!queue.isEmpty()) {
+        Entry leader = queue.get(0);
+        byte[] payload = EntrySpec.wake(leader.payload().orElse(new byte[0]), mark);
+        store.await(() -> store.connection().change(leader, Optional.of(payload)));
+      }
+    } catch (StoreException e) {
+      throw new OutcomeUnknownException(
+          "the command for the job '%s' is stored, but its leader may not know yet, so repeat the command: %s"
+              .formatted(name, e.getMessage()),
+          e);
+    }
   }
 
   /** Deletes a stored value, but only if {@code isOwn} recognizes it as written by Tenure. */

@@ -3,6 +3,7 @@ package io.tenure.internal.recipe.job;
 import io.tenure.JobRun;
 import io.tenure.Versioned;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -12,61 +13,119 @@ import java.util.Optional;
  * @param paused when the job was paused, if it is paused
  * @param resumed when a pause ended. A leader clears this time once it has dropped the runs that
  *     were due during the pause
- * @param requested the due time of a manual run that has not finished
- * @param starts how often the requested run was started
+ * @param cancelled the due time of a scheduled run that an operator has cancelled. A leader clears
+ *     it once that run is no longer open
+ * @param request the open manual run
  * @param finished the latest manual run that has finished
  */
 record JobCommands(
     Optional<Instant> paused,
     Optional<Instant> resumed,
-    Optional<Instant> requested,
-    int starts,
+    Optional<Instant> cancelled,
+    Optional<Request> request,
     Optional<Finished> finished)
     implements ScheduleCell.Content {
   static final JobCommands NONE =
-      new JobCommands(Optional.empty(), Optional.empty(), Optional.empty(), 0, Optional.empty());
+      new JobCommands(
+          Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
   private static final String FORMAT = "tenure-commands/1";
 
+  record Request(OpenRun run, boolean isCancelled) {}
+
   record Finished(Instant due, JobRun.Outcome outcome) {}
+
+  Optional<OpenRun> manualRun() {
+    return request.map(Request::run);
+  }
+
+  Optional<Instant> requested() {
+    return manualRun().map(OpenRun::due);
+  }
 
   JobCommands pause(Instant now) {
     return new JobCommands(
-        paused.or(() -> Optional.of(now)), Optional.empty(), requested, starts, finished);
+        paused.or(() -> Optional.of(now)), Optional.empty(), cancelled, request, finished);
   }
 
   JobCommands resume(Instant now) {
     return paused.isEmpty()
         ? this
-        : new JobCommands(Optional.empty(), Optional.of(now), requested, starts, finished);
+        : new JobCommands(Optional.empty(), Optional.of(now), cancelled, request, finished);
   }
 
   JobCommands withoutResumption() {
-    return new JobCommands(paused, Optional.empty(), requested, starts, finished);
+    return new JobCommands(paused, Optional.empty(), cancelled, request, finished);
   }
 
   /**
-   * Requests a manual run unless one is pending. The run's due time is {@code now}, and identifies
-   * the request. If the previous manual run had the same due time, one millisecond is added to tell
-   * the two apart.
+   * Requests a manual run unless one is open. The run's due time is {@code now}, and identifies the
+   * request. If the previous manual run had the same due time, one millisecond is added to tell the
+   * two apart.
    */
   JobCommands request(Instant now) {
     Instant due =
         finished.map(Finished::due).filter(now::equals).isPresent() ? now.plusMillis(1) : now;
-    return requested.isPresent()
-        ? this
-        : new JobCommands(paused, resumed, Optional.of(due), 0, finished);
+    return request.isPresent() ? this : with(new Request(new OpenRun(due, 0, true), false));
   }
 
-  JobCommands withStarts(int count) {
-    return new JobCommands(paused, resumed, requested, count, finished);
+  /** Sets the starts of the manual run, if it still is the open one. */
+  JobCommands count(OpenRun run) {
+    return requestFor(run.due()).map(it -> with(new Request(run, it.isCancelled()))).orElse(this);
   }
 
   JobCommands finish(Instant due, JobRun.Outcome outcome) {
-    return requested.equals(Optional.of(due))
+    return requestFor(due).isPresent()
         ? new JobCommands(
-            paused, resumed, Optional.empty(), 0, Optional.of(new Finished(due, outcome)))
+            paused, resumed, cancelled, Optional.empty(), Optional.of(new Finished(due, outcome)))
         : this;
+  }
+
+  JobCommands cancel(List<OpenRun> runs) {
+    JobCommands next = this;
+    for (OpenRun run : runs) {
+      next = next.cancel(run);
+    }
+    return next;
+  }
+
+  /** A manual run that has not started ends here, without the leader. */
+  private JobCommands cancel(OpenRun run) {
+    if (!run.manual()) {
+      // A slow operator must not replace the cancel of a later run.
+      Instant due = cancelled.filter(run.due()::isBefore).orElse(run.due());
+      return new JobCommands(paused, resumed, Optional.of(due), request, finished);
+    }
+    return requestFor(run.due())
+        .map(Request::run)
+        .map(
+            open ->
+                open.starts() == 0
+                    ? finish(open.due(), JobRun.Outcome.GIVEN_UP)
+                    : with(new Request(open, true)))
+        .orElse(this);
+  }
+
+  boolean cancels(OpenRun run) {
+    return run.manual()
+        ? requestFor(run.due()).filter(Request::isCancelled).isPresent()
+        : cancelled.equals(Optional.of(run.due()));
+  }
+
+  JobCommands withoutCancel() {
+    return new JobCommands(paused, resumed, Optional.empty(), request, finished);
+  }
+
+  JobCommands withoutManualRuns() {
+    return new JobCommands(paused, resumed, cancelled, Optional.empty(), Optional.empty());
+  }
+
+  private Optional<Request> requestFor(Instant due) {
+    return request.filter(it -> it.run().due().equals(due));
+  }
+
+  private JobCommands with(Request next) {
+    return new JobCommands(paused, resumed, cancelled, Optional.of(next), finished);
   }
 
   @Override
@@ -74,11 +133,18 @@ record JobCommands(
     return new Fields(FORMAT)
         .putIfPresent("paused", paused)
         .putIfPresent("resumed", resumed)
-        .putIfPresent("requested", requested)
-        .putIfPresent("starts", requested.map(any -> starts))
+        .putIfPresent("cancelled", cancelled)
+        .putIfPresent("requested", requested())
+        .putIfPresent("starts", manualRun().map(OpenRun::starts))
+        .putIfPresent("withdrawn", request.map(Request::isCancelled).filter(is -> is))
         .putIfPresent("finished", finished.map(Finished::due))
         .putIfPresent("outcome", finished.map(Finished::outcome))
         .encode();
+  }
+
+  /** Returns the commands in a cell. A missing or foreign cell has none. */
+  static JobCommands in(Optional<Versioned> cell) {
+    return cell.flatMap(JobCommands::decode).orElse(NONE);
   }
 
   static Optional<JobCommands> decode(Versioned stored) {
@@ -89,13 +155,17 @@ record JobCommands(
             new JobCommands(
                 fields.time("paused"),
                 fields.time("resumed"),
-                fields.time("requested"),
-                Integer.parseInt(fields.text("starts").orElse("0")),
-                fields
-                    .time("finished")
-                    .map(
-                        due ->
-                            new Finished(
-                                due, JobRun.Outcome.valueOf(fields.required("outcome"))))));
+                fields.time("cancelled"),
+                fields.time("requested").map(due -> decodeRequest(due, fields)),
+                fields.time("finished").map(due -> decodeFinished(due, fields))));
+  }
+
+  private static Request decodeRequest(Instant due, Fields fields) {
+    int starts = Integer.parseInt(fields.text("starts").orElse("0"));
+    return new Request(new OpenRun(due, starts, true), fields.text("withdrawn").isPresent());
+  }
+
+  private static Finished decodeFinished(Instant due, Fields fields) {
+    return new Finished(due, JobRun.Outcome.valueOf(fields.required("outcome")));
   }
 }

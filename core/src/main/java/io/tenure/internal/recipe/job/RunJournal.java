@@ -13,22 +13,27 @@ import io.tenure.internal.queue.HeldLease;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.cell.StoreCells;
 import io.tenure.internal.support.Causes;
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.ClientLog;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Publishes the runs of a job while this replica leads it: in the store, as events and in the log.
  * If a write to the store fails, the failure is logged and the write is retried with the next
  * update. A failed write therefore never makes a run fail or run again. Only the job's thread uses
- * this class.
+ * an instance.
  */
 final class RunJournal {
   private static final ClientLog log = ClientLog.of(SingletonTask.class);
   private static final long LOG_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final int ATTEMPTS = 3;
+  private static final String CANCELLED = CancellationException.class.getName();
+  private static final Duration ON_TIME = Duration.ofSeconds(1);
 
   private final QueueContext context;
   private final HeldLease lease;
@@ -43,6 +48,7 @@ final class RunJournal {
   private Optional<Stored> stored = Optional.empty();
 
   private Optional<JobEvent> announced = Optional.empty();
+  private Duration longestSuccess = Duration.ZERO;
   private boolean isIndexed;
   private boolean hasWarned;
   private long loggedAtNanos;
@@ -59,9 +65,17 @@ final class RunJournal {
     this.loggedAtNanos = context.ticker.read() - LOG_EVERY_NANOS;
   }
 
-  /** Publishes the next due time, and the latest run if that has not been stored yet. */
-  void plan(Instant nextDue, boolean paused) {
-    record = record.dueAt(nextDue);
+  /**
+   * Publishes the next due time, and the latest run if that has not been stored yet.
+   *
+   * @param waiting the open run, none of whose attempts is in progress
+   */
+  void plan(Instant nextDue, boolean paused, Optional<OpenRun> waiting) {
+    Optional<RunRecord.Phase> phase =
+        waiting
+            .filter(run -> run.starts() > 0)
+            .map(run -> new RunRecord.Phase(run, Optional.empty()));
+    record = record.dueAt(nextDue).in(phase);
     save();
     JobEvent event = new JobEvent.Planned(name, record.lastSuccess(), record.nextDue(), paused);
     if (!announced.equals(Optional.of(event))) {
@@ -70,34 +84,61 @@ final class RunJournal {
     }
   }
 
+  /** Publishes that an attempt begins. A first attempt that is on time needs no write. */
+  void begins(OpenRun run, Instant now) {
+    if (run.starts() > 1 || now.isAfter(run.due().plus(ON_TIME))) {
+      record = record.in(Optional.of(new RunRecord.Phase(run, Optional.of(now))));
+      save();
+    }
+  }
+
+  /** Returns the duration of the longest successful attempt that this leader has seen. */
+  Duration longestSuccess() {
+    return longestSuccess;
+  }
+
+  private void measureSuccess() {
+    record
+        .success()
+        .map(RunRecord.Success::duration)
+        .filter(took -> took.compareTo(longestSuccess) > 0)
+        .ifPresent(took -> longestSuccess = took);
+  }
+
   /**
    * Publishes a finished attempt as an event, in the log and in the store. Call this after the
    * attempt's end has been recorded in the job's stored progress or commands.
    */
   void ended(JobRun run, Instant nextDue) {
     record = record.after(run).dueAt(nextDue);
+    measureSuccess();
     context.events.emit(new JobEvent.RunEnded(name, run));
     log(run);
     save();
   }
 
   /**
-   * Publishes that a run was given up after too many attempts. The start time, duration, replica
-   * and error are copied from the latest stored attempt of that run. If no attempt was stored, for
-   * example because its process died, placeholders are used.
+   * Publishes that a run was given up. The start time, duration, replica and error are copied from
+   * the latest stored attempt of that run. If no attempt was stored, for example because its
+   * process died, placeholders are used.
    */
-  void gaveUp(Instant due, int attempts, boolean manual, Instant nextDue) {
-    Optional<JobRun> last = record.lastRun().filter(run -> run.due().equals(due));
+  void gaveUp(OpenRun run, boolean isCancelled, Instant nextDue) {
+    if (stored.isEmpty()) {
+      // Read what the previous leader has recorded about the run.
+      record = record.dueAt(nextDue);
+      save();
+    }
+    Optional<JobRun> last = record.lastRun().filter(run::is);
     ended(
         new JobRun(
-            due,
+            run.due(),
             last.map(JobRun::started).orElseGet(context.config.clock()::instant),
             last.map(JobRun::duration).orElse(Duration.ZERO),
             last.map(JobRun::replica).orElse(context.config.candidate()),
-            attempts,
-            manual,
+            run.starts(),
+            run.manual(),
             JobRun.Outcome.GIVEN_UP,
-            last.flatMap(JobRun::error)),
+            isCancelled ? Optional.of(CANCELLED) : last.flatMap(JobRun::error)),
         nextDue);
   }
 
@@ -129,7 +170,12 @@ final class RunJournal {
       case SUCCEEDED -> "succeeded in " + took;
       case FAILED -> "failed in attempt " + run.attempt() + " after " + took;
       case INTERRUPTED -> "was interrupted after " + took;
-      case GIVEN_UP -> "was given up after " + run.attempt() + " attempts";
+      case GIVEN_UP ->
+          run.error().equals(Optional.of(CANCELLED))
+              ? "was cancelled"
+              : "was given up after "
+                  + run.attempt()
+                  + (run.attempt() == 1 ? " attempt" : " attempts");
     };
   }
 
@@ -170,19 +216,11 @@ final class RunJournal {
     return stored.isPresent();
   }
 
-  /**
-   * Reads the job's stored {@link RunRecord}. Its last run and last success, which earlier leaders
-   * wrote, are copied into this leader's record unless this leader has its own.
-   */
   private Stored read(String key) throws InterruptedException {
     Optional<Versioned> cell = cells.get(key);
-    Optional<RunRecord> content = cell.map(RunRecord::decode).orElse(Optional.of(RunRecord.NONE));
-    RunRecord earlier = content.orElse(RunRecord.NONE);
-    record =
-        new RunRecord(
-            record.lastRun().or(earlier::lastRun),
-            record.lastSuccess().or(earlier::lastSuccess),
-            record.nextDue());
+    Optional<RunRecord> content = RunRecord.of(cell);
+    record = record.following(content.orElse(RunRecord.NONE));
+    measureSuccess();
     return new Stored(ScheduleCell.expecting(cell), content);
   }
 
@@ -208,6 +246,31 @@ final class RunJournal {
                   instanceof CasResult.Swapped;
     }
     return isIndexed;
+  }
+
+  /**
+   * Stores an attempt without the job's thread, which is stuck. The write is tried once, and the
+   * result never fails.
+   */
+  static CompletableFuture<?> append(QueueContext context, HeldLease lease, JobRun run) {
+    Cells cells = new StoreCells(context).guardedBy(lease);
+    String key = ScheduleCell.RUNS + lease.name();
+    return cells
+        .getAsync(key)
+        .thenCompose(
+            cell ->
+                RunRecord.of(cell)
+                    .map(earlier -> earlier.after(run).encode())
+                    .map(next -> cells.compareAndSwapAsync(key, ScheduleCell.expecting(cell), next))
+                    .orElseGet(() -> CompletableFuture.completedFuture(null)))
+        .exceptionally(
+            e -> {
+              log.warn(
+                  "job '{}': operators may not see that its run is stuck: {}",
+                  lease.name(),
+                  Causes.message(Stages.unwrap(e)));
+              return null;
+            });
   }
 
   private void warn(String reason) {

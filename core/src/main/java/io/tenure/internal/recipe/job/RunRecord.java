@@ -8,39 +8,119 @@ import java.util.Optional;
 
 /**
  * The summary of a job's runs that operators see. No scheduling decision depends on this record.
+ *
+ * @param phase the phase of the open run, if the other cells do not show it
  */
 record RunRecord(
-    Optional<JobRun> lastRun, Optional<Instant> lastSuccess, Optional<Instant> nextDue) {
-  static final RunRecord NONE = new RunRecord(Optional.empty(), Optional.empty(), Optional.empty());
+    Optional<JobRun> lastRun,
+    Optional<Success> success,
+    Optional<JobRun> lastFailure,
+    Optional<Instant> nextDue,
+    Optional<Phase> phase) {
+  static final RunRecord NONE =
+      new RunRecord(
+          Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
   private static final String FORMAT = "tenure-runs/1";
+  private static final String FAILURE = "failure.";
+
+  /** The last success. Its duration is zero if an earlier version of Tenure has stored it. */
+  record Success(Instant ended, Duration duration) {}
+
+  /**
+   * Says whether the latest attempt of an open run is in progress.
+   *
+   * @param began when that attempt began, or empty if it is over
+   */
+  record Phase(OpenRun run, Optional<Instant> began) {}
+
+  Optional<Instant> lastSuccess() {
+    return success.map(Success::ended);
+  }
 
   RunRecord after(JobRun run) {
     boolean succeeded = run.outcome() == JobRun.Outcome.SUCCEEDED;
     return new RunRecord(
         Optional.of(run),
-        succeeded ? Optional.of(run.started().plus(run.duration())) : lastSuccess,
-        nextDue);
+        succeeded
+            ? Optional.of(new Success(run.started().plus(run.duration()), run.duration()))
+            : success,
+        isFailure(run) ? Optional.of(run) : lastFailure,
+        nextDue,
+        Optional.empty());
+  }
+
+  private static boolean isFailure(JobRun run) {
+    return run.outcome() == JobRun.Outcome.FAILED || run.outcome() == JobRun.Outcome.GIVEN_UP;
   }
 
   RunRecord dueAt(Instant next) {
-    return new RunRecord(lastRun, lastSuccess, Optional.of(next).filter(Instant.MAX::isAfter));
+    Optional<Instant> due = Optional.of(next).filter(Instant.MAX::isAfter);
+    return new RunRecord(lastRun, success, lastFailure, due, phase);
+  }
+
+  RunRecord in(Optional<Phase> next) {
+    return new RunRecord(lastRun, success, lastFailure, nextDue, next);
+  }
+
+  /** Fills the gaps in this record with the runs that earlier leaders have recorded. */
+  RunRecord following(RunRecord earlier) {
+    return new RunRecord(
+        lastRun.or(earlier::lastRun),
+        success.or(earlier::success),
+        lastFailure.or(earlier::lastFailure),
+        nextDue,
+        phase);
+  }
+
+  /**
+   * Returns when the latest attempt of an open run began, or empty if no attempt is in progress. No
+   * phase is stored for a first attempt that begins on time, or by earlier versions of Tenure.
+   */
+  Optional<Instant> runningSince(OpenRun run) {
+    if (phase.isPresent() && phase.get().run().equals(run)) {
+      return phase.get().began();
+    }
+    boolean hasFailed =
+        lastRun
+            .filter(it -> run.is(it) && it.attempt() == run.starts() && isFailure(it))
+            .isPresent();
+    return hasFailed ? Optional.empty() : Optional.of(run.due());
   }
 
   byte[] encode() {
     Fields fields = new Fields(FORMAT);
-    lastRun.ifPresent(
-        run ->
+    lastRun.ifPresent(run -> put(fields, "", run));
+    fields
+        .putIfPresent("success", lastSuccess())
+        .putIfPresent("success.duration", success.map(Success::duration))
+        .putIfPresent("next", nextDue);
+    lastFailure.ifPresent(run -> put(fields, FAILURE, run));
+    phase.ifPresent(
+        it ->
             fields
-                .put("due", run.due())
-                .put("started", run.started())
-                .put("duration", run.duration())
-                .put("replica", run.replica())
-                .put("attempt", run.attempt())
-                .put("manual", run.manual())
-                .put("outcome", run.outcome())
-                .putIfPresent("error", run.error()));
-    return fields.putIfPresent("success", lastSuccess).putIfPresent("next", nextDue).encode();
+                .put("open.due", it.run().due())
+                .put("open.starts", it.run().starts())
+                .put("open.manual", it.run().manual())
+                .putIfPresent("open.began", it.began()));
+    return fields.encode();
+  }
+
+  private static void put(Fields fields, String prefix, JobRun run) {
+    fields
+        .put(prefix + "due", run.due())
+        .put(prefix + "started", run.started())
+        .put(prefix + "duration", run.duration())
+        .put(prefix + "replica", run.replica())
+        .put(prefix + "attempt", run.attempt())
+        .put(prefix + "manual", run.manual())
+        .put(prefix + "outcome", run.outcome())
+        .putIfPresent(prefix + "error", run.error());
+  }
+
+  /** Returns the record in a cell, or empty if the cell is foreign. */
+  static Optional<RunRecord> of(Optional<Versioned> cell) {
+    return cell.isEmpty() ? Optional.of(NONE) : decode(cell.get());
   }
 
   static Optional<RunRecord> decode(Versioned stored) {
@@ -49,20 +129,41 @@ record RunRecord(
         FORMAT,
         fields ->
             new RunRecord(
-                fields.time("due").map(due -> run(due, fields)),
-                fields.time("success"),
-                fields.time("next")));
+                run(fields, ""),
+                fields.time("success").map(ended -> decodeSuccess(ended, fields)),
+                // Earlier versions of Tenure store a failure only as the last run.
+                run(fields, FAILURE).or(() -> run(fields, "").filter(RunRecord::isFailure)),
+                fields.time("next"),
+                fields.time("open.due").map(due -> decodePhase(due, fields))));
   }
 
-  private static JobRun run(Instant due, Fields fields) {
-    return new JobRun(
-        due,
-        Instant.parse(fields.required("started")),
-        Duration.parse(fields.required("duration")),
-        fields.required("replica"),
-        Integer.parseInt(fields.required("attempt")),
-        Boolean.parseBoolean(fields.required("manual")),
-        JobRun.Outcome.valueOf(fields.required("outcome")),
-        fields.text("error"));
+  private static Success decodeSuccess(Instant ended, Fields fields) {
+    return new Success(
+        ended, fields.text("success.duration").map(Duration::parse).orElse(Duration.ZERO));
+  }
+
+  private static Phase decodePhase(Instant due, Fields fields) {
+    OpenRun run =
+        new OpenRun(
+            due,
+            Integer.parseInt(fields.required("open.starts")),
+            Boolean.parseBoolean(fields.required("open.manual")));
+    return new Phase(run, fields.time("open.began"));
+  }
+
+  private static Optional<JobRun> run(Fields fields, String prefix) {
+    return fields
+        .time(prefix + "due")
+        .map(
+            due ->
+                new JobRun(
+                    due,
+                    Instant.parse(fields.required(prefix + "started")),
+                    Duration.parse(fields.required(prefix + "duration")),
+                    fields.required(prefix + "replica"),
+                    Integer.parseInt(fields.required(prefix + "attempt")),
+                    Boolean.parseBoolean(fields.required(prefix + "manual")),
+                    JobRun.Outcome.valueOf(fields.required(prefix + "outcome")),
+                    fields.text(prefix + "error")));
   }
 }

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * The progress of a schedule, which all replicas share through the store.
  *
  * @param done all due times up to and including this time are finished or skipped. Initially it is
- *     the time at which the first leader started
+ *     the time at which the first leader started. With a fixed delay, it is the end of the last run
  * @param running the due time of a run that was started and is not known to have finished
  * @param starts how often that run was started
  */
@@ -31,6 +31,15 @@ record ScheduleRecord(Instant done, Optional<Instant> running, int starts)
 
   static ScheduleRecord begun(Instant now) {
     return new ScheduleRecord(now, Optional.empty(), 0);
+  }
+
+  /** Returns the progress of a new job. With a fixed delay, its first run is due at once. */
+  static ScheduleRecord begun(Instant now, Schedule schedule) {
+    return begun(schedule instanceof FixedDelay fixed ? now.minus(fixed.delay()) : now);
+  }
+
+  Optional<OpenRun> openRun() {
+    return running.map(due -> new OpenRun(due, starts, false));
   }
 
   ScheduleRecord started(Instant due) {
@@ -47,6 +56,16 @@ record ScheduleRecord(Instant done, Optional<Instant> running, int starts)
 
   ScheduleRecord finished(Instant due) {
     return begun(later(done, due));
+  }
+
+  /** Like {@link #finished(Instant)}, but a fixed delay counts from {@code now}. */
+  ScheduleRecord finished(Instant due, Schedule schedule, Instant now) {
+    return finished(schedule instanceof FixedDelay ? later(due, now) : due);
+  }
+
+  /** Returns the record after a pause. A fixed delay starts again only if it has run out. */
+  ScheduleRecord resumed(Instant end, Schedule schedule) {
+    return schedule instanceof FixedDelay && next(schedule, done).isAfter(end) ? this : since(end);
   }
 
   /**
@@ -70,7 +89,7 @@ record ScheduleRecord(Instant done, Optional<Instant> running, int starts)
         || next(schedule, done.minusNanos(1)).equals(done);
   }
 
-  private static Instant later(Instant one, Instant other) {
+  static Instant later(Instant one, Instant other) {
     return one.isAfter(other) ? one : other;
   }
 
@@ -88,8 +107,8 @@ record ScheduleRecord(Instant done, Optional<Instant> running, int starts)
     if (first.isAfter(now)) {
       return Optional.empty();
     }
-    if (running.isPresent()) {
-      return running;
+    if (running.isPresent() || schedule instanceof FixedDelay) {
+      return Optional.of(first);
     }
     Instant due = first;
     // Find the latest due time that has passed. A long outage may leave millions of due times, so

@@ -1,10 +1,9 @@
 package io.tenure.internal.recipe.job;
 
-import static java.util.Objects.requireNonNull;
-
 import io.tenure.LeaderLatch;
 import io.tenure.Schedule;
 import io.tenure.SingletonTask;
+import io.tenure.internal.execution.Durations;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.election.QueuedLatch;
 import io.tenure.internal.recipe.task.LatchTask;
@@ -24,22 +23,32 @@ public final class ScheduledWork implements TaskTerm.Work {
   private static final ClientLog log = ClientLog.of(SingletonTask.class);
 
   private final QueueContext context;
-  private final Schedule schedule;
-  private final SingletonTask.DueWork work;
-  private volatile Optional<JobTerm> present = Optional.empty();
+  private final JobDefinition job;
+  private final Recovery recovery;
+  private volatile Optional<JobRuns> present = Optional.empty();
 
-  private ScheduledWork(QueueContext context, Schedule schedule, SingletonTask.DueWork work) {
+  /** A schedule that follows the local time of a zone. */
+  public interface Zoned extends Schedule {
+    ZoneId zone();
+  }
+
+  private ScheduledWork(QueueContext context, JobDefinition job, Recovery recovery) {
     this.context = context;
-    this.schedule = requireNonNull(schedule, "schedule");
-    this.work = requireNonNull(work, "work");
+    this.job = job;
+    this.recovery = recovery;
   }
 
   public static SingletonTask start(
-      LeaderLatch latch, Schedule schedule, ZoneId zone, SingletonTask.DueWork work) {
+      LeaderLatch latch, Schedule schedule, SingletonTask.DueWork work) {
+    return start(
+        latch, new JobDefinition(schedule, work, JobDefinition.DEFAULT_ATTEMPTS, Optional.empty()));
+  }
+
+  static SingletonTask start(LeaderLatch latch, JobDefinition job) {
     QueuedLatch own = LatchTask.own(latch);
     QueueContext context = own.context();
     String name = own.name();
-    ScheduledWork job = new ScheduledWork(context, schedule, work);
+    Schedule schedule = job.schedule();
     if (own.isStarted()) {
       throw new IllegalStateException(
           "SingletonTask.schedule needs an unstarted latch, but the latch of '"
@@ -53,16 +62,23 @@ public final class ScheduledWork implements TaskTerm.Work {
       log.info("job '{}' is switched off in this replica", name);
       return new ScheduledTask(SwitchedOffTask.start(own), StoreJobs.of(context), name);
     }
-    log.info(
-        "job '{}' is scheduled in the zone {}, and its next run is {}",
-        name,
-        zone,
-        describe(next, zone));
+    if (schedule instanceof FixedDelay fixed) {
+      log.info(
+          "job '{}' is scheduled with a fixed delay of {}", name, Durations.format(fixed.delay()));
+    } else {
+      ZoneId zone = schedule instanceof Zoned zoned ? zoned.zone() : ZoneId.of("UTC");
+      log.info(
+          "job '{}' is scheduled in the zone {}, and its next run is {}",
+          name,
+          zone,
+          describe(next, zone));
+    }
+    ScheduledWork work = new ScheduledWork(context, job, Recovery.start(own));
     context.jobs.add(name);
     own.closed().thenRun(() -> context.jobs.remove(name));
-    own.acceptCommands(() -> job.present.ifPresent(JobTerm::wake));
+    own.acceptCommands(() -> work.present.ifPresent(JobRuns::wake));
     return new ScheduledTask(
-        LatchTask.run(own, SingletonTask.OnFailure.RETRY, job), StoreJobs.of(context), name);
+        LatchTask.run(own, SingletonTask.OnFailure.RETRY, work), StoreJobs.of(context), name);
   }
 
   private static String describe(Instant next, ZoneId zone) {
@@ -73,10 +89,10 @@ public final class ScheduledWork implements TaskTerm.Work {
 
   @Override
   public void run(TaskTerm term) {
-    JobTerm job = new JobTerm(context, term, schedule, work);
-    present = Optional.of(job);
+    JobTerm leading = new JobTerm(context, term, job, recovery);
+    present = Optional.of(leading.runs);
     try {
-      job.run();
+      leading.run();
     } finally {
       present = Optional.empty();
     }
@@ -84,6 +100,6 @@ public final class ScheduledWork implements TaskTerm.Work {
 
   @Override
   public boolean isFinishing() {
-    return present.filter(JobTerm::isRunning).isPresent();
+    return present.filter(JobRuns::isRunning).isPresent();
   }
 }

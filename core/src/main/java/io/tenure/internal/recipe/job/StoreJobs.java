@@ -1,18 +1,19 @@
 package io.tenure.internal.recipe.job;
 
+import static java.util.Objects.requireNonNull;
+
+import io.tenure.JobBuilder;
+import io.tenure.JobDetails;
 import io.tenure.JobRun;
 import io.tenure.JobStatus;
 import io.tenure.Jobs;
-import io.tenure.OutcomeUnknownException;
+import io.tenure.LeaderLatch;
 import io.tenure.internal.execution.Durations;
+import io.tenure.internal.execution.Identity;
 import io.tenure.internal.execution.Names;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.session.BlockingStore;
 import io.tenure.internal.session.GenerationCell;
-import io.tenure.spi.Detail;
-import io.tenure.spi.Entry;
-import io.tenure.spi.EntrySpec;
-import io.tenure.spi.StoreException;
 import io.tenure.spi.Ticker;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,12 +23,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** Lets operators list and control scheduled jobs. */
 public final class StoreJobs implements Jobs {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-  private static final long MARKS = 1_000_000_000_000L;
 
   private final BlockingStore store;
   private final Names names;
@@ -35,7 +37,20 @@ public final class StoreJobs implements Jobs {
   private final Ticker ticker;
   private final JobCells cells;
 
+  /** Creates the latches of new jobs. An operator has none. */
+  private final Optional<Function<String, LeaderLatch>> latches;
+
   public StoreJobs(BlockingStore store, Names names, InstantSource clock, Ticker ticker) {
+    this(store, names, clock, ticker, Optional.empty());
+  }
+
+  private StoreJobs(
+      BlockingStore store,
+      Names names,
+      InstantSource clock,
+      Ticker ticker,
+      Optional<Function<String, LeaderLatch>> latches) {
+    this.latches = latches;
     this.ticker = ticker;
     this.store = store;
     this.names = names;
@@ -52,8 +67,31 @@ public final class StoreJobs implements Jobs {
         context.ticker);
   }
 
+  /** Returns a view that can also schedule jobs, with latches from the given function. */
+  public StoreJobs scheduling(Function<String, LeaderLatch> latchOf) {
+    return new StoreJobs(store, names, clock, ticker, Optional.of(latchOf));
+  }
+
+  @Override
+  public JobBuilder named(String name) {
+    validate(name);
+    return latches.isPresent()
+        ? JobSettings.of(() -> latches.get().apply(name))
+        : Jobs.super.named(name);
+  }
+
   @Override
   public List<JobStatus> list() throws InterruptedException {
+    return details().stream().map(JobDetails::status).toList();
+  }
+
+  @Override
+  public Optional<JobStatus> status(String name) throws InterruptedException {
+    return details(name).map(JobDetails::status);
+  }
+
+  @Override
+  public List<JobDetails> details() throws InterruptedException {
     return BlockingStore.request(
         "listing the jobs",
         () -> {
@@ -69,18 +107,18 @@ public final class StoreJobs implements Jobs {
               .values()
               .stream()
               .filter(job -> job.exists() || index.names().contains(job.name()))
-              .map(job -> job.status(generation))
+              .map(job -> job.details(generation))
               .toList();
         });
   }
 
   @Override
-  public Optional<JobStatus> status(String name) throws InterruptedException {
+  public Optional<JobDetails> details(String name) throws InterruptedException {
     return BlockingStore.request(
         what("reading", name),
         () -> {
           StoredJob job = read(name);
-          return job.exists() ? Optional.of(job.status(generation())) : Optional.empty();
+          return job.exists() ? Optional.of(job.details(generation())) : Optional.empty();
         });
   }
 
@@ -104,10 +142,9 @@ public final class StoreJobs implements Jobs {
     long startNanos = ticker.read();
     while (true) {
       JobCommands commands =
-          BlockingStore.request(
-                  what("reading", name), () -> cells.get(ScheduleCell.COMMANDS + name))
-              .flatMap(JobCommands::decode)
-              .orElse(JobCommands.NONE);
+          JobCommands.in(
+              BlockingStore.request(
+                  what("reading", name), () -> cells.get(ScheduleCell.COMMANDS + name)));
       if (!commands.requested().equals(Optional.of(due))) {
         return Optional.of(
             commands
@@ -155,6 +192,33 @@ public final class StoreJobs implements Jobs {
   }
 
   @Override
+  public List<Instant> cancel(String name) throws InterruptedException {
+    return cancelRuns(name, run -> true);
+  }
+
+  @Override
+  public boolean cancel(String name, Instant due) throws InterruptedException {
+    requireNonNull(due, "due");
+    return !cancelRuns(name, run -> run.due().equals(due)).isEmpty();
+  }
+
+  private List<Instant> cancelRuns(String name, Predicate<OpenRun> which)
+      throws InterruptedException {
+    return BlockingStore.request(
+        what("cancelling a run of", name),
+        () -> {
+          List<OpenRun> runs =
+              requireLevel(name, Identity.OBEYS_CANCEL, "cancel a run").openRuns().stream()
+                  .filter(which)
+                  .toList();
+          if (!runs.isEmpty()) {
+            command(name, commands -> commands.cancel(runs));
+          }
+          return runs.stream().map(OpenRun::due).toList();
+        });
+  }
+
+  @Override
   public void reset(String name) throws InterruptedException {
     BlockingStore.request(
         what("resetting", name),
@@ -164,17 +228,16 @@ public final class StoreJobs implements Jobs {
           // or more in the future. Such a run is not really in progress, because no leader runs a
           // job whose stored progress lies in the future.
           Instant now = clock.instant();
-          if (job.running()
-              .filter(due -> due.isBefore(now.plus(Duration.ofMinutes(5))))
-              .isPresent()) {
+          Optional<Instant> running = job.running().map(OpenRun::due);
+          if (running.filter(now.plus(Duration.ofMinutes(5))::isAfter).isPresent()) {
             throw new IllegalStateException(
-                "the job '" + name + "' cannot be reset during its run for " + job.running().get());
+                "the job '" + name + "' cannot be reset during its run for " + running.get());
           }
           if (job.progress().isPresent()
               && !cells.replace(ScheduleCell.RECORD + name, job.progress(), Optional.empty())) {
             throw JobCells.contended();
           }
-          wakeLeader(name);
+          cells.wakeLeader(name);
           return job;
         });
   }
@@ -206,42 +269,22 @@ public final class StoreJobs implements Jobs {
   private JobCommands command(String name, UnaryOperator<JobCommands> change)
       throws InterruptedException {
     JobCommands commands = cells.command(name, change);
-    wakeLeader(name);
+    cells.wakeLeader(name);
     return commands;
   }
 
-  /**
-   * Makes the job's leader read its commands, by writing a random number into the payload of the
-   * queue entry that the leader watches. A change of leader cannot lose the command: this method
-   * looks up the leader after the command was written, and any later leader reads the commands when
-   * it takes over.
-   */
-  private void wakeLeader(String name) throws InterruptedException {
-    long mark = 1 + (long) (store.scheduler().random() * MARKS);
-    try {
-      List<Entry> queue =
-          store
-              .read(() -> store.connection().read(names.election(name), Detail.PAYLOADS))
-              .entries();
-      if (!queue.isEmpty()) {
-        Entry leader = queue.get(0);
-        byte[] payload = EntrySpec.wake(leader.payload().orElse(new byte[0]), mark);
-        store.await(() -> store.connection().change(leader, Optional.of(payload)));
-      }
-    } catch (StoreException e) {
-      throw new OutcomeUnknownException(
-          "the command for the job '%s' is stored, but its leader may not know yet, so repeat the command: %s"
-              .formatted(name, e.getMessage()),
-          e);
-    }
+  private StoredJob requireObeysCommands(String name) throws InterruptedException {
+    return requireLevel(name, StoredJob.OBEYS_COMMANDS, "obey commands");
   }
 
-  private StoredJob requireObeysCommands(String name) throws InterruptedException {
+  private StoredJob requireLevel(String name, int level, String ability)
+      throws InterruptedException {
     StoredJob job = requireExisting(name);
-    if (!job.outdatedReplicas().isEmpty()) {
+    List<String> outdated = job.replicasBelow(level);
+    if (!outdated.isEmpty()) {
       throw new IllegalStateException(
-          "the job '%s' has candidates that are too old to obey commands: update Tenure in %s"
-              .formatted(name, String.join(", ", job.outdatedReplicas())));
+          "the job '%s' has candidates that are too old to %s: update Tenure in %s"
+              .formatted(name, ability, String.join(", ", outdated)));
     }
     return job;
   }
@@ -256,9 +299,13 @@ public final class StoreJobs implements Jobs {
 
   private StoredJob read(String name) throws InterruptedException {
     // Validate the name first, so that a bad name is not reported as a failed request.
+    validate(name);
+    return store.read(() -> StoredJob.read(cells, name, true));
+  }
+
+  private void validate(String name) {
     names.election(name);
     names.cell(ScheduleCell.RECORD + name);
-    return store.read(() -> StoredJob.read(cells, name, true));
   }
 
   private int generation() throws InterruptedException {

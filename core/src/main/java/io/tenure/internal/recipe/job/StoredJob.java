@@ -1,5 +1,7 @@
 package io.tenure.internal.recipe.job;
 
+import io.tenure.JobDetails;
+import io.tenure.JobRun;
 import io.tenure.JobStatus;
 import io.tenure.Versioned;
 import io.tenure.internal.execution.Identity;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** Everything that the store has under a job's name. */
 record StoredJob(
@@ -19,7 +22,11 @@ record StoredJob(
     List<Entry> queue,
     Optional<Versioned> progress,
     RunRecord runs,
-    JobCommands commands) {
+    JobCommands commands,
+    boolean isOff) {
+  /** The lowest value of {@link Identity#COMMANDS}. */
+  static final int OBEYS_COMMANDS = 1;
+
   /**
    * Returns whether an election's name can be the name of a job. A job's data is stored under keys
    * that add a prefix to its name, so the longest valid election names are too long for a job.
@@ -46,7 +53,8 @@ record StoredJob(
         .thenCombine(
             cells.getAsync(ScheduleCell.RECORD + name),
             (view, progress) ->
-                new StoredJob(name, view.entries(), progress, RunRecord.NONE, JobCommands.NONE))
+                new StoredJob(
+                    name, view.entries(), progress, RunRecord.NONE, JobCommands.NONE, false))
         .thenCompose(
             job ->
                 isKnown || job.exists()
@@ -55,6 +63,10 @@ record StoredJob(
   }
 
   private CompletionStage<StoredJob> complete(JobCells cells) {
+    CompletionStage<Optional<Versioned>> changes =
+        queue.isEmpty()
+            ? cells.getAsync(ScheduleCell.CHANGES + name)
+            : CompletableFuture.completedFuture(Optional.empty());
     return cells
         .getAsync(ScheduleCell.RUNS + name)
         .thenCombine(
@@ -64,21 +76,29 @@ record StoredJob(
                     name,
                     queue,
                     progress,
-                    runCell.flatMap(RunRecord::decode).orElse(RunRecord.NONE),
-                    commandCell.flatMap(JobCommands::decode).orElse(JobCommands.NONE)));
+                    RunRecord.of(runCell).orElse(RunRecord.NONE),
+                    JobCommands.in(commandCell),
+                    false))
+        .thenCombine(
+            changes,
+            (job, cell) -> cell.filter(ScheduleChanges::isOff).isPresent() ? job.off() : job);
+  }
+
+  private StoredJob off() {
+    return new StoredJob(name, queue, progress, runs, commands, true);
   }
 
   boolean exists() {
     return record().isPresent()
         || !runs.equals(RunRecord.NONE)
-        || queue.stream().anyMatch(StoredJob::obeys);
+        || queue.stream().anyMatch(candidate -> level(candidate) >= OBEYS_COMMANDS);
   }
 
-  private static boolean obeys(Entry candidate) {
+  private static long level(Entry candidate) {
     return candidate
         .payload()
         .flatMap(payload -> Identity.number(payload, Identity.COMMANDS))
-        .isPresent();
+        .orElse(0L);
   }
 
   private Optional<ScheduleRecord> record() {
@@ -91,31 +111,68 @@ record StoredJob(
     }
   }
 
-  /** Returns the due time of the run that a leader has started and not finished. */
-  Optional<Instant> running() {
-    Optional<Instant> manual = commands.requested().filter(any -> commands.starts() > 0);
-    Optional<Instant> scheduled =
-        record().filter(it -> it.starts() > 0).flatMap(ScheduleRecord::running);
-    return queue.isEmpty() ? Optional.empty() : manual.or(() -> scheduled);
+  /** Returns the open runs. The manual run comes first, as it does for the leader. */
+  List<OpenRun> openRuns() {
+    return Stream.concat(
+            commands.manualRun().stream(), record().flatMap(ScheduleRecord::openRun).stream())
+        .toList();
   }
 
-  List<String> outdatedReplicas() {
+  /** Returns the open run that the leader has last started. */
+  private Optional<OpenRun> started() {
+    return openRuns().stream().filter(run -> !queue.isEmpty() && run.starts() > 0).findFirst();
+  }
+
+  /** Returns the run with an attempt in progress. */
+  Optional<OpenRun> running() {
+    return started().filter(run -> runs.runningSince(run).isPresent());
+  }
+
+  /** Returns the run that has had an attempt, and that no pause holds back. */
+  private Optional<OpenRun> retrying() {
+    return started().filter(run -> run.manual() || commands.paused().isEmpty());
+  }
+
+  /** Returns the ids of the candidates whose {@link Identity#COMMANDS} is below a level. */
+  List<String> replicasBelow(int level) {
     return queue.stream()
-        .filter(candidate -> !obeys(candidate))
+        .filter(candidate -> level(candidate) < level)
         .map(candidate -> Identity.decode(candidate.payload().orElse(new byte[0])).id())
         .toList();
   }
 
-  JobStatus status(int generation) {
-    return new JobStatus(
-        name,
-        queue.stream().findFirst().map(leader -> QueueReader.candidate(leader, generation)),
-        runs.lastRun(),
-        runs.lastSuccess(),
-        runs.nextDue(),
-        running(),
-        commands.requested(),
-        commands.paused(),
-        outdatedReplicas());
+  private JobDetails.State state() {
+    if (queue.isEmpty()) {
+      return isOff ? JobDetails.State.DISABLED : JobDetails.State.NO_LEADER;
+    }
+    if (running().isPresent()) {
+      return JobDetails.State.RUNNING;
+    }
+    if (retrying().isPresent()) {
+      return JobDetails.State.RETRYING;
+    }
+    return commands.paused().isPresent() ? JobDetails.State.PAUSED : JobDetails.State.IDLE;
   }
+
+  JobDetails details(int generation) {
+    JobStatus status =
+        new JobStatus(
+            name,
+            queue.stream().findFirst().map(leader -> QueueReader.candidate(leader, generation)),
+            runs.lastRun(),
+            runs.lastSuccess(),
+            runs.nextDue(),
+            running().or(this::retrying).map(OpenRun::due),
+            commands.requested(),
+            commands.paused(),
+            replicasBelow(OBEYS_COMMANDS));
+    return new Details(status, state(), running().flatMap(runs::runningSince), runs.lastFailure());
+  }
+
+  private record Details(
+      JobStatus status,
+      JobDetails.State state,
+      Optional<Instant> runningSince,
+      Optional<JobRun> lastFailure)
+      implements JobDetails {}
 }

@@ -4,12 +4,16 @@
  * <p>A <i>job</i> is a task whose leader calls the user's work at the <i>due times</i> of a
  * schedule. A <i>run</i> is the work for one due time, and an <i>attempt</i> is one call of the
  * work for a run. A <i>manual run</i> is one that an operator has requested; its due time is the
- * time of the request. A <i>command</i> is an operator's order, such as a pause. A cell is
+ * time of the request. A run is <i>open</i> from its first attempt or its request until it succeeds
+ * or is given up. A <i>command</i> is an operator's order, such as a pause. A cell is
  * <i>foreign</i> if the application keeps its own data under that key. Tenure leaves a foreign cell
  * alone.
  *
  * <pre>
- *   in each replica:  ScheduledWork --&gt; a JobTerm for each term, in the job's thread
+ *   in each replica:  ScheduledWork --&gt; JobTerm: decides what comes next, in each term
+ *                        |                +--&gt; JobRuns: records starts and ends
+ *                        |                       +--&gt; Attempt: calls the work, and stops it
+ *                        +--&gt; Recovery: outlives the terms, and restores lost cells
  *   in any client:    StoreJobs     --&gt; StoredJob: reads all that is stored about a job
  * </pre>
  *
@@ -20,7 +24,7 @@
  * <pre>
  *   key              content          written by          answers
  *   schedule:NAME    ScheduleRecord   leader              What is done, and what has started?
- *   commands:NAME    JobCommands      operators, leader   Is it paused? Is a manual run requested?
+ *   commands:NAME    JobCommands      operators, leader   Is it paused? What is requested or cancelled?
  *   planned:NAME     ScheduleChanges  leader              Has the schedule changed?
  *   upcoming:NAME    UpcomingTimes    leader              Was a missed time ever planned?
  *   runs:NAME        RunRecord        leader              What do operators see?
@@ -43,6 +47,25 @@
  * commands when its term begins and before every attempt, so an idle job needs no polling.
  *
  * <p>The last two cells are only for operators. If they cannot be written, the job still runs.
+ *
+ * <h2>The states</h2>
+ *
+ * <pre>
+ *              run               pause               resume              cancel       reset
+ *   IDLE       RUNNING           PAUSED              -                   -            done
+ *   RUNNING    waits its turn    after the attempt   ends a pause        interrupts   refused
+ *   RETRYING   RUNNING (1)       PAUSED (2)          -                   gives up     done
+ *   PAUSED     RUNNING           -                   IDLE, RETRYING (3)  gives up     done
+ * </pre>
+ *
+ * <ol>
+ *   <li>The retry keeps its time. If it belongs to a manual run, the command changes nothing.
+ *   <li>A scheduled run stays open. A manual run is given up, so that it blocks no new request.
+ *   <li>The due times that have passed are dropped. An open run is given up if one has passed.
+ * </ol>
+ *
+ * <p>An attempt that is stuck after its time limit or a cancel is <i>abandoned</i>: the lane
+ * records its failure and ends the term.
  *
  * <p>This package is internal to Tenure and may change with every release.
  */

@@ -158,9 +158,19 @@ public final class LatchTask implements SingletonTask, TermListener {
     next = null;
     // The resignation waits only for the work of the term that is ending. Work that is left from an
     // earlier term has already lost its lease, so waiting for it would protect nothing.
-    return running != null && running.lease == lease
+    return running != null && running.lease == lease && !running.drained
         ? stop(false)
         : CompletableFuture.completedFuture(null);
+  }
+
+  /** Resigns without waiting for the work, which has ignored an interrupt for the drain time. */
+  void release(TaskTerm term) {
+    HeldLease lease = term.lease;
+    if (lease.isHeld() && !latch.isResigning()) {
+      term.drained = true;
+      context.events.emit(new CoordinationEvent.DrainTimedOut(lease.name(), lease.token()));
+      latch.resignFor(context.config.ttlNanos());
+    }
   }
 
   @Override

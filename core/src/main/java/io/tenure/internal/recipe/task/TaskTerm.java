@@ -43,11 +43,13 @@ public final class TaskTerm {
   private volatile @Nullable Thread thread;
   private boolean returnedEarly;
 
-  /** When the current attempt began. Only the work's thread uses this field. */
-  private long attemptAtNanos;
+  private volatile long attemptAtNanos;
 
   /** Only the lane uses this field. */
   boolean stuck;
+
+  /** Whether the work has had its drain time already. Only the lane uses this field. */
+  boolean drained;
 
   TaskTerm(
       LatchTask task,
@@ -87,6 +89,19 @@ public final class TaskTerm {
     if (worker != null) {
       worker.interrupt();
     }
+  }
+
+  public long drainNanos() {
+    return latch.drainBoundNanos();
+  }
+
+  /**
+   * Ends the term because its work is stuck. The term stops being active at once, and the lease is
+   * released when {@code ready} completes. Only the lane may call this method.
+   */
+  public void abandon(CompletableFuture<Void> ready) {
+    stopping = true;
+    ready.thenRun(() -> context.lane.execute(() -> task.release(this)));
   }
 
   private void run() {

@@ -3,6 +3,8 @@ package io.tenure.internal.recipe.job;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.tenure.CoordinationClient;
+import io.tenure.JobBuilder;
+import io.tenure.JobDetails;
 import io.tenure.JobRun;
 import io.tenure.JobStatus;
 import io.tenure.Jobs;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
@@ -49,6 +52,9 @@ abstract class JobFixture {
 
   /** What the attempts do from now on. */
   SingletonTask.DueWork work = SUCCEED;
+
+  /** The settings of the replicas that start from now on. */
+  UnaryOperator<JobBuilder> settings = job -> job;
 
   /** The wall clock's time when the ticker shows zero. A test may change it. */
   Instant origin = NOON.minus(MINUTE).minusNanos(turns.time.read());
@@ -102,19 +108,39 @@ abstract class JobFixture {
 
   CoordinationClient replica(String name, Schedule schedule) {
     CoordinationClient client = client(name);
-    SingletonTask.schedule(
-        client.leaderLatch(JOB),
-        schedule,
-        (lease, due) -> {
-          starts.add(due);
-          work.run(lease, due);
-        });
+    settings
+        .apply(client.jobs().named(JOB))
+        .schedule(
+            schedule,
+            (lease, due) -> {
+              starts.add(due);
+              work.run(lease, due);
+            });
     turns.settle();
     return client;
   }
 
   SingletonTask.DueWork take(Duration duration) {
     return (lease, due) -> turns.sleep(duration);
+  }
+
+  /** Returns work that ignores interrupts, as a read from a socket does. */
+  SingletonTask.DueWork hang(Duration duration) {
+    return (lease, due) -> {
+      long endNanos = turns.time.read() + duration.toNanos();
+      while (turns.time.read() < endNanos) {
+        try {
+          turns.sleep(Duration.ofNanos(endNanos - turns.time.read()));
+        } catch (InterruptedException e) {
+          // Ignores the interrupt on purpose.
+        }
+      }
+    };
+  }
+
+  JobDetails details() throws InterruptedException {
+    turns.settle();
+    return jobs.details(JOB).orElseThrow();
   }
 
   Instant now() {

@@ -1,5 +1,6 @@
 package io.tenure.internal.recipe.job;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -43,6 +45,9 @@ final class JobStore implements Backend, StoreConnection {
   /** Selects the keys whose writes fail. */
   Predicate<String> isUnwritable = key -> false;
 
+  /** Whether sessions cannot be opened, and cells cannot be read. */
+  boolean isDown;
+
   /** The number of reads and writes of cells. */
   int requests;
 
@@ -52,6 +57,7 @@ final class JobStore implements Backend, StoreConnection {
   private final List<Runnable> feeds = new ArrayList<>();
   private long revision;
   private long wakes;
+  private boolean reportsLoss;
 
   private record Watch(long revision, EntryListener listener) {}
 
@@ -59,6 +65,47 @@ final class JobStore implements Backend, StoreConnection {
   void expireLeader() {
     long leader = queue.get(0).revision();
     List.copyOf(sessions).stream().filter(it -> it.own.contains(leader)).forEach(Session::close);
+  }
+
+  void wakeLeader() {
+    change(queue.get(0), Optional.empty());
+  }
+
+  /** Adds a standby that never leaves. */
+  void addCandidate(String payload) {
+    revision++;
+    queue.add(
+        new Entry(
+            queue.get(0).queue(),
+            "f".repeat(32),
+            "w",
+            revision,
+            revision,
+            "",
+            Optional.of(payload.getBytes(UTF_8))));
+  }
+
+  /** Forgets everything, and tells the clients that have a session. */
+  void loseData() {
+    cells.clear();
+    queue.clear();
+    watches.clear();
+    List<Session> lost = List.copyOf(sessions);
+    sessions.clear();
+    lost.forEach(session -> session.ended.complete(dataLoss()));
+  }
+
+  /** Lets the next read of a cell report a loss of data. */
+  void reportLossToNextRead() {
+    reportsLoss = true;
+  }
+
+  private static StoreException dataLoss() {
+    return new StoreException(StoreException.Outcome.STORE_REGRESSED, "the store was flushed");
+  }
+
+  private static <T> CompletionStage<T> down() {
+    return failedFuture(new StoreException(StoreException.Outcome.NOT_DONE, "the store is down"));
   }
 
   private boolean delete(long entry) {
@@ -86,6 +133,9 @@ final class JobStore implements Backend, StoreConnection {
 
   @Override
   public CompletionStage<StoreSession> openSession() {
+    if (isDown) {
+      return down();
+    }
     Session session = new Session();
     sessions.add(session);
     return completedFuture(session);
@@ -126,6 +176,13 @@ final class JobStore implements Backend, StoreConnection {
   @Override
   public CompletionStage<Optional<Versioned>> get(String key) {
     requests++;
+    if (isDown) {
+      return down();
+    }
+    if (reportsLoss) {
+      reportsLoss = false;
+      return failedFuture(dataLoss());
+    }
     return completedFuture(Optional.ofNullable(cells.get(key)));
   }
 
@@ -156,6 +213,7 @@ final class JobStore implements Backend, StoreConnection {
   private final class Session implements StoreSession {
     private final String id = "session-" + ++revision;
     private final List<Long> own = new ArrayList<>();
+    private final CompletableFuture<StoreException> ended = new CompletableFuture<>();
 
     private <T> CompletionStage<T> gone() {
       return failedFuture(new StoreException(StoreException.Outcome.SESSION_GONE, id + " is gone"));
@@ -164,6 +222,11 @@ final class JobStore implements Backend, StoreConnection {
     @Override
     public String id() {
       return id;
+    }
+
+    @Override
+    public CompletionStage<StoreException> ended() {
+      return ended;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.tenure.internal.recipe.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
+import io.tenure.JobDetails;
 import io.tenure.JobEvent;
 import io.tenure.JobRun;
 import io.tenure.JobRun.Outcome;
@@ -106,5 +107,79 @@ class RunJournalTest extends JobFixture {
 
     assertThat(starts).containsExactly(NOON);
     assertThat(prefixes).allSatisfy(prefix -> assertThat(cell(prefix)).contains("mine"));
+  }
+
+  @Test
+  void theLastFailureOutlastsSuccessesAndLeaders() throws InterruptedException {
+    work = FAIL;
+    CoordinationClient first = replica("a");
+    passUntil(at(1));
+    JobRun failure = lastRun();
+    work = SUCCEED;
+    passUntil(at(10));
+    first.close();
+
+    replica("b");
+    passUntil(at(61));
+
+    assertThat(status().lastSuccess()).contains(at(60));
+    assertThat(details().lastFailure()).contains(failure);
+  }
+
+  @Test
+  void theDetailsSayWhenTheAttemptBegan() throws InterruptedException {
+    work =
+        (lease, due) -> {
+          turns.sleep(MINUTE);
+          FAIL.run(lease, due);
+        };
+    replica("a");
+    passUntil(NOON);
+    assertThat(details().runningSince()).contains(NOON);
+    passUntil(at(2));
+    assertThat(details().runningSince()).isEmpty();
+
+    passUntil(at(6));
+
+    assertThat(details().runningSince()).contains(at(6));
+  }
+
+  @Test
+  void theDetailsSayWhenALateRunBegan() throws InterruptedException {
+    replica("a").close();
+    passUntil(at(30));
+    work = take(MINUTE);
+
+    replica("b");
+
+    assertThat(details().runningSince()).contains(at(30));
+  }
+
+  @Test
+  void aDisabledJobDiffersFromOneWithoutReplicas() throws InterruptedException {
+    replica("a").close();
+    assertThat(details().state()).isEqualTo(JobDetails.State.NO_LEADER);
+
+    replica("off", Schedule.never());
+    assertThat(details().state()).isEqualTo(JobDetails.State.DISABLED);
+
+    replica("b");
+    assertThat(jobs.details()).extracting(JobDetails::state).containsExactly(JobDetails.State.IDLE);
+  }
+
+  @Test
+  void theCellsOfAnEarlierVersionShowAFailureAndItsRetry() throws InterruptedException {
+    client("old").leaderLatch(JOB).start();
+    put("schedule:", "done=" + at(-1) + " running=" + NOON + " starts=1");
+    put(
+        "runs:",
+        "tenure-runs/1 due=%s started=%s duration=PT2S replica=old attempt=1 manual=false outcome=FAILED"
+            .formatted(NOON, NOON));
+    assertThat(details().state()).isEqualTo(JobDetails.State.RETRYING);
+    assertThat(details().lastFailure()).contains(lastRun());
+
+    put("schedule:", "done=" + at(-1) + " running=" + NOON + " starts=2");
+
+    assertThat(details().state()).isEqualTo(JobDetails.State.RUNNING);
   }
 }

@@ -12,6 +12,7 @@ import io.tenure.LeaderElection;
 import io.tenure.LeaderLatch;
 import io.tenure.Lease;
 import io.tenure.Subscription;
+import io.tenure.internal.recipe.job.StoreJobs;
 import io.tenure.spi.QueueName;
 import java.util.Collection;
 import java.util.List;
@@ -60,7 +61,7 @@ final class ObservedClient implements CoordinationClient {
 
   @Override
   public Jobs jobs() {
-    return real.jobs();
+    return ((StoreJobs) real.jobs()).scheduling(this::leaderLatch);
   }
 
   @Override

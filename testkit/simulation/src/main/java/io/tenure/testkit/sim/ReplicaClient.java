@@ -32,6 +32,7 @@ final class ReplicaClient {
   CoordinationClient get(Consumer<ClientBuilder> settings) {
     if (observed == null) {
       client = build(settings);
+      client.onJobEvent(replica.threads()::jobEvent);
       observed = new ObservedClient(client, replica, world.leaseChecks());
     }
     return observed;

@@ -1,6 +1,8 @@
 package io.tenure.testkit.sim;
 
 import io.tenure.ClientClosedException;
+import io.tenure.JobEvent;
+import io.tenure.JobRun;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -45,6 +47,18 @@ final class ReplicaThreads {
    */
   Set<SimulatedThread> running() {
     return running;
+  }
+
+  /** A time limit or a cancel interrupts a job's thread, which then goes on to the next run. */
+  void jobEvent(JobEvent event) {
+    if (event instanceof JobEvent.RunEnded ended
+        && ended.run().outcome() == JobRun.Outcome.FAILED) {
+      for (SimulatedThread thread : running) {
+        if (thread instanceof WorkThread work) {
+          work.attemptEnded();
+        }
+      }
+    }
   }
 
   void requireEnded() {

@@ -1,5 +1,6 @@
 package io.tenure.testkit.sim;
 
+import io.tenure.spi.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,7 @@ final class WorkThread extends SimulatedThread {
   private final @Nullable EntryKey term;
   private boolean interrupted;
   private long reportedNanos;
+  private Scheduler.Cancellable nextCheck = () -> {};
 
   WorkThread(Replica replica, World world, Runnable work) {
     super(replica, world.eventLoop(), work);
@@ -44,8 +46,14 @@ final class WorkThread extends SimulatedThread {
     }
   }
 
+  /** Stops expecting this thread to end, until it is interrupted again. */
+  void attemptEnded() {
+    interrupted = false;
+    nextCheck.cancel();
+  }
+
   private void checkAfter(long nanos) {
-    world.eventLoop().after(nanos, this::check);
+    nextCheck = world.eventLoop().after(nanos, this::check);
   }
 
   private void check() {

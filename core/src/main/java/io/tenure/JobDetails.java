@@ -1,0 +1,56 @@
+package io.tenure;
+
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * A job's status together with further facts, as {@link Jobs#details(String)} has read them from
+ * the store. This type is not a record, because later versions may add facts.
+ */
+public interface JobDetails {
+  /** What a job is doing. */
+  enum State {
+    /** The job waits for its next due time. */
+    IDLE,
+    /** An attempt is in progress. The job may be paused as well. */
+    RUNNING,
+    /** An attempt has ended without success, and the run waits for its next attempt. */
+    RETRYING,
+    /** An operator has paused the job, and no attempt is in progress. */
+    PAUSED,
+    /** The job was disabled with {@link Schedule#never()}, and no replica has it enabled. */
+    DISABLED,
+    /** No replica schedules the job, although it was not disabled. */
+    NO_LEADER
+  }
+
+  /**
+   * Returns what {@link Jobs#status} returns.
+   *
+   * @return the status
+   */
+  JobStatus status();
+
+  /**
+   * Returns what the job is doing.
+   *
+   * @return the state
+   */
+  State state();
+
+  /**
+   * Returns when the attempt in progress began, by the leader's clock and to within a second. If
+   * the leader has an earlier version of Tenure, the result is the run's due time.
+   *
+   * @return empty unless the state is {@link State#RUNNING}
+   */
+  Optional<Instant> runningSince();
+
+  /**
+   * Returns the latest attempt that failed or was given up. A later success does not erase it,
+   * unless the leader has an earlier version of Tenure.
+   *
+   * @return empty if no failure is known
+   */
+  Optional<JobRun> lastFailure();
+}

@@ -1,0 +1,265 @@
+package io.tenure.internal.recipe.job;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.tenure.JobEvent;
+import io.tenure.JobRun;
+import io.tenure.SingletonTask;
+import io.tenure.internal.execution.Durations;
+import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.recipe.task.TaskTerm;
+import io.tenure.internal.support.Backoff;
+import io.tenure.internal.support.Causes;
+import io.tenure.spi.ClientLog;
+import io.tenure.spi.Scheduler;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/**
+ * Calls a job's work once, and ends the call early at its time limit or at a cancel. The job's
+ * thread is blocked in the work, so the lane watches the attempt.
+ *
+ * <pre>
+ *   WORKING --limit or cancel: interrupt--&gt; STOPPING --drain time--&gt; OVER (abandoned)
+ *      +--the work returns--&gt; OVER &lt;--the work returns--+
+ * </pre>
+ */
+final class Attempt {
+  private static final ClientLog log = ClientLog.of(SingletonTask.class);
+
+  private final QueueContext context;
+  private final TaskTerm term;
+  private final JobDefinition job;
+  private final OpenRun run;
+  private final Consumer<JobCommands> onCommands;
+  private final String name;
+  private final Thread thread = Thread.currentThread();
+  private final Instant started;
+  private final long startedNanos;
+  private final OverrunWatch overrun;
+
+  @GuardedBy("this")
+  private boolean isOver;
+
+  /** Why the work was interrupted. Its stack is that of the job's thread at that moment. */
+  @GuardedBy("this")
+  private Optional<Exception> stopped = Optional.empty();
+
+  private volatile boolean wasCalled;
+
+  // Only the lane uses these timers.
+  private Scheduler.Cancellable deadline = () -> {};
+  private Scheduler.Cancellable nextRead = () -> {};
+
+  /**
+   * Prepares an attempt in the job's thread.
+   *
+   * @param run the run, whose starts include this attempt
+   * @param onCommands receives the commands that are read during the attempt, on the lane
+   */
+  Attempt(
+      QueueContext context,
+      TaskTerm term,
+      JobDefinition job,
+      OpenRun run,
+      Duration longestSuccess,
+      Consumer<JobCommands> onCommands) {
+    this.context = context;
+    this.term = term;
+    this.job = job;
+    this.run = run;
+    this.onCommands = onCommands;
+    this.name = term.lease.name();
+    this.started = context.config.clock().instant();
+    this.startedNanos = context.ticker.read();
+    Duration expected = OverrunWatch.expected(job.schedule(), run, longestSuccess);
+    this.overrun = new OverrunWatch(context, name, run, thread, started, expected);
+  }
+
+  /** Calls the work. Returns empty if the attempt was abandoned, which has ended the term. */
+  Optional<JobRun> call() {
+    context.lane.execute(this::watch);
+    Optional<Throwable> thrown = Optional.empty();
+    try {
+      // The caller has published this attempt before this check. A graceful shutdown that began
+      // before the check prevents the run. A shutdown that begins later sees the attempt, and gives
+      // it time to finish instead of interrupting it at once.
+      if (term.isActive()) {
+        wasCalled = true;
+        term.runBegins();
+        job.work().run(term.lease, run.due());
+      }
+    } catch (Throwable e) {
+      // An Error is caught like an exception, as it is for tasks without a schedule, because the
+      // next attempt may succeed.
+      thrown = Optional.of(e);
+    }
+    if (!end()) {
+      thrown.ifPresent(e -> term.logLateFailure(run.toString(), e));
+      return Optional.empty();
+    }
+    context.lane.execute(this::stopWatching);
+    return Optional.of(result(thrown));
+  }
+
+  private JobRun result(Optional<Throwable> thrown) {
+    Optional<Exception> reason = stopped();
+    if (reason.isPresent()) {
+      // The interrupt was meant for the work, and must not disturb the requests that follow.
+      Thread.interrupted();
+      thrown.ifPresent(reason.get()::addSuppressed);
+      return failure(reason.get());
+    }
+    if (thrown.isPresent() && term.isActive()) {
+      return failure(thrown.get());
+    }
+    if (thrown.isEmpty() && wasCalled) {
+      term.runSucceeded();
+      return endedAs(JobRun.Outcome.SUCCEEDED, thrown);
+    }
+    thrown.ifPresent(e -> term.logLateFailure(run.toString(), e));
+    return endedAs(JobRun.Outcome.INTERRUPTED, thrown);
+  }
+
+  private JobRun failure(Throwable cause) {
+    if (!isCancelled()) {
+      term.report(cause);
+    }
+    return endedAs(JobRun.Outcome.FAILED, Optional.of(cause));
+  }
+
+  private JobRun endedAs(JobRun.Outcome outcome, Optional<Throwable> cause) {
+    return new JobRun(
+        run.due(),
+        started,
+        Duration.ofNanos(context.ticker.read() - startedNanos),
+        context.config.candidate(),
+        run.starts(),
+        run.manual(),
+        outcome,
+        cause.map(e -> e.getClass().getName()));
+  }
+
+  /** Returns false if the term ended before the work was called. */
+  boolean wasCalled() {
+    return wasCalled;
+  }
+
+  private boolean isCancelled() {
+    return stopped().filter(CancellationException.class::isInstance).isPresent();
+  }
+
+  private synchronized Optional<Exception> stopped() {
+    return stopped;
+  }
+
+  /** Decides who reports the attempt: returns true only for the first caller. */
+  private synchronized boolean end() {
+    boolean isFirst = !isOver;
+    isOver = true;
+    return isFirst;
+  }
+
+  /** Holds the monitor, so that the interrupt cannot hit what the thread does after the attempt. */
+  private synchronized boolean interrupt(Exception reason) {
+    if (isOver || stopped.isPresent()) {
+      return false;
+    }
+    reason.setStackTrace(thread.getStackTrace());
+    stopped = Optional.of(reason);
+    thread.interrupt();
+    return true;
+  }
+
+  private boolean isWatched() {
+    synchronized (this) {
+      if (isOver) {
+        return false;
+      }
+    }
+    return term.lease.isHeld();
+  }
+
+  private void watch() {
+    if (isWatched()) {
+      job.timeLimit().ifPresentOrElse(this::watchLimit, overrun::begin);
+    }
+  }
+
+  private void watchLimit(Duration limit) {
+    long limitNanos = Durations.nanos(limit);
+    String sentence =
+        "%s has exceeded its time limit of %s".formatted(run, Durations.format(limit));
+    deadline =
+        context.atDeadline(
+            nowNanos -> limitNanos - (nowNanos - startedNanos),
+            () -> stop(new TimeoutException(sentence)));
+  }
+
+  /** Looks for a cancel. Only the lane may call this method. */
+  void readCommands() {
+    readCommands(context.backoff());
+  }
+
+  private void readCommands(Backoff backoff) {
+    nextRead.cancel();
+    if (isWatched()) {
+      context.calls.call(
+          () -> context.store.get(context.names.cell(ScheduleCell.COMMANDS + name)),
+          cell -> obey(JobCommands.in(cell)),
+          e -> {
+            if (isWatched()) {
+              String what = "job '" + name + "': read of its commands";
+              nextRead.cancel();
+              nextRead = context.retry(what, backoff, e, () -> readCommands(backoff));
+            }
+          });
+    }
+  }
+
+  private void obey(JobCommands commands) {
+    if (isWatched()) {
+      onCommands.accept(commands);
+      if (commands.cancels(run)) {
+        stop(new CancellationException(run + " was cancelled by an operator"));
+      }
+    }
+  }
+
+  private void stop(Exception reason) {
+    if (isWatched() && interrupt(reason)) {
+      log.warn("job '{}': {}, so its thread is interrupted", name, Causes.message(reason), reason);
+      deadline.cancel();
+      deadline = context.after(term.drainNanos(), () -> abandon(reason));
+    }
+  }
+
+  /**
+   * Records the failure, and then gives up the lease. The attempt was counted when it began, so the
+   * next leader needs nothing else to retry the run or give it up.
+   */
+  private void abandon(Exception reason) {
+    if (isWatched() && end()) {
+      stopWatching();
+      CompletableFuture<Void> recorded = new CompletableFuture<>();
+      term.abandon(recorded);
+      JobRun failed = failure(reason);
+      context.events.emit(new JobEvent.RunEnded(name, failed));
+      Scheduler.Cancellable giveUp =
+          context.after(2 * context.config.requestTimeoutNanos(), () -> recorded.complete(null));
+      term.lease.entriesRemoved().thenRun(giveUp::cancel);
+      RunJournal.append(context, term.lease, failed).thenRun(() -> recorded.complete(null));
+    }
+  }
+
+  /** Only the lane may call this method. */
+  void stopWatching() {
+    deadline.cancel();
+    nextRead.cancel();
+    overrun.end();
+  }
+}

@@ -1,0 +1,234 @@
+package io.tenure.internal.recipe.job;
+
+import io.tenure.CoordinationEvent;
+import io.tenure.JobRun;
+import io.tenure.internal.execution.Durations;
+import io.tenure.internal.execution.EventLog;
+import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.recipe.task.TaskTerm;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Makes attempts at a job's runs during one term, and records their starts and ends. All methods
+ * except {@link #isRunning} and {@link #wake} run in the job's thread.
+ */
+final class JobRuns {
+  /**
+   * The maximum pause before a failed run is retried. The pause is shorter if the next run is due
+   * soon.
+   */
+  private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+  final ScheduleCell progress;
+  final CommandCell commands;
+  final ScheduleHistory history;
+  final RunJournal journal;
+
+  private final QueueContext context;
+  private final TaskTerm term;
+  private final JobDefinition job;
+  private final Recovery.Memory memory;
+  private final String name;
+  private volatile Optional<Attempt> running = Optional.empty();
+
+  private volatile CompletableFuture<Void> woken = CompletableFuture.completedFuture(null);
+
+  /** When the scheduled run may be retried, on the ticker. No command changes that time. */
+  private long scheduledRetryNanos;
+
+  private long manualRetryNanos;
+
+  JobRuns(QueueContext context, TaskTerm term, JobDefinition job, Recovery.Memory memory) {
+    this.context = context;
+    this.term = term;
+    this.job = job;
+    this.memory = memory;
+    this.name = term.lease.name();
+    this.progress = new ScheduleCell(context, term, ScheduleCell.RECORD);
+    this.commands = new CommandCell(new ScheduleCell(context, term, ScheduleCell.COMMANDS));
+    this.history = new ScheduleHistory(context, term, job.schedule());
+    this.journal = new RunJournal(context, term.lease);
+    this.scheduledRetryNanos = context.ticker.read();
+    this.manualRetryNanos = scheduledRetryNanos;
+    term.lease.entriesRemoved().thenRun(() -> running.ifPresent(Attempt::stopWatching));
+  }
+
+  boolean isRunning() {
+    return running.isPresent();
+  }
+
+  /** Reports that an operator may have stored a command. Only the lane may call this method. */
+  void wake() {
+    woken.complete(null);
+    running.ifPresent(Attempt::readCommands);
+  }
+
+  /** Returns a future that completes when the commands may have changed since they were read. */
+  CompletableFuture<Void> woken() {
+    return woken;
+  }
+
+  void readCommands() {
+    woken = new CompletableFuture<>();
+    commands.read();
+    remember(commands.known());
+  }
+
+  private void remember(JobCommands told) {
+    memory.commands = Optional.of(told);
+  }
+
+  /** Returns whether a run gets no further attempt. */
+  boolean isOver(OpenRun run) {
+    JobCommands told = commands.known();
+    boolean isRetryInPause =
+        run.manual() && run.starts() > 0 && told.paused().filter(run.due()::isBefore).isPresent();
+    return run.starts() >= job.attempts() || told.cancels(run) || isRetryInPause;
+  }
+
+  /** Returns how long a run has to wait for its next attempt, which may be zero or less. */
+  long retryInNanos(OpenRun run) {
+    long atNanos = run.manual() ? manualRetryNanos : scheduledRetryNanos;
+    return run.starts() == 0 ? 0 : atNanos - context.ticker.read();
+  }
+
+  void runScheduled(ScheduleRecord record, Instant due) {
+    ScheduleRecord started = record.started(due);
+    OpenRun run = started.openRun().orElseThrow();
+    journal.begins(run, now());
+    if (!progress.write(started)) {
+      return;
+    }
+    memory.progress = Optional.of(started);
+    List<Instant> missed = record.missedBefore(due, job.schedule());
+    if (!missed.isEmpty()) {
+      context.events.emit(new CoordinationEvent.RunsMissed(name, missed, due));
+    }
+    String problem = "run of '" + name + "'";
+    int interruptions = history.interruptions(due);
+    if (interruptions > 0) {
+      var event = new CoordinationEvent.RunInterrupted(name, due, interruptions);
+      context.problems.report(problem, EventLog.sentence(event));
+      context.events.emit(event);
+    }
+    Attempt attempt = prepare(run);
+    Optional<JobRun> result = call(attempt);
+    context.problems.clear(problem);
+    result.ifPresent(ended -> scheduledEnded(started, attempt, ended));
+  }
+
+  private void scheduledEnded(ScheduleRecord started, Attempt attempt, JobRun ended) {
+    Instant due = ended.due();
+    boolean isHandedOver = isHandedOver(attempt, ended);
+    ScheduleRecord next =
+        ended.outcome() == JobRun.Outcome.SUCCEEDED
+            ? started.finished(due, job.schedule(), now())
+            : isHandedOver ? started.handedOver() : started;
+    memory.progress = Optional.of(next);
+    try {
+      if (!next.equals(started)) {
+        progress.write(next);
+      }
+      if (isHandedOver) {
+        history.interrupted(due);
+      }
+    } finally {
+      // The attempt is reported even if the lease is lost before its end can be recorded.
+      journal.ended(ended, next.first(job.schedule()));
+    }
+    if (ended.outcome() == JobRun.Outcome.FAILED) {
+      scheduledRetryNanos = nextRetryNanos();
+    }
+    next.openRun().ifPresent(run -> giveUpIfLast(next, run));
+  }
+
+  void runManually(ScheduleRecord record, OpenRun before) {
+    OpenRun run = before.withStarts(before.starts() + 1);
+    journal.begins(run, now());
+    if (!commands.write(commands.known().count(run))) {
+      return;
+    }
+    Attempt attempt = prepare(run);
+    Optional<JobRun> result = call(attempt);
+    if (result.isEmpty()) {
+      return;
+    }
+    JobRun ended = result.get();
+    try {
+      if (ended.outcome() == JobRun.Outcome.SUCCEEDED) {
+        commands.update(present -> present.finish(run.due(), JobRun.Outcome.SUCCEEDED));
+      } else if (isHandedOver(attempt, ended)) {
+        commands.update(present -> present.count(before));
+      }
+    } finally {
+      journal.ended(ended, record.first(job.schedule()));
+    }
+    if (ended.outcome() == JobRun.Outcome.FAILED) {
+      manualRetryNanos = nextRetryNanos();
+    }
+    commands.known().manualRun().ifPresent(open -> giveUpIfLast(record, open));
+  }
+
+  /**
+   * Gives a run up if its last attempt was also the last of this term. A successor with an earlier
+   * version of Tenure would grant three attempts.
+   */
+  private void giveUpIfLast(ScheduleRecord record, OpenRun run) {
+    if (!term.isActive() && run.starts() >= job.attempts()) {
+      giveUp(record, run);
+    }
+  }
+
+  /** Returns whether the end of the term has cut an attempt short, which then does not count. */
+  private boolean isHandedOver(Attempt attempt, JobRun ended) {
+    return ended.outcome() == JobRun.Outcome.INTERRUPTED
+        && (job.attempts() > 1 || !attempt.wasCalled());
+  }
+
+  private Attempt prepare(OpenRun run) {
+    return new Attempt(context, term, job, run, journal.longestSuccess(), this::remember);
+  }
+
+  private Optional<JobRun> call(Attempt attempt) {
+    running = Optional.of(attempt);
+    try {
+      if (woken.isDone()) {
+        context.lane.execute(attempt::readCommands);
+      }
+      return attempt.call();
+    } finally {
+      running = Optional.empty();
+    }
+  }
+
+  private long nextRetryNanos() {
+    Instant now = now();
+    Duration untilNext = Duration.between(now, ScheduleRecord.next(job.schedule(), now));
+    return context.ticker.read() + Math.min(Durations.nanos(untilNext) / 4, MAX_PAUSE_NANOS);
+  }
+
+  void giveUp(ScheduleRecord record, OpenRun run) {
+    boolean isCancelled = commands.known().cancels(run);
+    ScheduleRecord next = run.manual() ? record : record.finished(run.due(), job.schedule(), now());
+    boolean isRecorded =
+        run.manual()
+            ? commands.write(commands.known().finish(run.due(), JobRun.Outcome.GIVEN_UP))
+            : progress.write(next);
+    if (isRecorded) {
+      memory.progress = Optional.of(next);
+      if (!isCancelled) {
+        context.events.emit(new CoordinationEvent.RunSkipped(name, run.due(), run.starts()));
+      }
+      journal.gaveUp(run, isCancelled, next.first(job.schedule()));
+    }
+  }
+
+  private Instant now() {
+    return context.config.clock().instant();
+  }
+}
