@@ -4,14 +4,25 @@ import static io.tenure.testkit.Eventually.answer;
 import static io.tenure.testkit.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tenure.Cells;
+import io.tenure.CoordinationClient;
 import io.tenure.CoordinationEvent;
 import io.tenure.Expected;
 import io.tenure.FencingToken;
+import io.tenure.JobDetails;
+import io.tenure.JobRun;
+import io.tenure.JobStatus;
+import io.tenure.Jobs;
+import io.tenure.LeaseLostException;
 import io.tenure.Schedule;
 import io.tenure.SingletonTask;
 import io.tenure.Versioned;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -19,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -243,5 +255,69 @@ abstract class ScheduleContract extends ContractGroup {
 
     assertThat(answer(ran)).isEqualTo(TWO.plusSeconds(3_600));
     assertThat(wrong.all()).isEmpty();
+  }
+
+  @Test
+  @Tag("full")
+  void aRunThatHangsInASocketReadMovesToAnotherReplicaAndItsLateWriteIsRefused()
+      throws IOException, InterruptedException {
+    CompletableFuture<Throwable> lateWrite = new CompletableFuture<>();
+    CompletableFuture<Run> hung = new CompletableFuture<>();
+    CompletableFuture<Run> moved = new CompletableFuture<>();
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    try (ServerSocket silent = new ServerSocket(0, 1, loopback);
+        Socket socket = new Socket(loopback, silent.getLocalPort())) {
+      for (String candidate : List.of("a", "b", "c")) {
+        CoordinationClient client = clients.join(candidate).client();
+        client
+            .jobs()
+            .named("e")
+            .timeLimit(Duration.ofSeconds(1))
+            .drainWithin(Duration.ofMillis(200))
+            .schedule(
+                Schedule.fixedDelay(Duration.ofDays(1)),
+                (lease, due) -> {
+                  if (!hung.complete(new Run(due, lease.token()))) {
+                    moved.complete(new Run(due, lease.token()));
+                    return;
+                  }
+                  socket.getInputStream().read();
+                  Thread.interrupted();
+                  Cells guarded = client.cells().guardedBy(lease);
+                  lateWrite.complete(
+                      catchThrowable(
+                          () -> guarded.compareAndSwap("late", Expected.absent(), new byte[1])));
+                });
+      }
+
+      assertThat(answer(moved).due()).isEqualTo(answer(hung).due());
+      assertThat(answer(moved).token().isNewerThan(answer(hung).token())).isTrue();
+      Jobs jobs = clients.join("operator").client().jobs();
+      assertThat(jobs.details("e").flatMap(JobDetails::lastFailure).flatMap(JobRun::error))
+          .contains(TimeoutException.class.getName());
+      silent.accept().close();
+      assertThat(answer(lateWrite)).isInstanceOf(LeaseLostException.class);
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void aCancelReachesTheRunInProgress() throws InterruptedException {
+    CompletableFuture<Instant> begun = new CompletableFuture<>();
+    Jobs jobs = joinAt("a", TWO).client().jobs();
+    jobs.named("e")
+        .schedule(
+            Schedule.fixedDelay(Duration.ofDays(1)),
+            (lease, due) -> {
+              begun.complete(due);
+              new CountDownLatch(1).await();
+            });
+
+    assertThat(jobs.cancel("e", answer(begun))).isTrue();
+
+    eventually(
+        () ->
+            assertThat(jobs.status("e").flatMap(JobStatus::lastRun).map(JobRun::outcome))
+                .contains(JobRun.Outcome.GIVEN_UP));
   }
 }

@@ -123,6 +123,45 @@ final class RecipeDefects {
                       + " return Optional.empty(); }")
               .inSchedules("SCHEDULE", "MEMORY", Set.of(), "no run begins before it is due"),
           CoreDefect.of(
+                  "COMMAND_STARTS_A_RETRY",
+                  "internal/recipe/job/JobTerm.java",
+                  "term.pause(retryInNanos, runs.woken());",
+                  "term.pause(retryInNanos, runs.woken()); if (term.isActive()) { runs.runScheduled(record, due.orElseThrow()); }")
+              .inSchedules(
+                  "JOB_INCIDENTS",
+                  "MEMORY",
+                  Set.of(),
+                  "no command brings a retry forward",
+                  "a paused job does not run",
+                  "a cancelled run is not retried"),
+          CoreDefect.of(
+                  "SINGLE_ATTEMPT_IS_HANDED_OVER",
+                  "internal/recipe/job/JobRuns.java",
+                  "(job.attempts() > 1 || !attempt.wasCalled())",
+                  "(job.attempts() > 0 || !attempt.wasCalled())")
+              .inSchedules(
+                  "JOB_INCIDENTS",
+                  "MEMORY",
+                  Set.of("ORDERLY_STOP"),
+                  "a single attempt is not repeated"),
+          CoreDefect.of(
+                  "TIME_LIMIT_IS_NOT_WATCHED",
+                  "internal/recipe/job/Attempt.java",
+                  "job.timeLimit().ifPresentOrElse(this::watchLimit, overrun::begin);",
+                  "overrun.begin();")
+              .inSchedules(
+                  "JOB_INCIDENTS", "MEMORY", Set.of(), "a run is interrupted at its limit"),
+          CoreDefect.of(
+                  "FIXED_DELAY_COUNTS_FROM_THE_DUE_TIME",
+                  "internal/recipe/job/ScheduleRecord.java",
+                  "finished(schedule instanceof FixedDelay ? later(due, now) : due)",
+                  "finished(due)")
+              .inSchedules(
+                  "JOB_INCIDENTS",
+                  "MEMORY",
+                  Set.of(),
+                  "a fixed delay counts from the end of a run"),
+          CoreDefect.of(
                   "SHARDS_ARE_KEPT",
                   "internal/recipe/task/ShardedTask.java",
                   ".filter(shard -> !mine.contains(shard)) .forEach(this::leave);",

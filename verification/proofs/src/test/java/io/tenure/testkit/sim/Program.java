@@ -55,7 +55,17 @@ enum Program {
       BlockingProgram::new,
       "grants in a local queue",
       "threads interrupted",
-      "outages reported");
+      "outages reported"),
+  JOB_INCIDENTS(
+      1,
+      JobIncidentProgram::new,
+      "runs over their limit",
+      "stuck runs that lost their lease",
+      "DrainTimedOut",
+      "runs cancelled",
+      "fixed delays kept",
+      "retries on time",
+      "pauses");
 
   private static final int FEWEST = 200;
   private static final Duration SHORT = Duration.ofSeconds(20);
