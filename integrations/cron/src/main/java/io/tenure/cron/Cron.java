@@ -17,7 +17,8 @@ import java.util.Map;
  * }</pre>
  */
 public final class Cron {
-  private static final int FIELDS = 6;
+  private static final List<CronField> IN_ORDER = List.of(CronField.values());
+  private static final int FIELDS = IN_ORDER.size();
   private static final int DAY_OF_MONTH = 3;
   private static final int MONTH = 4;
   private static final int DAY_OF_WEEK = 5;
@@ -112,9 +113,11 @@ public final class Cron {
       if (fields.get(i - 1).equals("*")
           && fields.get(i).startsWith("/")
           && isValid(String.join(" ", fields).replace("* /", "*/"))) {
-        throw CronField.values()[i].refusal(
-            fields.get(i),
-            "which follows a star and a blank; remove the blank, or add another star");
+        throw IN_ORDER
+            .get(i)
+            .refusal(
+                fields.get(i),
+                "which follows a star and a blank; remove the blank, or add another star");
       }
     }
   }
