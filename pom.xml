@@ -49,6 +49,7 @@
     <module>examples</module>
     <module>verification/drills</module>
     <module>examples/spring-reports</module>
+    <module>examples/spring-bank</module>
     <module>benchmarks</module>
     <module>verification/manual</module>
   </modules>
