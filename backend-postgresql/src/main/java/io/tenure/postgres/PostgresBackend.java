@@ -91,9 +91,10 @@ public final class PostgresBackend implements Backend {
   /**
    * Creates a backend with default settings, which uses the application's connection pool.
    *
-   * <p>Each client keeps one connection of the pool while it has a session, so that a renewal never
-   * waits for the pool. Each request needs a second connection, so acquire a lock before a
-   * transaction begins, not inside it. A pool with a single connection is refused.
+   * <p>From its first lock or election on, each client keeps one connection of the pool, so that a
+   * renewal never waits for the pool. Requests borrow a second connection, and use the kept one
+   * while the pool is exhausted. Only the first acquire needs two free connections, and a pool with
+   * a single connection is refused.
    *
    * @param source provides connections to the primary. The backend never closes it
    * @return the backend
@@ -153,7 +154,7 @@ public final class PostgresBackend implements Backend {
    * Guard those with the lease's {@linkplain Lease#token() token}.
    *
    * <p>The server ends the transaction if it receives no statement for the lease's TTL. If the
-   * process freezes inside a statement, a waiting client terminates the connection's server process
+   * process freezes during a statement, a waiting client terminates the connection's server process
    * after twice the TTL. Neither mechanism ends a transaction that is prepared for a two-phase
    * commit.
    *
@@ -273,7 +274,7 @@ public final class PostgresBackend implements Backend {
      * <p>By default, the backend uses the schema that {@code ?schema=} names in the address, or
      * else the first schema on the search path that has the tables. If only a schema outside the
      * search path has the tables, clients fail instead of creating a second set. They do create a
-     * second set if the search path comes from {@code currentSchema} or from the role.
+     * second set if the search path comes from {@code currentSchema}.
      *
      * @param name the name as it appears in the catalog: case-sensitive, and without quotes
      * @return this builder
