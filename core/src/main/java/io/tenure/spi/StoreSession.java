@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,6 +91,24 @@ public interface StoreSession {
     return CompletableFuture.failedFuture(
         new StoreException(
             StoreException.Outcome.REFUSED, "this store cannot create several entries at once"));
+  }
+
+  /**
+   * Like {@link #enqueue} or {@link #enqueueAll}, for a caller that will not wait. A backend on
+   * which writes compete may answer without a write if live entries block one of the new entries.
+   *
+   * @param specs the entry for each of 1 to 16 queues
+   * @param grants tells whether a new entry would hold its lock behind the given entries
+   * @return the answer for each queue, or an empty list if the lock is taken and none of the
+   *     entries exists. The default implementation always creates the entries
+   */
+  default CompletionStage<List<Enqueued>> tryEnqueue(
+      Map<QueueName, EntrySpec> specs, Predicate<List<Entry>> grants) {
+    if (specs.size() > 1) {
+      return enqueueAll(specs);
+    }
+    Map.Entry<QueueName, EntrySpec> only = specs.entrySet().iterator().next();
+    return enqueue(only.getKey(), only.getValue()).thenApply(List::of);
   }
 
   /**

@@ -113,6 +113,14 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
     /** Reports that the store has permanently refused the entry, so the contender leaves. */
     default void refused(CoordinationException e) {}
 
+    /** Returns whether the contender gives up if another client holds the lock. */
+    default boolean isSingleAttempt() {
+      return false;
+    }
+
+    /** Reports that a single attempt has found the lock taken, so the contender leaves. */
+    default void taken() {}
+
     /** Reports that the lease has ended. An empty {@code loss} means that it was released. */
     default void ended(HeldLease lease, Optional<LossReason> loss) {}
 
@@ -244,20 +252,31 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
 
   @Override
   public void sessionReady(LiveSession session) {
+    Runnable enqueue;
     if (terms.queues().size() == 1) {
       QueueEntry entry = new QueueEntry(context, session, terms.queues().get(0), this, this);
       entries = List.of(entry);
-      entry.enqueue();
+      enqueue = entry::enqueue;
     } else {
       EntryGroup group = new EntryGroup(context, session, this);
       entries = group.entries;
-      group.enqueue();
+      enqueue = group::enqueue;
+    }
+    if (listener.isSingleAttempt()) {
+      SingleAttempt.enqueue(context, session, this, entries);
+    } else {
+      enqueue.run();
     }
   }
 
   @Override
   public void refused(StoreException e) {
-    listener.refused(Failures.of(terms.what(), e));
+    if (e instanceof SingleAttempt.Taken) {
+      context.problems.clear(terms.what());
+      listener.taken();
+    } else {
+      listener.refused(Failures.of(terms.what(), e));
+    }
     leave();
   }
 

@@ -2,6 +2,7 @@ package io.tenure.internal.cas;
 
 import io.tenure.Subscription;
 import io.tenure.internal.support.Stages;
+import io.tenure.spi.Detail;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntryListener;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -176,6 +178,38 @@ final class CasSession implements StoreSession {
     return whileLive(
         specs.keySet().stream().map(Row::nameOf).toList(),
         change -> Operations.enqueue(change, id, specs));
+  }
+
+  @Override
+  public CompletionStage<List<Enqueued>> tryEnqueue(
+      Map<QueueName, EntrySpec> specs, Predicate<List<Entry>> grants) {
+    return whileLive(
+        specs.keySet().stream().map(Row::nameOf).toList(),
+        change ->
+            isTaken(change, specs, grants) ? List.of() : Operations.enqueue(change, id, specs));
+  }
+
+  /**
+   * Tells whether live entries block a new entry. Behind a session that seems dead, the entry is
+   * created all the same, because only a waiter ends such a session.
+   */
+  private boolean isTaken(
+      Change change, Map<QueueName, EntrySpec> specs, Predicate<List<Entry>> grants) {
+    boolean taken = false;
+    for (Map.Entry<QueueName, EntrySpec> wanted : specs.entrySet()) {
+      QueueName queue = wanted.getKey();
+      List<Entry> ahead =
+          change.checkedBucketOf(Row.nameOf(queue)).view(queue, Detail.NAMES).entries();
+      if (ahead.stream().anyMatch(entry -> entry.id().equals(wanted.getValue().id()))) {
+        return false;
+      }
+      taken |=
+          !grants.test(
+              ahead.stream()
+                  .filter(it -> engine.peers.pendingExpiry(it.locator()).isZero())
+                  .toList());
+    }
+    return taken;
   }
 
   @Override

@@ -238,7 +238,13 @@ public final class StoreCells implements Cells {
         // A write that is guarded by a lease is sent even while the client is closing, so that work
         // that is being shut down gracefully can still save its state.
         sendGuarded(guard);
-      } else if (context.resources.isClosed()) {
+      } else {
+        context.afterQuarantine(since -> sendUnguarded());
+      }
+    }
+
+    private void sendUnguarded() {
+      if (context.resources.isClosed()) {
         result.completeExceptionally(Failures.closed("write of " + cells()));
       } else {
         context.calls.call(() -> context.store.write(mutations), this::answered, this::failed);

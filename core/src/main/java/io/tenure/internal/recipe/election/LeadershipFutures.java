@@ -68,12 +68,31 @@ final class LeadershipFutures {
     }
     CompletableFuture<Lease> future = add();
     try {
-      return context.await(future, Durations.nanos(timeout))
+      return awaitAfterQuarantine(future, Durations.nanos(timeout))
           ? Optional.of(context.await(future))
           : Optional.empty();
     } finally {
       remove(future);
     }
+  }
+
+  /** Waits until the timeout has passed since the end of a quarantine that the user waits out. */
+  private boolean awaitAfterQuarantine(CompletableFuture<Lease> future, long timeoutNanos)
+      throws InterruptedException {
+    long leftNanos = timeoutNanos;
+    while (!context.await(future, leftNanos)) {
+      CompletableFuture<Optional<Duration>> over =
+          context.store.awaitQuarantine().toCompletableFuture();
+      if (!over.isDone()) {
+        context.await(CompletableFuture.anyOf(over, future), Long.MAX_VALUE);
+      }
+      leftNanos =
+          over.getNow(Optional.empty()).map(since -> timeoutNanos - since.toNanos()).orElse(0L);
+      if (leftNanos <= 0) {
+        return future.isDone();
+      }
+    }
+    return true;
   }
 
   CompletableFuture<Lease> awaitAsync() {

@@ -127,6 +127,16 @@ final class LockCall implements Contender.Listener {
   }
 
   @Override
+  public boolean isSingleAttempt() {
+    return !timeout.waits();
+  }
+
+  @Override
+  public void taken() {
+    settle(Optional.empty());
+  }
+
+  @Override
   public void refused(CoordinationException e) {
     settle(e);
   }
