@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.tenure.internal.cas.CasConnection;
 import io.tenure.internal.cas.Settings;
+import io.tenure.internal.support.Artifacts;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.StoreConnection;
@@ -27,6 +28,15 @@ import java.util.function.UnaryOperator;
  * <p>A backend has no open resources, and is thread-safe.
  */
 public final class CasBackend implements Backend {
+  static {
+    try {
+      Artifacts.warnIfMixed();
+    } catch (NoClassDefFoundError e) {
+      throw new LinkageError(
+          "tenure-core is an older version than tenure-backend-cas; import the BOM tenure-bom", e);
+    }
+  }
+
   private final Settings settings;
   private final CasDriver.Factory drivers;
 
