@@ -107,7 +107,8 @@ public final class Cron {
     if (fields.get(MONTH).equals("?")) {
       throw CronField.MONTH.refusal(
           "?",
-          "as in the form of AWS, which ends with a year; remove the last field, because six fields begin with the second");
+          "as in the form of AWS, which ends with a year; remove the last field, because"
+              + " six fields begin with the second");
     }
     for (int i = 1; i < FIELDS; i++) {
       if (fields.get(i - 1).equals("*")

@@ -87,18 +87,29 @@ record JobCells(BlockingStore store, Names names) {
   }
 
   /** Deletes a stored value, but only if {@code isOwn} recognizes it as written by Tenure. */
-  void deleteOwn(String key, Predicate<Versioned> isOwn) throws InterruptedException {
+  private void deleteOwn(String key, Predicate<Versioned> isOwn) throws InterruptedException {
     Optional<Versioned> cell = get(key);
     if (cell.filter(isOwn).isPresent() && !replace(key, cell, Optional.empty())) {
       throw contended();
     }
   }
 
+  void deleteAll(String name) throws InterruptedException {
+    deleteOwn(ScheduleCell.COMMANDS + name, cell -> JobCommands.decode(cell).isPresent());
+    deleteOwn(ScheduleCell.UPCOMING + name, cell -> UpcomingTimes.decode(cell).isPresent());
+    deleteOwn(
+        ScheduleCell.CHANGES + name,
+        cell -> ScheduleChanges.isOff(cell) || ScheduleChanges.decode(cell).isPresent());
+    deleteOwn(ScheduleCell.RUNS + name, cell -> RunRecord.decode(cell).isPresent());
+    deleteOwn(ScheduleCell.RECORD + name, cell -> true);
+    removeFromIndex(name);
+  }
+
   JobIndex index() throws InterruptedException {
     return get(JobIndex.KEY).flatMap(JobIndex::decode).orElse(JobIndex.NONE);
   }
 
-  void removeFromIndex(String job) throws InterruptedException {
+  private void removeFromIndex(String job) throws InterruptedException {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       Optional<Versioned> cell = get(JobIndex.KEY);
       JobIndex index = cell.flatMap(JobIndex::decode).orElse(JobIndex.NONE);

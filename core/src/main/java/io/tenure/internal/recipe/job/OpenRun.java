@@ -4,7 +4,7 @@ import io.tenure.JobRun;
 import java.time.Instant;
 
 /**
- * An open run.
+ * Identifies a scheduled or manual run that is open.
  *
  * @param starts how many of its attempts count so far
  */

@@ -252,16 +252,7 @@ public final class StoreJobs implements Jobs {
             throw new IllegalStateException(
                 "the job '" + name + "' cannot be removed while a replica schedules it");
           }
-          cells.deleteOwn(
-              ScheduleCell.COMMANDS + name, cell -> JobCommands.decode(cell).isPresent());
-          cells.deleteOwn(
-              ScheduleCell.UPCOMING + name, cell -> UpcomingTimes.decode(cell).isPresent());
-          cells.deleteOwn(
-              ScheduleCell.CHANGES + name,
-              cell -> ScheduleChanges.isOff(cell) || ScheduleChanges.decode(cell).isPresent());
-          cells.deleteOwn(ScheduleCell.RUNS + name, cell -> RunRecord.decode(cell).isPresent());
-          cells.deleteOwn(ScheduleCell.RECORD + name, cell -> true);
-          cells.removeFromIndex(name);
+          cells.deleteAll(name);
           return job;
         });
   }

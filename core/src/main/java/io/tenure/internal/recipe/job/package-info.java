@@ -24,7 +24,7 @@
  * <pre>
  *   key              content          written by          answers
  *   schedule:NAME    ScheduleRecord   leader              What is done, and what has started?
- *   commands:NAME    JobCommands      operators, leader   Is it paused? What is requested or cancelled?
+ *   commands:NAME    JobCommands      operators, leader   What have operators ordered?
  *   planned:NAME     ScheduleChanges  leader              Has the schedule changed?
  *   upcoming:NAME    UpcomingTimes    leader              Was a missed time ever planned?
  *   runs:NAME        RunRecord        leader              What do operators see?
