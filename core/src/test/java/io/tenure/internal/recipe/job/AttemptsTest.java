@@ -8,6 +8,7 @@ import io.tenure.CoordinationEvent;
 import io.tenure.JobBuilder;
 import io.tenure.JobDetails.State;
 import io.tenure.JobRun.Outcome;
+import io.tenure.SingletonTask;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -90,5 +91,17 @@ class AttemptsTest extends JobFixture {
     assertThatThrownBy(() -> job.drainWithin(HOUR.negated())).hasMessageContaining("PT-1H");
     assertThatThrownBy(() -> jobs.named("x".repeat(247)))
         .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void aSingleAttemptIsKeptIfAShutdownComesBeforeTheWorkIsCalled() {
+    settings = job -> job.attempts(1);
+    SingletonTask first = settings.apply(client("a").jobs().named(JOB)).schedule(HOURLY, FAIL);
+    replica("b");
+    store.beforeNextWrite = first::close;
+
+    passUntil(at(1));
+
+    assertThat(starts).containsExactly(NOON);
   }
 }

@@ -45,6 +45,8 @@ final class JobStore implements Backend, StoreConnection {
   /** Selects the keys whose writes fail. */
   Predicate<String> isUnwritable = key -> false;
 
+  Runnable beforeNextWrite = () -> {};
+
   /** Whether sessions cannot be opened, and cells cannot be read. */
   boolean isDown;
 
@@ -189,6 +191,9 @@ final class JobStore implements Backend, StoreConnection {
   @Override
   public CompletionStage<WriteOutcome> write(List<Mutation> writes) {
     requests++;
+    Runnable before = beforeNextWrite;
+    beforeNextWrite = () -> {};
+    before.run();
     Mutation write = writes.get(0);
     if (isUnwritable.test(write.key())) {
       return failedFuture(new StoreException(StoreException.Outcome.NOT_DONE, "the disk is full"));

@@ -8,6 +8,7 @@ import io.tenure.JobRun;
 import io.tenure.JobRun.Outcome;
 import io.tenure.Schedule;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -162,5 +163,15 @@ class ScheduledRunTest extends JobFixture {
     assertThat(store.requests).isZero();
     passUntil(at(61));
     assertThat(store.requests).isEqualTo(6);
+  }
+
+  @Test
+  void anIdleJobDoesNotDelayAShutdown() {
+    CoordinationClient leader = replica("a");
+    Instant before = now();
+
+    leader.close();
+
+    assertThat(now()).isBefore(before.plusSeconds(1));
   }
 }

@@ -38,7 +38,9 @@ class StoppedRunTest extends JobFixture {
         .extracting(JobRun::outcome, JobRun::duration, JobRun::error)
         .containsExactly(Outcome.FAILED, MINUTE, Optional.of(TIMEOUT));
     assertThat(events(CoordinationEvent.TaskFailed.class).get(0).cause())
-        .hasMessageContaining("exceeded its time limit");
+        .hasMessageContaining("exceeded its time limit")
+        .hasStackTraceContaining("Turns.sleep");
+    assertThat(log("WARN", "exceeded its time limit")).hasSize(1);
     work = take(MINUTE.minusSeconds(1));
     passUntil(at(59));
     assertThat(lastRun())
@@ -263,5 +265,34 @@ class StoppedRunTest extends JobFixture {
     passUntil(at(51));
 
     assertThat(events(JobEvent.RunOverran.class)).isEmpty();
+  }
+
+  @Test
+  void aCancelBetweenTheLeadersReadAndTheStartOfTheWorkIsObeyed() throws InterruptedException {
+    work = take(HOUR);
+    replica("a");
+    store.beforeNextWrite =
+        () -> {
+          put("commands:", "tenure-commands/1 cancelled=" + NOON);
+          store.wakeLeader();
+        };
+
+    passUntil(at(1));
+
+    assertThat(lastRun().error()).contains(CANCELLED);
+  }
+
+  @Test
+  void anOverrunIsNoLongerListedOnceTheLeaseIsLost() {
+    work = hang(HOUR.multipliedBy(2));
+    CoordinationClient first = replica("a");
+    replica("b");
+    passUntil(at(61));
+    work = SUCCEED;
+
+    store.expireLeader();
+
+    assertThat(problems(first)).noneMatch(problem -> problem.contains("may hang"));
+    passUntil(at(120));
   }
 }
