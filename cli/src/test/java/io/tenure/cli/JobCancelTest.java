@@ -39,7 +39,7 @@ class JobCancelTest {
                 new CountDownLatch(1).await();
               });
       Instant due = begun.join();
-      tenure.apply("job pause reports");
+      assertThat(tenure.apply("job pause reports")).contains("is paused");
       assertThat(tenure.apply("status")).containsPattern("running \\d.*, paused");
       assertThat(tenure.apply("job cancel reports --due 2020-01-01T00:00:00Z"))
           .contains("has no unfinished run for 2020-01-01T00:00:00Z");
