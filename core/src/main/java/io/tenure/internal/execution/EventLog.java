@@ -138,6 +138,11 @@ public final class EventLog {
               + " until that work has returned",
           stuck.name(),
           stuck.token());
+    } else if (event instanceof CoordinationEvent.DrainTimedOut late) {
+      log.warn(
+          "{}: a listener or task has not stopped within the drain time, and may run beside the"
+              + " next leader; raise drainWithin, and let listeners return from elected()",
+          late);
     } else if (event instanceof CoordinationEvent.LeaseLeaked leaked) {
       log.warn(
           "{}; set the logger io.tenure.LeakDetector to DEBUG to see the line that acquires it",
