@@ -1,6 +1,7 @@
 package io.tenure.spring;
 
 import io.tenure.Candidate;
+import io.tenure.JobDetails;
 import io.tenure.JobRun;
 import io.tenure.JobStatus;
 import java.time.Instant;
@@ -9,7 +10,7 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link JobStatus} as the endpoint shows it. Times are text, and absent values are null. */
+/** {@link JobDetails} as the endpoint shows it. Times are text, and absent values are null. */
 record EndpointJob(
     String name,
     @Nullable String leader,
@@ -19,7 +20,10 @@ record EndpointJob(
     @Nullable String running,
     @Nullable String requested,
     @Nullable String pausedSince,
-    List<String> outdatedReplicas) {
+    List<String> outdatedReplicas,
+    String state,
+    @Nullable String runningSince,
+    @Nullable Run lastFailure) {
   /** A {@link JobRun} as the endpoint shows it. */
   record Run(
       String due,
@@ -31,7 +35,8 @@ record EndpointJob(
       String outcome,
       @Nullable String error) {}
 
-  static EndpointJob of(JobStatus job) {
+  static EndpointJob of(JobDetails details) {
+    JobStatus job = details.status();
     return new EndpointJob(
         job.name(),
         job.leader().map(Candidate::id).orElse(null),
@@ -41,7 +46,10 @@ record EndpointJob(
         text(job.running()),
         text(job.requested()),
         text(job.pausedSince()),
-        job.outdatedReplicas());
+        job.outdatedReplicas(),
+        details.state().name().toLowerCase(Locale.ROOT),
+        text(details.runningSince()),
+        details.lastFailure().map(EndpointJob::run).orElse(null));
   }
 
   private static Run run(JobRun run) {

@@ -27,8 +27,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * method is interrupted after half of {@link #drainWithin}, and any future or reactive result is
  * cancelled.
  *
- * <p>Set either {@link #cron} or {@link #every}. All text attributes may contain placeholders. A
- * job that could never run is rejected when the application starts.
+ * <p>Set one of {@link #cron}, {@link #every} and {@link #fixedDelay}. All text attributes may
+ * contain placeholders. A job that could never run is rejected when the application starts.
  */
 @Documented
 @Reflective
@@ -65,6 +65,32 @@ public @interface LeaderScheduled {
    *     the job
    */
   String every() default "";
+
+  /**
+   * The time from the end of one scheduled run, in whichever replica, to the next run. The first
+   * run of a new job is due at once.
+   *
+   * @return a second or more, such as {@code 5m}, or {@code -} to disable the job
+   */
+  String fixedDelay() default "";
+
+  /**
+   * How long an attempt may take, as {@link io.tenure.JobBuilder#timeLimit} describes. The method
+   * is then interrupted. If it is still running after {@link #drainWithin}, another replica goes
+   * on. The connection of a {@link #fenced} run is then aborted, but <b>any other stuck run
+   * overlaps the next run</b>.
+   *
+   * @return a duration such as {@code 30m}, or empty for no limit
+   */
+  String timeLimit() default "";
+
+  /**
+   * How often a run is started before it is given up. See {@link io.tenure.JobBuilder#attempts} for
+   * what one attempt guarantees.
+   *
+   * @return 1 to 1,000; 3 by default
+   */
+  int attempts() default 3;
 
   /**
    * How long the application waits for a run in progress when it stops or resigns. The run may

@@ -4,13 +4,15 @@ import io.tenure.Candidate;
 import io.tenure.CoordinationClient;
 import io.tenure.CoordinationException;
 import io.tenure.Health;
-import io.tenure.JobStatus;
+import io.tenure.JobDetails;
 import io.tenure.Jobs;
 import io.tenure.LeaderLatch;
 import io.tenure.Lease;
 import io.tenure.Standing;
 import io.tenure.internal.support.Causes;
 import io.tenure.spi.DaemonThread;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -86,7 +88,7 @@ final class TenureEndpoint {
 
   @ReadOperation
   State state() {
-    List<CompletableFuture<Optional<List<JobStatus>>>> jobs =
+    List<CompletableFuture<Optional<List<JobDetails>>>> jobs =
         clients.stream().map(TenureEndpoint::jobs).toList();
     List<Health> health = clients.stream().map(CoordinationClient::health).toList();
     List<CompletableFuture<Election>> elections =
@@ -124,12 +126,12 @@ final class TenureEndpoint {
    * Lists a client's jobs. The future completes within {@link #READ_MILLIS}, and is empty if the
    * store does not answer.
    */
-  private static CompletableFuture<Optional<List<JobStatus>>> jobs(CoordinationClient client) {
-    CompletableFuture<Optional<List<JobStatus>>> jobs = new CompletableFuture<>();
+  private static CompletableFuture<Optional<List<JobDetails>>> jobs(CoordinationClient client) {
+    CompletableFuture<Optional<List<JobDetails>>> jobs = new CompletableFuture<>();
     Runnable read =
         () -> {
           try {
-            jobs.complete(Optional.of(client.jobs().list()));
+            jobs.complete(Optional.of(client.jobs().details()));
           } catch (InterruptedException | RuntimeException e) {
             // The endpoint already shows the cause among the client's problems.
             jobs.complete(Optional.empty());
@@ -139,9 +141,15 @@ final class TenureEndpoint {
     return jobs.completeOnTimeout(Optional.empty(), READ_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /** Runs, pauses or resumes a job, whichever replica leads it. */
+  /**
+   * Runs, pauses, resumes or cancels a job, whichever replica leads it.
+   *
+   * @param due limits a cancel to one run
+   */
   @WriteOperation
-  WebEndpointResponse<Map<String, String>> control(@Selector String command, String job)
+  @SuppressWarnings("deprecation") // Spring Boot 3 takes only Spring's own Nullable for optional.
+  WebEndpointResponse<Map<String, String>> control(
+      @Selector String command, String job, @org.springframework.lang.Nullable String due)
       throws InterruptedException {
     if (!controlsJobs) {
       return answer(
@@ -150,7 +158,7 @@ final class TenureEndpoint {
     try {
       for (CoordinationClient client : clients) {
         if (client.jobs().status(job).isPresent()) {
-          return control(client.jobs(), command, job);
+          return control(client.jobs(), command, job, Optional.ofNullable(due));
         }
       }
       return answer(WebEndpointResponse.STATUS_NOT_FOUND, "error", "there is no job '" + job + "'");
@@ -164,18 +172,39 @@ final class TenureEndpoint {
   }
 
   private static WebEndpointResponse<Map<String, String>> control(
-      Jobs jobs, String command, String job) throws InterruptedException {
+      Jobs jobs, String command, String job, Optional<String> due) throws InterruptedException {
     switch (command) {
       case "run" -> {
         return answer(WebEndpointResponse.STATUS_OK, "due", jobs.runNow(job).toString());
+      }
+      case "cancel" -> {
+        return cancel(jobs, job, due);
       }
       case "pause" -> jobs.pause(job);
       case "resume" -> jobs.resume(job);
       default ->
           throw new IllegalArgumentException(
-              "the command must be run, pause or resume, but is '" + command + "'");
+              "the command must be run, pause, resume or cancel, but is '" + command + "'");
     }
     return answer(WebEndpointResponse.STATUS_OK, "result", command + "d");
+  }
+
+  private static WebEndpointResponse<Map<String, String>> cancel(
+      Jobs jobs, String job, Optional<String> due) throws InterruptedException {
+    boolean isCancelled =
+        due.isPresent() ? jobs.cancel(job, instant(due.get())) : !jobs.cancel(job).isEmpty();
+    return isCancelled
+        ? answer(WebEndpointResponse.STATUS_OK, "result", "cancelled")
+        : answer(STATUS_CONFLICT, "error", "job '" + job + "' has no such unfinished run");
+  }
+
+  private static Instant instant(String due) {
+    try {
+      return Instant.parse(due);
+    } catch (DateTimeParseException e) {
+      throw new IllegalArgumentException(
+          "due must be a time such as 2027-01-05T02:00:00Z, but is '" + due + "'", e);
+    }
   }
 
   private static WebEndpointResponse<Map<String, String>> answer(

@@ -7,11 +7,17 @@ import io.tenure.CoordinationClient;
 import io.tenure.SingletonTask;
 import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.testkit.FaultyBackend;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.actuate.endpoint.OperationType;
+import org.springframework.boot.actuate.endpoint.invoke.OperationParameter;
+import org.springframework.boot.actuate.endpoint.invoke.reflect.OperationMethod;
 
 class EndpointJobsTest {
   private final InMemoryBackend store = InMemoryBackend.create();
@@ -34,12 +40,12 @@ class EndpointJobsTest {
     TenureEndpoint closed = new TenureEndpoint(List.of(other), List::of);
     TenureEndpoint open = new TenureEndpoint(List.of(other), List::of, true);
 
-    assertThat(closed.control("pause", "reports").getStatus()).isEqualTo(403);
+    assertThat(closed.control("pause", "reports", null).getStatus()).isEqualTo(403);
     assertThat(task.jobStatus().orElseThrow().pausedSince()).isEmpty();
-    assertThat(open.control("pause", "nothing").getStatus()).isEqualTo(404);
-    assertThat(open.control("reset", "reports").getStatus()).isEqualTo(400);
-    assertThat(open.control("pause", "reports").getStatus()).isEqualTo(200);
-    String due = open.control("run", "reports").getBody().get("due");
+    assertThat(open.control("pause", "nothing", null).getStatus()).isEqualTo(404);
+    assertThat(open.control("reset", "reports", null).getStatus()).isEqualTo(400);
+    assertThat(open.control("pause", "reports", null).getStatus()).isEqualTo(200);
+    String due = open.control("run", "reports", null).getBody().get("due");
 
     eventually(
         () ->
@@ -53,6 +59,52 @@ class EndpointJobsTest {
                           .extracting(EndpointJob.Run::due, EndpointJob.Run::outcome)
                           .containsExactly(due, "succeeded");
                     }));
+  }
+
+  @Test
+  void anyReplicaCancelsARunAndShowsTheFailure() throws InterruptedException {
+    SingletonTask task =
+        SingletonTask.schedule(
+            leader.leaderLatch("reports"),
+            after -> Instant.MAX,
+            (lease, due) -> new Semaphore(0).acquire());
+    eventually(() -> assertThat(task.jobStatus()).isPresent());
+    TenureEndpoint endpoint = new TenureEndpoint(List.of(other), List::of, true);
+    assertThat(endpoint.control("cancel", "reports", null).getStatus()).isEqualTo(409);
+    String due = endpoint.control("run", "reports", null).getBody().get("due");
+    eventually(
+        () ->
+            assertThat(endpoint.state().jobs())
+                .singleElement()
+                .matches(job -> job.state().equals("running") && job.runningSince() != null));
+
+    assertThat(endpoint.control("cancel", "reports", "noon").getStatus()).isEqualTo(400);
+    assertThat(endpoint.control("cancel", "reports", Instant.EPOCH.toString()).getStatus())
+        .isEqualTo(409);
+    assertThat(endpoint.control("cancel", "reports", due).getStatus()).isEqualTo(200);
+
+    eventually(
+        () ->
+            assertThat(endpoint.state().jobs())
+                .singleElement()
+                .matches(job -> job.state().equals("idle"))
+                .extracting(EndpointJob::lastFailure)
+                .isNotNull()
+                .extracting(EndpointJob.Run::error)
+                .isEqualTo(CancellationException.class.getName()));
+  }
+
+  @Test
+  void aCommandNeedsNoDueTime() throws NoSuchMethodException {
+    Method control =
+        TenureEndpoint.class.getDeclaredMethod("control", String.class, String.class, String.class);
+
+    assertThat(
+            new OperationMethod(control, OperationType.WRITE)
+                .getParameters().stream()
+                    .filter(OperationParameter::isMandatory)
+                    .map(OperationParameter::getName))
+        .containsExactly("command", "job");
   }
 
   @Test

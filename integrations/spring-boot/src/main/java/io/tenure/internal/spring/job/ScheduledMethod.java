@@ -1,7 +1,6 @@
 package io.tenure.internal.spring.job;
 
 import io.tenure.CoordinationClient;
-import io.tenure.LeaderLatch;
 import io.tenure.Lease;
 import io.tenure.Schedule;
 import io.tenure.SingletonTask;
@@ -11,7 +10,6 @@ import io.tenure.internal.support.SettingText;
 import io.tenure.internal.support.SetupWarnings;
 import io.tenure.spring.LeaderScheduled;
 import java.lang.reflect.Method;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +29,7 @@ import org.springframework.util.StringValueResolver;
 record ScheduledMethod(
     String name,
     Schedule schedule,
-    Optional<Duration> drainWithin,
+    RunLimits limits,
     Object bean,
     String beanName,
     Method method,
@@ -71,16 +69,13 @@ record ScheduledMethod(
       Function<String, String> resolve =
           text -> SettingText.strip(String.valueOf(placeholders.resolveStringValue(text)));
       Consumer<String> warn = sentence -> warnings.add("the job '" + name + "': " + sentence);
-      Optional<Duration> drainWithin =
-          Optional.ofNullable(placeholders.resolveStringValue(annotation.drainWithin()))
-              .filter(text -> !text.isBlank())
-              .map(text -> SettingText.durationOrMillis("drainWithin", text, warn));
+      RunLimits limits = RunLimits.of(annotation, resolve, warn);
       Schedule schedule = schedule(annotation, resolve, warn);
       boolean isCron = !resolve.apply(annotation.cron()).isEmpty() && schedule != Schedule.never();
       return new ScheduledMethod(
           name,
           schedule,
-          drainWithin,
+          limits,
           bean,
           beanName,
           method,
@@ -102,11 +97,15 @@ record ScheduledMethod(
       LeaderScheduled annotation, Function<String, String> resolve, Consumer<String> warn) {
     String cron = resolve.apply(annotation.cron());
     String every = resolve.apply(annotation.every());
-    if (cron.isEmpty() == every.isEmpty()) {
-      throw new IllegalArgumentException("set either cron or every");
+    String delay = resolve.apply(annotation.fixedDelay());
+    if (Stream.of(cron, every, delay).filter(text -> !text.isEmpty()).count() != 1) {
+      throw new IllegalArgumentException("set either cron or every or fixedDelay");
     }
-    if (every.equals(Scheduled.CRON_DISABLED)) {
+    if (every.equals(Scheduled.CRON_DISABLED) || delay.equals(Scheduled.CRON_DISABLED)) {
       return Schedule.never();
+    }
+    if (!delay.isEmpty()) {
+      return Schedule.fixedDelay(SettingText.durationOrMillis("fixedDelay", delay, warn));
     }
     return cron.isEmpty()
         ? Schedule.every(SettingText.durationOrMillis("every", every, warn))
@@ -118,16 +117,14 @@ record ScheduledMethod(
     if (client instanceof SetupWarnings health) {
       warnings.forEach(health::listInHealth);
     }
-    LeaderLatch latch = client.leaderLatch(name);
     try {
-      return SingletonTask.schedule(
-          drainWithin.map(latch::drainWithin).orElse(latch), schedule, this::run);
+      return limits.schedule(client, name, schedule, (lease, due) -> run(client, lease, due));
     } catch (IllegalArgumentException e) {
       throw mistake(method, e);
     }
   }
 
-  private void run(Lease lease, Instant due) throws Exception {
+  private void run(CoordinationClient client, Lease lease, Instant due) throws Exception {
     // Use the application's class loader, which differs from Tenure's with Spring Boot's devtools.
     Thread.currentThread().setContextClassLoader(classLoader);
     Object[] arguments =
@@ -136,12 +133,22 @@ record ScheduledMethod(
             .toArray();
     try {
       if (fencedBy.isPresent()) {
-        FencedRun.run(beans, fencedBy.get(), lease, () -> JobCall.run(bean, method, arguments));
+        try (StuckTransaction stuck = new StuckTransaction(client, lease)) {
+          FencedRun.run(beans, fencedBy.get(), lease, () -> stuck.run(() -> callFenced(arguments)));
+        }
       } else {
         JobCall.run(bean, method, arguments);
       }
     } catch (Throwable e) {
       ReflectionUtils.rethrowException(e);
+    }
+  }
+
+  /** An attempt that has exceeded its time limit is repeated, so it must not commit. */
+  private void callFenced(Object[] arguments) throws Throwable {
+    JobCall.run(bean, method, arguments);
+    if (limits.timeLimit().isPresent() && Thread.interrupted()) {
+      throw new InterruptedException("the run was interrupted, so its transaction is rolled back");
     }
   }
 

@@ -1,8 +1,12 @@
 package io.tenure.internal.spring.job;
 
+import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
+import io.tenure.JobRun;
+import io.tenure.JobStatus;
+import io.tenure.Jobs;
 import io.tenure.LeaderLatch;
 import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.internal.spring.SetupFailureAnalyzer;
@@ -13,7 +17,11 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
@@ -67,6 +75,62 @@ class ScheduledMethodTest {
                             .getDescription())
                     .startsWith("@LeaderScheduled on ")
                     .contains("a drain time must not be negative"));
+  }
+
+  static class LimitedJob {
+    @LeaderScheduled(
+        name = "limited",
+        fixedDelay = "${delay}",
+        timeLimit = "${limit}",
+        attempts = 1)
+    void run() throws InterruptedException {
+      new Semaphore(0).acquire();
+    }
+  }
+
+  @Test
+  void aJobHasAFixedDelayATimeLimitAndItsNumberOfAttempts() {
+    application
+        .withPropertyValues("delay=1h", "limit=10ms")
+        .withBean(LimitedJob.class)
+        .run(
+            context -> {
+              Jobs jobs = context.getBean(CoordinationClient.class).jobs();
+              eventually(
+                  () ->
+                      assertThat(
+                              jobs.status("limited")
+                                  .flatMap(JobStatus::lastRun)
+                                  .map(JobRun::outcome))
+                          .contains(JobRun.Outcome.GIVEN_UP));
+
+              JobStatus status = jobs.status("limited").orElseThrow();
+              JobRun run = status.lastRun().orElseThrow();
+              assertThat(run.attempt()).isOne();
+              assertThat(run.error()).contains(TimeoutException.class.getName());
+              assertThat(status.nextDue().orElseThrow())
+                  .isAfter(run.due().plus(Duration.ofMinutes(59)));
+            });
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1h, 0s, time limit must be positive",
+    "1ms, 1m, fixed delay must be one second",
+    "1h, soon, timeLimit"
+  })
+  void anImpossibleLimitFailsTheStart(String delay, String limit, String reason) {
+    application
+        .withPropertyValues("delay=" + delay, "limit=" + limit)
+        .withBean(LimitedJob.class)
+        .run(
+            context ->
+                assertThat(
+                        new SetupFailureAnalyzer()
+                            .analyze(context.getStartupFailure())
+                            .getDescription())
+                    .startsWith("@LeaderScheduled on ")
+                    .contains(reason));
   }
 
   static class DisabledJob {

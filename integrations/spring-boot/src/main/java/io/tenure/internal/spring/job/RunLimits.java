@@ -1,0 +1,45 @@
+package io.tenure.internal.spring.job;
+
+import io.tenure.CoordinationClient;
+import io.tenure.JobBuilder;
+import io.tenure.LeaderLatch;
+import io.tenure.Schedule;
+import io.tenure.SingletonTask;
+import io.tenure.internal.support.SettingText;
+import io.tenure.spring.LeaderScheduled;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** The attributes of {@link LeaderScheduled} that limit a run. The core validates their ranges. */
+record RunLimits(Optional<Duration> timeLimit, int attempts, Optional<Duration> drainWithin) {
+  private static final int DEFAULT_ATTEMPTS = 3;
+
+  static RunLimits of(
+      LeaderScheduled annotation, Function<String, String> resolve, Consumer<String> warn) {
+    return new RunLimits(
+        duration("timeLimit", resolve.apply(annotation.timeLimit()), warn),
+        annotation.attempts(),
+        duration("drainWithin", resolve.apply(annotation.drainWithin()), warn));
+  }
+
+  private static Optional<Duration> duration(String name, String text, Consumer<String> warn) {
+    return text.isBlank()
+        ? Optional.empty()
+        : Optional.of(SettingText.durationOrMillis(name, text, warn));
+  }
+
+  SingletonTask schedule(
+      CoordinationClient client, String name, Schedule schedule, SingletonTask.DueWork work) {
+    if (timeLimit.isEmpty() && attempts == DEFAULT_ATTEMPTS) {
+      // The client may be a wrapper of the application that passes on latches, but not jobs().
+      LeaderLatch latch = client.leaderLatch(name);
+      return SingletonTask.schedule(
+          drainWithin.map(latch::drainWithin).orElse(latch), schedule, work);
+    }
+    JobBuilder job = client.jobs().named(name).attempts(attempts);
+    job = timeLimit.map(job::timeLimit).orElse(job);
+    return drainWithin.map(job::drainWithin).orElse(job).schedule(schedule, work);
+  }
+}
