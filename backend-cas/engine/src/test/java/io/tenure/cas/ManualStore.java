@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -35,10 +36,15 @@ final class ManualStore {
   static final Settings PLAIN =
       new Settings("the store", false, 128 * 1024, Settings.MAX_TTL, Duration.ZERO, false);
 
+  /** Settings under which all names share one bucket. */
+  static final Settings SINGLE =
+      new Settings("the store", true, 128 * 1024, Settings.MAX_TTL, Duration.ZERO, false);
+
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
   final Records records = new Records();
   boolean notifies;
+  boolean checksSwaps;
   int server;
   Duration clockOffset = Duration.ZERO;
   int largestRequest;
@@ -195,6 +201,21 @@ final class ManualStore {
             .forEach(channel -> subscribers.getOrDefault(channel, key -> {}).accept(swap.key()));
       }
       return swapped;
+    }
+
+    @Override
+    public Optional<Checked> swapChecked(List<Swap> swaps, Map<String, Long> checks)
+        throws TimeoutException {
+      if (!checksSwaps) {
+        return Optional.empty();
+      }
+      if (!records.pass(checks)) {
+        return Optional.of(new Checked(false, Map.of()));
+      }
+      boolean swapped = swap(swaps);
+      Map<String, Long> wanted = new HashMap<>();
+      swaps.forEach(swap -> wanted.put(swap.key(), 0L));
+      return Optional.of(new Checked(swapped, swapped ? Map.of() : records.read(wanted)));
     }
 
     @Override

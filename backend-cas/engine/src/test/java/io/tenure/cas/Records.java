@@ -40,6 +40,16 @@ final class Records implements CasDriver {
     return tagOf(key) == expectedTag && records.remove(key) != null;
   }
 
+  /** Tells whether the records pass the checks of {@link #swapChecked}. */
+  boolean pass(Map<String, Long> checks) {
+    return checks.entrySet().stream()
+        .allMatch(
+            check ->
+                check.getValue() == 0
+                    ? records.containsKey(check.getKey())
+                    : tagOf(check.getKey()) == check.getValue());
+  }
+
   Map<String, Stored> snapshot() {
     return Map.copyOf(records);
   }

@@ -47,6 +47,24 @@ class CommandsTest extends JobFixture {
   }
 
   @Test
+  void onlyTheLeaderListsAPauseAndItListsEachPausedJob() throws InterruptedException {
+    CoordinationClient first = replica("a");
+    CoordinationClient second = replica("b");
+    first.jobs().named("other").schedule(HOURLY, SUCCEED);
+    passUntil(at(1));
+    jobs.pause(JOB);
+    jobs.pause("other");
+    assertThat(problems(first)).hasSize(2);
+    assertThat(log("INFO", "job 'reports' is paused")).hasSize(1);
+
+    store.expireLeader();
+    passUntil(at(5));
+
+    assertThat(problems(first)).containsExactly("job 'other' is paused since " + at(1));
+    assertThat(problems(second)).containsExactly("job 'reports' is paused since " + at(1));
+  }
+
+  @Test
   void aDueTimeAfterAResumeWithoutALeaderIsCaughtUp() throws InterruptedException {
     CoordinationClient first = replica("a");
     jobs.pause(JOB);

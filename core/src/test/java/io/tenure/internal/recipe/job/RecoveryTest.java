@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
 import io.tenure.JobEvent;
+import io.tenure.SingletonTask;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store that loses a job's cells. */
 class RecoveryTest extends JobFixture {
@@ -101,6 +103,91 @@ class RecoveryTest extends JobFixture {
     assertThat(problems(standby)).singleElement().asString().contains("a pause may be lost");
     passUntil(at(115));
     assertThat(problems(standby)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void noLeaderBeginsAgainWhileThePauseIsBeingRestored(int replicas) throws InterruptedException {
+    for (int i = 0; i < replicas; i++) {
+      replica("replica-" + i);
+    }
+    jobs.pause(JOB);
+    passUntil(at(5));
+    store.isUnwritable = key -> key.contains("commands");
+    loseDataUntil(at(6));
+    passUntil(at(12));
+
+    store.isUnwritable = key -> false;
+    passUntil(at(90));
+
+    assertThat(starts).isEmpty();
+    assertThat(status().pausedSince()).contains(at(-1));
+    assertThat(events(JobEvent.RecordsLost.class)).endsWith(RESTORED);
+    assertThat(log("WARN", "which are restored")).hasSize(1);
+  }
+
+  @Test
+  void aProgressThatAppearsJustBeforeTheRestoreIsKept() {
+    replica("a");
+    passUntil(at(55));
+    loseDataUntil(at(65));
+
+    store.isUnwritable =
+        key -> {
+          if (key.contains("schedule") && !store.cells.containsKey(key)) {
+            put("schedule:", "done=" + at(60));
+          }
+          return false;
+        };
+    passUntil(at(90));
+
+    assertThat(starts).containsExactly(NOON);
+    assertThat(events(JobEvent.RecordsLost.class)).containsExactly(MAYBE_LOST);
+  }
+
+  @Test
+  void aLossIsReportedOncePerTtlAndListedForAnHourAfterItsLatestReport() {
+    store.isUnwritable = key -> key.contains("schedule");
+    CoordinationClient leader = replica("a");
+    passUntil(at(10));
+    loseDataUntil(at(11));
+    passUntil(at(19));
+    loseDataUntil(at(20));
+    assertThat(events(JobEvent.RecordsLost.class)).containsExactly(MAYBE_LOST);
+    passUntil(at(30));
+
+    loseDataUntil(at(31));
+
+    assertThat(log("WARN", "a pause may be lost")).hasSize(2);
+    passUntil(at(89));
+    assertThat(problems(leader)).anyMatch(problem -> problem.contains("a pause may be lost"));
+  }
+
+  @Test
+  void aClosedJobNoLongerListsItsLossButTheOtherJobsDo() {
+    store.isUnwritable = key -> key.contains("schedule");
+    CoordinationClient client = replica("a");
+    SingletonTask other = client.jobs().named("other").schedule(HOURLY, SUCCEED);
+    turns.settle();
+    loseDataUntil(at(1));
+
+    other.close();
+
+    assertThat(problems(client))
+        .filteredOn(problem -> problem.contains("a pause may be lost"))
+        .singleElement()
+        .asString()
+        .contains(JOB);
+  }
+
+  @Test
+  void aLeaderThatHasNothingToRestoreReportsTheLoss() {
+    store.isUnwritable = key -> key.contains("schedule");
+    replica("a");
+
+    loseDataUntil(at(1));
+
+    assertThat(events(JobEvent.RecordsLost.class)).containsExactly(MAYBE_LOST);
   }
 
   @Test

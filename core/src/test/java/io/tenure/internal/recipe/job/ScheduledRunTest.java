@@ -74,6 +74,21 @@ class ScheduledRunTest extends JobFixture {
   }
 
   @Test
+  void aTimeThatWasNeverPlannedIsNotCaughtUpEvenIfTheSchedulesLookAlike() {
+    CoordinationClient first = replica("a");
+    passUntil(at(5));
+    first.close();
+    passUntil(at(40));
+    Schedule withOneMore =
+        after -> after.isBefore(NOON) || !after.isBefore(at(30)) ? HOURLY.next(after) : at(30);
+
+    replica("b", withOneMore);
+    passUntil(at(60));
+
+    assertThat(starts).containsExactly(NOON, at(60));
+  }
+
+  @Test
   void aJobThatWasSwitchedOffCatchesUpOnNothing() {
     replica("a").close();
     replica("off", Schedule.never());
@@ -150,6 +165,7 @@ class ScheduledRunTest extends JobFixture {
     CoordinationClient leader = replica("a");
 
     assertThat(problems(leader)).singleElement().asString().contains("one of the clocks is wrong");
+    assertThat(events(CoordinationEvent.TaskFailed.class)).hasSize(1);
     assertThat(starts).isEmpty();
   }
 

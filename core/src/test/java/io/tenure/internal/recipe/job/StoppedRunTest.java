@@ -182,6 +182,21 @@ class StoppedRunTest extends JobFixture {
   }
 
   @Test
+  void aSlowCancelOfARequestDoesNotHitTheNextRequest() throws InterruptedException {
+    work = take(MINUTE.multipliedBy(10));
+    replica("a");
+    passUntil(at(1));
+    Instant first = jobs.runNow(JOB);
+    passUntil(at(2));
+    store.beforeNextWrite = () -> put("commands:", "tenure-commands/1 requested=" + at(2));
+
+    jobs.cancel(JOB, first);
+    passUntil(at(59));
+
+    assertThat(starts).containsExactly(NOON, at(2));
+  }
+
+  @Test
   void aCancelOfTheRequestLeavesTheScheduledRunAlone() throws InterruptedException {
     work = take(MINUTE.multipliedBy(10));
     replica("a");
@@ -254,6 +269,30 @@ class StoppedRunTest extends JobFixture {
     passUntil(at(100));
 
     assertThat(events(JobEvent.RunOverran.class)).hasSize(1);
+  }
+
+  @Test
+  void aManualRunMayTakeAWholeIntervalEvenJustBeforeADueTime() throws InterruptedException {
+    replica("a");
+    passUntil(at(55));
+    work = take(MINUTE.multipliedBy(30));
+
+    jobs.runNow(JOB);
+    passUntil(at(84));
+
+    assertThat(starts).containsExactly(NOON, at(55));
+    assertThat(events(JobEvent.RunOverran.class)).isEmpty();
+  }
+
+  @Test
+  void theEndOfAnOverrunLeavesThatOfAnotherJobListed() {
+    work = take(MINUTE.multipliedBy(80));
+    CoordinationClient leader = replica("a");
+    leader.jobs().named("other").schedule(HOURLY, take(MINUTE.multipliedBy(70)));
+
+    passUntil(at(75));
+
+    assertThat(problems(leader)).singleElement().asString().contains("'reports'", "may hang");
   }
 
   @Test
