@@ -6,9 +6,11 @@ import io.tenure.internal.spring.Fencing;
 import io.tenure.internal.spring.MethodAdvisors;
 import io.tenure.internal.support.Causes;
 import io.tenure.spring.LeaderScheduled;
+import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -113,7 +115,7 @@ public final class FencedJobProcessor implements SmartInstantiationAwareBeanPost
       return Optional.of("the bean is part of a circular reference");
     }
     return Stream.<Member>concat(
-            Stream.of(type.getFields()),
+            visibleFields(type),
             Stream.of(
                     ReflectionUtils.getUniqueDeclaredMethods(
                         type, ReflectionUtils.USER_DECLARED_METHODS))
@@ -121,6 +123,19 @@ public final class FencedJobProcessor implements SmartInstantiationAwareBeanPost
         .filter(member -> !Modifier.isStatic(member.getModifiers()))
         .findFirst()
         .map(member -> member + " would not work through a proxy");
+  }
+
+  /**
+   * Returns the fields that other classes may read, and would find empty in a proxy. An injected
+   * field counts only if it is public.
+   */
+  private static Stream<Field> visibleFields(Class<?> type) {
+    List<Field> fields = new ArrayList<>();
+    ReflectionUtils.doWithFields(type, fields::add);
+    return fields.stream()
+        .filter(field -> !Modifier.isPrivate(field.getModifiers()) && !field.isSynthetic())
+        .filter(
+            field -> Modifier.isPublic(field.getModifiers()) || field.getAnnotations().length == 0);
   }
 
   /** Spring calls some private methods through the proxy, such as jobs and event listeners. */

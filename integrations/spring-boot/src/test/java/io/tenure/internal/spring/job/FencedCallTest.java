@@ -114,8 +114,8 @@ class FencedCallTest {
     private void other() {}
   }
 
-  static class PublicField {
-    public final List<String> runs = new ArrayList<>();
+  static class VisibleField {
+    final List<String> runs = new ArrayList<>();
 
     @LeaderScheduled(name = "job", cron = "-", fenced = true)
     void run(Lease lease) {}
@@ -123,7 +123,7 @@ class FencedCallTest {
 
   @ParameterizedTest
   @ValueSource(
-      classes = {FinalClass.class, PrivateJob.class, PrivateNeighbour.class, PublicField.class})
+      classes = {FinalClass.class, PrivateJob.class, PrivateNeighbour.class, VisibleField.class})
   void aBeanThatAProxyWouldBreakStaysAsItIsWithAWarning(Class<?> type) {
     application
         .withBean(type)
