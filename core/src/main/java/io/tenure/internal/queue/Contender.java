@@ -252,26 +252,21 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
 
   @Override
   public void sessionReady(LiveSession session) {
-    Runnable enqueue;
-    if (terms.queues().size() == 1) {
-      QueueEntry entry = new QueueEntry(context, session, terms.queues().get(0), this, this);
-      entries = List.of(entry);
-      enqueue = entry::enqueue;
+    boolean isAlone = terms.queues().size() == 1;
+    entries =
+        isAlone
+            ? List.of(new QueueEntry(context, session, terms.queues().get(0), this, this))
+            : new EntryGroup(context, session, this).entries;
+    if (isAlone && !listener.isSingleAttempt()) {
+      entries.get(0).enqueue();
     } else {
-      EntryGroup group = new EntryGroup(context, session, this);
-      entries = group.entries;
-      enqueue = group::enqueue;
-    }
-    if (listener.isSingleAttempt()) {
-      SingleAttempt.enqueue(context, session, this, entries);
-    } else {
-      enqueue.run();
+      EntryGroup.enqueue(context, entries, listener.isSingleAttempt());
     }
   }
 
   @Override
   public void refused(StoreException e) {
-    if (e instanceof SingleAttempt.Taken) {
+    if (e instanceof LockTaken) {
       context.problems.clear(terms.what());
       listener.taken();
     } else {

@@ -4,6 +4,7 @@ import io.tenure.LossReason;
 import io.tenure.internal.session.LiveSession;
 import io.tenure.internal.session.RetryGate;
 import io.tenure.spi.Enqueued;
+import io.tenure.spi.Entry;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.StoreException;
@@ -21,8 +22,6 @@ import java.util.concurrent.CompletionStage;
  * Contenders therefore cannot deadlock, whatever names they have in common.
  */
 final class EntryGroup implements EntryOwner {
-  private final QueueContext context;
-  private final LiveSession session;
   private final Contender contender;
   final List<QueueEntry> entries;
 
@@ -37,8 +36,6 @@ final class EntryGroup implements EntryOwner {
   private int removed;
 
   EntryGroup(QueueContext context, LiveSession session, Contender contender) {
-    this.context = context;
-    this.session = session;
     this.contender = contender;
     this.entries =
         contender.terms.queues().stream()
@@ -46,25 +43,39 @@ final class EntryGroup implements EntryOwner {
             .toList();
   }
 
-  void enqueue() {
+  /**
+   * Creates a contender's entries with one request.
+   *
+   * @param isSingleAttempt lets the store write nothing if the lock is taken
+   */
+  static void enqueue(QueueContext context, List<QueueEntry> entries, boolean isSingleAttempt) {
     RetryGate.Request<?> request =
         context.gate.send(
-            () -> contender.terms.what() + ": enqueue",
-            this::enqueueAll,
-            this::enqueued,
+            () -> entries.get(0).what() + ": enqueue",
+            () -> send(entries, isSingleAttempt),
+            answers -> enqueued(entries, answers),
             e -> entries.forEach(entry -> entry.notEnqueued(e)));
     entries.forEach(entry -> entry.enqueuing(request));
   }
 
-  private CompletionStage<List<Enqueued>> enqueueAll() {
+  private static CompletionStage<List<Enqueued>> send(
+      List<QueueEntry> entries, boolean isSingleAttempt) {
     Map<QueueName, EntrySpec> specs = new LinkedHashMap<>();
     entries.forEach(entry -> specs.put(entry.queue(), entry.spec()));
-    return session.store.enqueueAll(specs);
+    QueueEntry first = entries.get(0);
+    return isSingleAttempt
+        ? first.session.store.tryEnqueue(
+            specs, ahead -> GrantRule.grants(first.kind(), ahead, Entry::kind))
+        : first.session.store.enqueueAll(specs);
   }
 
-  private void enqueued(List<Enqueued> answers) {
+  private static void enqueued(List<QueueEntry> entries, List<Enqueued> answers) {
     for (int i = 0; i < entries.size(); i++) {
-      entries.get(i).enqueued(answers.get(i));
+      if (answers.isEmpty()) {
+        entries.get(i).notEnqueued(new LockTaken());
+      } else {
+        entries.get(i).enqueued(answers.get(i));
+      }
     }
   }
 

@@ -139,12 +139,13 @@ final class QueueDefects {
           CoreDefect.of(
                   "SEVERAL_NAMES_ARE_ENQUEUED_ONE_BY_ONE",
                   "internal/queue/EntryGroup.java",
-                  "return session.store.enqueueAll(specs);",
-                  "CompletionStage<List<Enqueued>> all = java.util.concurrent.CompletableFuture"
+                  "QueueEntry first = entries.get(0);",
+                  "QueueEntry first = entries.get(0); if (entries.size() > 1) {"
+                      + " CompletionStage<List<Enqueued>> all = java.util.concurrent.CompletableFuture"
                       + ".completedFuture(new java.util.ArrayList<>());"
                       + " for (QueueEntry entry : entries) { all = all.thenCompose(before ->"
-                      + " session.store.enqueue(entry.queue(), entry.spec()).thenApply(next ->"
-                      + " { before.add(next); return before; })); } return all;")
+                      + " first.session.store.enqueue(entry.queue(), entry.spec()).thenApply(next ->"
+                      + " { before.add(next); return before; })); } return all; }")
               .inSchedules("SHARED", "MEMORY", Set.of(), "one holder", "no wake-up is lost")
               .inContract("LockSets.oneLeaseHoldsAllNamesWithOneToken"),
           CoreDefect.of(
