@@ -22,7 +22,11 @@ public final class DataLosses {
 
   void inspect(StoreException failure) {
     if (failure.outcome() == StoreException.Outcome.STORE_REGRESSED) {
-      listeners.forEach(Runnable::run);
+      report();
     }
+  }
+
+  void report() {
+    listeners.forEach(Runnable::run);
   }
 }

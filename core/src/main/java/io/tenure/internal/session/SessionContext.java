@@ -2,6 +2,7 @@ package io.tenure.internal.session;
 
 import io.tenure.internal.execution.ClientConfig;
 import io.tenure.internal.execution.Context;
+import io.tenure.internal.support.DataLossReports;
 import io.tenure.internal.support.Stages;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException;
@@ -31,6 +32,9 @@ public abstract class SessionContext extends Context {
     calls = new StoreRequests(this, config.requestTimeoutNanos());
     gate = new RetryGate(this);
     sessions = new SessionKeeper(this);
+    if (store instanceof DataLossReports reports) {
+      reports.onDataLoss(() -> lane.execute(dataLosses::report));
+    }
   }
 
   /** Returns 32 hexadecimal digits from which a new session derives the ids of its entries. */

@@ -4,6 +4,7 @@ import io.tenure.Subscription;
 import io.tenure.Versioned;
 import io.tenure.cas.CasBackend;
 import io.tenure.cas.CasDriver;
+import io.tenure.internal.support.DataLossReports;
 import io.tenure.internal.support.Stages;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.ClientSpec;
@@ -32,7 +33,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** One client's connection, with the requests that need no session. */
-public final class CasConnection implements StoreConnection {
+public final class CasConnection implements StoreConnection, DataLossReports {
   private static final ClientLog log = ClientLog.of(CasBackend.class);
 
   private final Engine engine;
@@ -65,6 +66,11 @@ public final class CasConnection implements StoreConnection {
         new ThreadedDriver(settings.store(), spec, drivers),
         Ticker.system(),
         Scheduler.create("tenure-cas-timer"));
+  }
+
+  @Override
+  public void onDataLoss(Runnable listener) {
+    engine.onDataLoss = listener;
   }
 
   @Override

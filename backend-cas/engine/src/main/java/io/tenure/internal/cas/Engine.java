@@ -33,6 +33,8 @@ final class Engine {
   /** The sessions whose record may still exist. */
   final Set<CasSession> unclosed = new LinkedHashSet<>();
 
+  volatile Runnable onDataLoss = () -> {};
+
   private int nextToVisit;
   private long lastRequestAtCleanup;
 
@@ -62,6 +64,7 @@ final class Engine {
    * store, and ends the client's sessions and watches.
    */
   private void dataLost(StoreException loss) {
+    onDataLoss.run();
     layout.reset();
     cache.forgetAll();
     peers.forgetAll();

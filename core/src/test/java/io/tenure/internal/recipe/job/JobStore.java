@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.tenure.Subscription;
 import io.tenure.Versioned;
+import io.tenure.internal.support.DataLossReports;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.Detail;
@@ -37,7 +38,7 @@ import java.util.function.Predicate;
  * A store with cells and one queue, which answers at once. A session ends only when it is closed or
  * the test ends it. The class relies on {@link Turns} instead of locks.
  */
-final class JobStore implements Backend, StoreConnection {
+final class JobStore implements Backend, StoreConnection, DataLossReports {
   static final Duration TTL = Duration.ofMinutes(10);
 
   final Map<String, Versioned> cells = new TreeMap<>();
@@ -57,6 +58,7 @@ final class JobStore implements Backend, StoreConnection {
   private final List<Session> sessions = new ArrayList<>();
   private final List<Watch> watches = new ArrayList<>();
   private final List<Runnable> feeds = new ArrayList<>();
+  private final List<Runnable> lossListeners = new ArrayList<>();
   private long revision;
   private long wakes;
   private boolean reportsLoss;
@@ -95,6 +97,16 @@ final class JobStore implements Backend, StoreConnection {
     List<Session> lost = List.copyOf(sessions);
     sessions.clear();
     lost.forEach(session -> session.ended.complete(dataLoss()));
+  }
+
+  /** Lets every connection notice a loss of data in the background. */
+  void noticeLossInBackground() {
+    lossListeners.forEach(Runnable::run);
+  }
+
+  @Override
+  public void onDataLoss(Runnable listener) {
+    lossListeners.add(listener);
   }
 
   /** Lets the next read of a cell report a loss of data. */

@@ -43,6 +43,23 @@ class RecoveryTest extends JobFixture {
     assertThat(problems(leader)).isEmpty();
   }
 
+  @Test
+  void aLossThatNoRequestReportsIsRepairedToo() {
+    replica("a");
+    passUntil(at(55));
+    store.isDown = true;
+    store.expireLeader();
+    passUntil(at(65));
+
+    store.loseData();
+    store.noticeLossInBackground();
+    store.isDown = false;
+    passUntil(at(90));
+
+    assertThat(starts).containsExactly(NOON, at(60));
+    assertThat(events(JobEvent.RecordsLost.class)).containsExactly(RESTORED);
+  }
+
   @ParameterizedTest
   @CsvSource({"3, 2", "1, 1"})
   void anInterruptedRunRestartsIfItHasAnAttemptLeft(int attempts, int calls) {
