@@ -123,15 +123,14 @@ record OverviewText(ZonedDateTime now, Terminal terminal) {
 
   private String nextRun(JobDetails details) {
     JobStatus job = details.status();
-    boolean isPaused = job.pausedSince().isPresent();
+    String pause = job.pausedSince().isPresent() ? ", paused" : "";
     return switch (details.state()) {
-      case RUNNING ->
-          "running " + since(details.runningSince().orElseThrow()) + (isPaused ? ", paused" : "");
-      case RETRYING -> "retrying";
-      case DISABLED -> "disabled";
+      case RUNNING -> "running " + since(details.runningSince().orElseThrow()) + pause;
+      case RETRYING -> "retrying" + pause;
+      case DISABLED -> "disabled" + pause;
       case IDLE, PAUSED, NO_LEADER ->
           job.requested()
-              .map(any -> "requested")
+              .map(any -> "requested" + pause)
               .or(() -> job.pausedSince().map(any -> "paused"))
               .or(() -> job.nextDue().map(this::until))
               .orElse("-");

@@ -92,7 +92,9 @@ class OverviewTextTest {
           RUNNING   | false | running 10h 12m
           RUNNING   | true  | running 10h 12m, paused
           RETRYING  | false | retrying
+          RETRYING  | true  | retrying, paused
           PAUSED    | true  | paused
+          DISABLED  | true  | disabled, paused
           DISABLED  | false | disabled
           NO_LEADER | false | in 13h 48m
           """)
