@@ -20,7 +20,6 @@ public final class Cron {
   private static final List<CronField> IN_ORDER = List.of(CronField.values());
   private static final int FIELDS = IN_ORDER.size();
   private static final int DAY_OF_MONTH = 3;
-  private static final int MONTH = 4;
   private static final int DAY_OF_WEEK = 5;
 
   private static final Map<String, String> MACROS =
@@ -76,7 +75,8 @@ public final class Cron {
     try {
       if (fields.size() != FIELDS) {
         throw new IllegalArgumentException(
-            "it needs five fields, six fields, or a word such as @daily");
+            "it needs five fields, six fields, or a word such as @daily"
+                + (fields.size() == FIELDS + 1 ? "; remove the year of Quartz" : ""));
       }
       if (!isUnix) {
         refuseOtherForms(fields);
@@ -104,11 +104,16 @@ public final class Cron {
    * Refuses six fields that are valid, but almost certainly do not mean what their author meant.
    */
   private static void refuseOtherForms(List<String> fields) {
-    if (fields.get(MONTH).equals("?")) {
-      throw CronField.MONTH.refusal(
-          "?",
-          "as in the form of AWS, which ends with a year; remove the last field, because"
-              + " six fields begin with the second");
+    // AWS demands a question mark in one of its day fields, which stand one place further left.
+    for (int position : List.of(DAY_OF_MONTH - 1, DAY_OF_WEEK - 1)) {
+      if (fields.get(position).equals("?")) {
+        throw IN_ORDER
+            .get(position)
+            .refusal(
+                "?",
+                "as in the form of AWS, which ends with a year; remove the last field, because"
+                    + " six fields begin with the second");
+      }
     }
     for (int i = 1; i < FIELDS; i++) {
       if (fields.get(i - 1).equals("*")

@@ -116,7 +116,8 @@ class CronTest {
           */0 * * * *   | the field 'minute' is '*/0'
           1,,2 * * * *  | the field 'minute' is '1,,2'
           0 12 * * ? *  | the field 'month' is '?', as in the form of AWS
-          0 12 ? * 2 *  | the field 'hour' is '?'
+          0 12 ? * 2 *  | the field 'hour' is '?', as in the form of AWS
+          0 0 1 * * ? * | remove the year of Quartz
           * /5 * * * *  | the field 'minute' is '/5'
           0 * /2 * * *  | the field 'hour' is '/2'
           0 0 * * MON#6 | the field 'day of week' is 'MON#6'
