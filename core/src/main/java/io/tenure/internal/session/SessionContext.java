@@ -57,11 +57,19 @@ public abstract class SessionContext extends Context {
   }
 
   /**
-   * Runs a task on the lane once {@link StoreConnection#awaitQuarantine} has completed, and passes
-   * it the result. On most stores the task runs within this call.
+   * Returns {@link StoreConnection#awaitQuarantine}. If a backend fails that stage all the same,
+   * callers go on, and their next request reports the failure.
+   */
+  public CompletableFuture<Optional<Duration>> quarantineOver() {
+    return store.awaitQuarantine().toCompletableFuture().exceptionally(e -> Optional.empty());
+  }
+
+  /**
+   * Runs a task on the lane once {@link #quarantineOver} has completed, and passes it the result.
+   * On most stores the task runs within this call.
    */
   public void afterQuarantine(Consumer<Optional<Duration>> task) {
-    CompletableFuture<Optional<Duration>> over = store.awaitQuarantine().toCompletableFuture();
+    CompletableFuture<Optional<Duration>> over = quarantineOver();
     if (over.isDone()) {
       task.accept(over.join());
     } else {

@@ -81,8 +81,7 @@ final class LeadershipFutures {
       throws InterruptedException {
     long leftNanos = timeoutNanos;
     while (!context.await(future, leftNanos)) {
-      CompletableFuture<Optional<Duration>> over =
-          context.store.awaitQuarantine().toCompletableFuture();
+      CompletableFuture<Optional<Duration>> over = context.quarantineOver();
       if (!over.isDone()) {
         context.await(CompletableFuture.anyOf(over, future), Long.MAX_VALUE);
       }
