@@ -30,7 +30,7 @@ public final class CurrentLease {
         .orElseThrow(
             () ->
                 new IllegalStateException(
-                    "no method with @WithLock is running in this thread; call the method from another bean"))
+                    "no method with @WithLock is running in this thread; call the method from another bean, or, in a @LeaderOnly bean, take the lease from LeadershipEvent.Gained"))
         .lease();
   }
 }

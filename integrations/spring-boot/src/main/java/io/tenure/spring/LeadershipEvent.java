@@ -25,7 +25,8 @@ public sealed interface LeadershipEvent {
   /**
    * The term is over for this replica, and the bean has stopped or has failed to start.
    *
-   * @param lease the lease, which has been lost or is about to be released
+   * @param lease the lease, which has been lost, or is still held until the listeners have returned
+   *     or the drain time has passed
    */
   record Lost(Lease lease) implements LeadershipEvent {}
 }

@@ -46,8 +46,8 @@ public @interface WithLock {
    * The names of the locks, which are acquired together. A name may contain placeholders, and
    * expressions such as {@code #{#id}} or {@code #{#order.customer}} that refer to the method's
    * parameters. The values of arguments are never evaluated. If an expression yields a collection
-   * or an array, each element gets its own name. A value without its own {@code toString} is
-   * refused.
+   * or an array, each element gets its own name. A value with neither its own {@code toString} nor
+   * its own {@code hashCode} is refused.
    *
    * @return 1 to 16 names
    */

@@ -30,6 +30,12 @@ class AccountController {
     accounts.debit(id, amount);
   }
 
+  /** This request reads nothing first, so it has no connection while it waits for the lock. */
+  @PostMapping("/accounts/{id}/payments")
+  void pay(@PathVariable long id, @RequestParam int amount) {
+    accounts.debit(id, amount);
+  }
+
   /** The lock lasts until this transaction ends. MySQL's default isolation would be refused. */
   @PostMapping("/accounts/{id}/fees")
   @Transactional(isolation = Isolation.READ_COMMITTED)

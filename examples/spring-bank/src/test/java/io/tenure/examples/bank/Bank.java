@@ -106,7 +106,10 @@ final class Bank implements AutoCloseable {
 
   /** Takes 1 from an account, and returns the status, or 0 if the replica did not answer. */
   static int debit(int port, int account, boolean inCallersTransaction) {
-    String path = inCallersTransaction ? "fees" : "debits?amount=1";
+    return post(port, account, inCallersTransaction ? "fees" : "debits?amount=1");
+  }
+
+  static int post(int port, int account, String path) {
     URI uri = URI.create("http://127.0.0.1:%d/accounts/%d/%s".formatted(port, account, path));
     try {
       return HTTP.send(

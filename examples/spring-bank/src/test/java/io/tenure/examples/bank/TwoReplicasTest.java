@@ -49,6 +49,12 @@ class TwoReplicasTest {
           .as("loaded by the caller's transaction")
           .isEqualTo(2 + Bank.CUSTOMERS);
 
+      List<String> paths = List.of("payments?amount=1", "debits?amount=1", "fees");
+      assertThat(Bank.concurrently(Bank.CUSTOMERS, i -> Bank.post(ports[0], 2, paths.get(i % 3))))
+          .as("requests that wait with a connection, and holders that still need one")
+          .containsOnly(200);
+      assertThat(bank.debited().get(2)).isEqualTo(2 + Bank.CUSTOMERS);
+
       long total = bank.jdbc.queryForObject("SELECT sum(balance) FROM account", Long.class);
       eventually(
           () ->

@@ -3,6 +3,7 @@ package io.tenure.examples.orders;
 import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tenure.spring.WithLock;
 import jakarta.persistence.CascadeType;
@@ -35,6 +36,9 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.data.jpa.repository.support.JpaRepositoryFactory;
 import org.springframework.data.repository.Repository;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** What a locked method sees of the entities that its caller's transaction has loaded before. */
@@ -88,6 +92,12 @@ class LoadedEntitiesTest {
 
     @WithLock(name = "cart")
     public void withOwnWarnings(Runnable work) {
+      work.run();
+    }
+
+    @WithLock(name = "cart", fenced = true)
+    @Transactional
+    public void joining(Runnable work) {
       work.run();
     }
 
@@ -255,6 +265,21 @@ class LoadedEntitiesTest {
                   asPreviousHolder("UPDATE cart SET total = 2");
                   carts.fenced(() -> assertThat(cart.total).isOne());
                 }));
+  }
+
+  @Test
+  void aFencedCallAfterTheCommitIsToldToBeginItsOwnTransaction() {
+    CompletableFuture<Throwable> refusal = new CompletableFuture<>();
+    TransactionSynchronization listener =
+        new TransactionSynchronization() {
+          @Override
+          public void afterCompletion(int status) {
+            refusal.complete(catchThrowable(() -> carts.joining(() -> {})));
+          }
+        };
+    carts.joining(() -> TransactionSynchronizationManager.registerSynchronization(listener));
+
+    assertThat(refusal.join()).hasMessageContainingAll("after-commit listener", "REQUIRES_NEW");
   }
 
   /** It is not found by scanning, because it is nested. */

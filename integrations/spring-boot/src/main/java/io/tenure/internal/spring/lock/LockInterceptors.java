@@ -86,19 +86,26 @@ final class LockInterceptors {
       }
       call.acquired(acquire(call));
     }
-    if (HAS_TRANSACTIONS && call.method.joining() != Joining.SUSPENDS) {
+    if (HAS_TRANSACTIONS && !call.method.joining().suspends()) {
       LockTransactions.keep(call);
     }
     if (call.method.fenced()) {
-      call.fence = fencing.guard(call.leases());
+      call.fence = LockTransactions.explained(call, fencing.guard(call.leases()));
     }
   }
 
   private Lease acquire(LockedCall call) {
+    LockedMethod method = call.method;
+    return HAS_HIBERNATE && (method.fenced() || method.joining().isTransactional())
+        ? ViewConnections.acquire(method.waitFor(), waitFor -> acquire(call, waitFor))
+        : acquire(call, method.waitFor());
+  }
+
+  private Lease acquire(LockedCall call, Duration waitFor) {
     try {
       return call.method
           .lock(client.get(), call.missing)
-          .tryAcquire(call.method.waitFor())
+          .tryAcquire(waitFor)
           .orElseThrow(() -> notAcquired(call));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -136,6 +136,11 @@ final class LockNames {
               .formatted(MAX_NAMES));
       return List.copyOf(whole);
     }
+    if (names.size() > MAX_NAMES) {
+      throw new IllegalArgumentException(
+          "@WithLock on %s: the arguments yield more than %d names, which is the limit: pass at most %d elements in one call"
+              .formatted(method, MAX_NAMES, MAX_NAMES - 1));
+    }
     return List.copyOf(names);
   }
 

@@ -102,18 +102,39 @@ final class LockTransactions {
       }
     }
     if (joining == Joining.WRITES && isCompleted()) {
-      throw refusal(
-          "the lock %s is requested in an after-commit listener, where the method would join a transaction that has ended: give the method @Transactional(propagation = REQUIRES_NEW)",
-          call.missing);
+      throw afterCommit(call.missing);
     }
     // Above READ COMMITTED, the snapshot may lack the writes of the lock's previous holder.
-    if (joining != Joining.SUSPENDS
-        && isOpen()
-        && isolation() > Connection.TRANSACTION_READ_COMMITTED) {
+    if (!joining.suspends() && isOpen() && isolation() > Connection.TRANSACTION_READ_COMMITTED) {
       throw refusal(
           "the lock %s is requested inside a transaction above READ COMMITTED, whose snapshot is older than the lock: put @WithLock on the method that begins the transaction, give the method REQUIRES_NEW, or use READ COMMITTED",
           call.missing);
     }
+  }
+
+  /**
+   * Returns the guard of a call. If the call joins a transaction that has ended, the guard's
+   * complaint about auto-commit gets the advice that helps.
+   */
+  static Runnable explained(LockedCall call, Runnable guard) {
+    if (!call.method.joining().joins() || !isCompleted()) {
+      return guard;
+    }
+    return () -> {
+      try {
+        guard.run();
+      } catch (IllegalStateException e) {
+        IllegalStateException refusal = afterCommit(call.leases().keySet());
+        refusal.initCause(e);
+        throw refusal;
+      }
+    };
+  }
+
+  private static IllegalStateException afterCommit(Object names) {
+    return refusal(
+        "the lock %s is requested in an after-commit listener, where the method would join a transaction that has ended: give the method @Transactional(propagation = REQUIRES_NEW)",
+        names);
   }
 
   private static IllegalStateException refusal(String sentence, Object names) {
@@ -184,10 +205,9 @@ final class LockTransactions {
           source == null ? null : source.getTransactionAttribute(method, type);
       if (declared != null) {
         return switch (declared.getPropagationBehavior()) {
-          case TransactionDefinition.PROPAGATION_REQUIRES_NEW,
-              TransactionDefinition.PROPAGATION_NOT_SUPPORTED ->
-              Joining.SUSPENDS;
-          default -> declared.isReadOnly() ? Joining.PASSIVE : Joining.WRITES;
+          case TransactionDefinition.PROPAGATION_REQUIRES_NEW -> Joining.SEPARATE;
+          case TransactionDefinition.PROPAGATION_NOT_SUPPORTED -> Joining.OUTSIDE;
+          default -> declared.isReadOnly() ? Joining.READS : Joining.WRITES;
         };
       }
     }

@@ -40,7 +40,7 @@ final class LockedMono {
 
   private static void warnAboutCallersTransaction(LockedMethod method, ContextView context) {
     if (LockInterceptors.HAS_TRANSACTIONS
-        && method.joining() != Joining.SUSPENDS
+        && !method.joining().suspends()
         && context.hasKey(LockTransactions.reactiveKey())) {
       method
           .warnings()

@@ -3,6 +3,7 @@ package io.tenure.internal.spring.lock;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -38,10 +39,11 @@ final class NameValues {
         value.getClass().isArray() ? Arrays.asList(ObjectUtils.toObjectArray(value)) : value;
     return values instanceof Collection<?> several
         ? several.stream().flatMap(element -> texts(element).stream()).toList()
-        : List.of(text(value));
+        : textsOfOne(value);
   }
 
-  private String text(Object value) {
+  /** Keeps a text with a hash code, because replicas with an older version take only that. */
+  private List<String> textsOfOne(Object value) {
     String text = value.toString();
     if (isIdentity(value, text)) {
       throw withoutText(value);
@@ -51,7 +53,11 @@ final class NameValues {
           "the text of %s, a %s, contains a hash code, which may differ between equal values and between replicas: name a field of the value instead"
               .formatted(expression, value.getClass().getTypeName()));
     }
-    return text;
+    Optional<String> stable =
+        text.startsWith(value.getClass().getName() + "@") && HASHED.matcher(text).find()
+            ? FieldText.of(value)
+            : Optional.empty();
+    return stable.map(second -> List.of(text, second)).orElse(List.of(text));
   }
 
   private IllegalArgumentException withoutText(Object value) {

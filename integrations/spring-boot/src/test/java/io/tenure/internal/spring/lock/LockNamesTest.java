@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.springframework.util.ReflectionUtils;
@@ -81,6 +82,55 @@ class LockNamesTest {
     assertThat(names("#{#id}", new Hashed())).containsExactly(Hashed.class.getName() + "@2a");
     names("#{#id}", new Wrapped(new long[0]));
     assertThat(warnings).hasSize(2).allMatch(warning -> warning.contains("hash code"));
+  }
+
+  enum Size {
+    SMALL,
+    LARGE
+  }
+
+  /** Each JVM gives an enum another hash code, which {@code jvm} imitates. */
+  static final class Sku {
+    final String article;
+    final Size size;
+    final transient int jvm;
+
+    Sku(String article, Size size, int jvm) {
+      this.article = article;
+      this.size = size;
+      this.jvm = jvm;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Sku sku && article.equals(sku.article) && size == sku.size;
+    }
+
+    @Override
+    public int hashCode() {
+      return Objects.hash(article, size, jvm);
+    }
+  }
+
+  @Test
+  void anIdWithAnEnumGetsASecondNameOnWhichAllReplicasAgree() {
+    Sku sku = new Sku("shirt", Size.SMALL, 1);
+    List<String> names = names("n/#{#id}", sku);
+
+    assertThat(names)
+        .contains("n/" + sku)
+        .containsAnyElementsOf(names("n/#{#id}", new Sku("shirt", Size.SMALL, 2)))
+        .doesNotContainAnyElementsOf(names("n/#{#id}", new Sku("shirt", Size.LARGE, 1)))
+        .doesNotContainAnyElementsOf(names("n/#{#id}", new Sku("sock", Size.SMALL, 1)));
+  }
+
+  @Test
+  void tooManyNamesAreRefusedWithTheMethodAndTheLimit() {
+    for (Object ids :
+        List.of(IntStream.range(1000, 1100).boxed().toList(), IntStream.range(0, 17).toArray())) {
+      assertThatThrownBy(() -> names("a/#{#id}", ids))
+          .hasMessageContainingAll("LockNamesTest.locked", "more than 16 names");
+    }
   }
 
   @Test
