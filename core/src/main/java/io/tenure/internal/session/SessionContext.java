@@ -2,6 +2,7 @@ package io.tenure.internal.session;
 
 import io.tenure.internal.execution.ClientConfig;
 import io.tenure.internal.execution.Context;
+import io.tenure.internal.support.DataLossReports;
 import io.tenure.internal.support.Stages;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException;
@@ -31,6 +32,9 @@ public abstract class SessionContext extends Context {
     calls = new StoreRequests(this, config.requestTimeoutNanos());
     gate = new RetryGate(this);
     sessions = new SessionKeeper(this);
+    if (store instanceof DataLossReports reports) {
+      reports.onDataLoss(() -> lane.execute(dataLosses::report));
+    }
   }
 
   /** Returns 32 hexadecimal digits from which a new session derives the ids of its entries. */
@@ -53,11 +57,19 @@ public abstract class SessionContext extends Context {
   }
 
   /**
-   * Runs a task on the lane once {@link StoreConnection#awaitQuarantine} has completed, and passes
-   * it the result. On most stores the task runs within this call.
+   * Returns {@link StoreConnection#awaitQuarantine}. If a backend fails that stage all the same,
+   * callers go on, and their next request reports the failure.
+   */
+  public CompletableFuture<Optional<Duration>> quarantineOver() {
+    return store.awaitQuarantine().toCompletableFuture().exceptionally(e -> Optional.empty());
+  }
+
+  /**
+   * Runs a task on the lane once {@link #quarantineOver} has completed, and passes it the result.
+   * On most stores the task runs within this call.
    */
   public void afterQuarantine(Consumer<Optional<Duration>> task) {
-    CompletableFuture<Optional<Duration>> over = store.awaitQuarantine().toCompletableFuture();
+    CompletableFuture<Optional<Duration>> over = quarantineOver();
     if (over.isDone()) {
       task.accept(over.join());
     } else {
