@@ -79,7 +79,7 @@ final class Leftovers implements SessionEventListener, TransactionSynchronizatio
 
   @Override
   public void flushStart() {
-    for (Watched leftover : watched) {
+    for (Watched leftover : List.copyOf(watched)) {
       if (leftover.isChanged().getAsBoolean()) {
         watched.remove(leftover);
         throw new IllegalStateException(

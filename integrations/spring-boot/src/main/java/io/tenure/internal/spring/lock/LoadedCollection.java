@@ -193,8 +193,6 @@ final class LoadedCollection {
   }
 
   private boolean isSame(@Nullable Object old, @Nullable Object fresh) {
-    return old == null || fresh == null
-        ? old == null && fresh == null
-        : elementType.isSame(old, fresh);
+    return old == null ? fresh == null : (fresh != null && elementType.isSame(old, fresh));
   }
 }
