@@ -95,6 +95,15 @@ class RecordFormatTest {
         .hasMessageContaining("for 12 more seconds");
   }
 
+  @Test
+  void aFirstUseInFormatOneIsNoQuarantine() {
+    store.put("layout", LAYOUT + "pause=" + SESSION + "\npauseMillis=0\nelapsedMillis=0\n");
+    Duration quarantine = Duration.ofSeconds(20);
+    Settings durable = new Settings("the store", false, 1 << 20, quarantine, quarantine, false);
+
+    assertThat(store.client(durable).connection.openSession()).isCompleted();
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
