@@ -202,6 +202,16 @@ public final class Operator implements AutoCloseable {
     return new StoreJobs(requests, names, InstantSource.system(), Ticker.system());
   }
 
+  /**
+   * Returns the problems that the earlier requests have revealed, although they succeeded. An
+   * example is a quarantine, with the time that is left. Does no I/O.
+   *
+   * @return one sentence for each problem; the wording may change in later versions
+   */
+  public List<String> problems() {
+    return store.problems();
+  }
+
   private List<Contender> contenders(List<Entry> entries, int generation) {
     List<Contender> contenders = new ArrayList<>();
     for (Entry entry : entries) {

@@ -88,4 +88,15 @@ public interface StoreAccess {
   default Optional<Duration> pollEvery() {
     return Optional.empty();
   }
+
+  /**
+   * Tells whether the backend may create its file and its tables as soon as it connects. A store
+   * that creates them only for a write can ignore this setting.
+   *
+   * @return true by default. If it is false, a missing file is an error, and a database without the
+   *     tables reads as empty
+   */
+  default boolean mayCreateTables() {
+    return true;
+  }
 }
