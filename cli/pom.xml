@@ -25,6 +25,11 @@
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
     </dependency>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+      <version>4.7.7</version>
+    </dependency>
     <!-- The CLI supports every store whose backend is on its class path. -->
     <dependency>
       <groupId>io.tenure</groupId>

@@ -15,6 +15,7 @@ import java.util.Optional;
  *     certificates
  * @param certificate a PEM file with the client certificate, if any
  * @param key a PEM file with the private key of the client certificate
+ * @param mayCreateTables whether the command may set up a store that no client has used
  */
 record Access(
     Optional<String> root,
@@ -23,7 +24,8 @@ record Access(
     boolean tls,
     Optional<Path> trust,
     Optional<Path> certificate,
-    Optional<Path> key)
+    Optional<Path> key,
+    boolean mayCreateTables)
     implements StoreAccess {
   @Override
   public String toString() {

@@ -1,95 +1,107 @@
 package io.tenure.cli;
 
-import java.util.Arrays;
+import static io.tenure.cli.Option.DUE;
+import static io.tenure.cli.Option.FORCE;
+import static io.tenure.cli.Option.JSON;
+import static io.tenure.cli.Option.KILL_AFTER;
+import static io.tenure.cli.Option.NAMES;
+import static io.tenure.cli.Option.TO;
+import static io.tenure.cli.Option.TOKEN;
+import static io.tenure.cli.Option.TTL;
+import static io.tenure.cli.Option.WAIT;
+import static io.tenure.cli.Option.WATCH;
+
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.Optional;
+import java.util.stream.Stream;
 
-/** The CLI's subcommands, each with the words that select it and the options that it accepts. */
+/**
+ * The commands that work on a store. The parser, the help and the completion are all made from this
+ * table. A <i>group</i>, such as {@code job}, is a first word that several commands share.
+ */
+@SuppressWarnings("ImmutableEnumChecker") // The lists are unmodifiable.
 enum Action {
-  STATUS("status", false, "--json", "--watch"),
-  LIST("list", false, "--json"),
-  SHOW("show", true, "--json"),
-  REVOKE("revoke", true, "--token", "--force", "--json"),
-  GENERATION_SHOW("generation show", false, "--json"),
-  GENERATION_RAISE("generation raise", false, "--to", "--json"),
-  JOB_RUN("job run", true, "--wait", "--json"),
-  JOB_PAUSE("job pause", true, "--json"),
-  JOB_RESUME("job resume", true, "--json"),
-  JOB_CANCEL("job cancel", true, "--due", "--json"),
-  JOB_RESET("job reset", true, "--json"),
-  JOB_REMOVE("job remove", true, "--json"),
-  EXEC("exec", true, "--wait", "--ttl", "--kill-after"),
-  SIDECAR("sidecar", false);
+  STATUS("status", "", JSON, WATCH),
+  JOB_LIST("job list", "", JSON, NAMES),
+  JOB_SHOW("job show", "NAME", JSON),
+  JOB_RUN("job run", "NAME", WAIT, JSON),
+  JOB_PAUSE("job pause", "NAME", JSON),
+  JOB_RESUME("job resume", "NAME", JSON),
+  JOB_CANCEL("job cancel", "NAME", DUE, JSON),
+  JOB_RESET("job reset", "NAME", JSON),
+  JOB_REMOVE("job remove", "NAME", JSON),
+  LIST("list", "", JSON),
+  SHOW("show", "NAME", JSON),
+  REVOKE("revoke", "NAME", TOKEN, FORCE, JSON),
+  GENERATION_SHOW("generation show", "", JSON),
+  GENERATION_RAISE("generation raise", "", TO, JSON),
+  EXEC("exec", "NAME", WAIT, TTL, KILL_AFTER),
+  SIDECAR("sidecar", "DIR");
 
-  private final String words;
-  private final boolean named;
-  private final Set<String> options;
+  private final List<String> words;
+  private final String operand;
+  private final List<Option> options;
 
-  Action(String words, boolean named, String... options) {
-    this.words = words;
-    this.named = named;
-    this.options = Set.of(options);
+  Action(String words, String operand, Option... options) {
+    this.words = List.of(words.split(" "));
+    this.operand = operand;
+    this.options = List.of(options);
   }
 
-  /** Returns whether the subcommand takes the name of a lock, an election or a job. */
+  /** Returns the command with which a list of words begins. */
+  static Optional<Action> at(List<String> typed) {
+    return Stream.of(values())
+        .filter(action -> action.words.equals(typed.stream().limit(action.words.size()).toList()))
+        .findFirst();
+  }
+
+  /** Returns the commands of a group, or an empty list if the word names no group. */
+  static List<Action> inGroup(String word) {
+    return Stream.of(values())
+        .filter(action -> action.words.size() > 1 && action.words.get(0).equals(word))
+        .toList();
+  }
+
+  List<String> words() {
+    return words;
+  }
+
+  /** Returns the last word, which tells the commands of a group apart. */
+  String verb() {
+    return words.get(words.size() - 1);
+  }
+
+  /** Returns what the help calls the argument after the command, if it takes one. */
+  Optional<String> operand() {
+    return operand.isEmpty() ? Optional.empty() : Optional.of(operand);
+  }
+
+  /** Returns whether the command takes the name of a lock, an election or a job. */
   boolean isNamed() {
-    return named;
+    return operand.equals("NAME");
   }
 
-  /**
-   * Returns whether the subcommand takes a job's name, which has no {@code lock/} or {@code
-   * election/} prefix.
-   */
+  /** Returns whether the command is about jobs, whose names have no prefix. */
   boolean isForJob() {
-    return first().equals("job");
+    return words.get(0).equals("job");
   }
 
-  Set<String> options() {
+  /** Returns whether the command makes sense on a store that no client has used yet. */
+  boolean setsUpStore() {
+    return this == EXEC || this == SIDECAR || this == GENERATION_RAISE;
+  }
+
+  /** Returns the command's own options, without those of the store. */
+  List<Option> options() {
     return options;
   }
 
-  boolean has(String option) {
-    return options.contains(option);
-  }
-
-  /**
-   * Reads the first words of a command line.
-   *
-   * @throws IllegalArgumentException if the words name no subcommand
-   */
-  static Action parse(CommandLine line) {
-    String first = line.next();
-    List<Action> actions =
-        Arrays.stream(values()).filter(action -> action.first().equals(first)).toList();
-    if (actions.isEmpty()) {
-      // Quote the word only if it looks like a command, because anything else may be a misplaced
-      // secret.
-      String word = first.matches("[A-Za-z-]{1,20}") ? " '" + first + "'" : "";
-      throw new IllegalArgumentException("unknown command" + word + "; see --help");
-    }
-    if (actions.size() == 1) {
-      return actions.get(0);
-    }
-    String both = first + " " + (line.hasNext() ? line.next() : "");
-    return actions.stream()
-        .filter(action -> action.words.equals(both))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "missing or unknown action: use "
-                        + actions.stream()
-                            .map(Action::toString)
-                            .collect(Collectors.joining(" or "))));
-  }
-
-  private String first() {
-    return words.split(" ")[0];
+  boolean accepts(Option option) {
+    return options.contains(option) || Option.OF_STORE.contains(option);
   }
 
   @Override
   public String toString() {
-    return words;
+    return String.join(" ", words);
   }
 }

@@ -1,33 +1,34 @@
 package io.tenure.cli;
 
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
+import static java.util.Objects.requireNonNull;
+
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import picocli.AutoComplete;
+import picocli.CommandLine.Model.CommandSpec;
 
-/** Writes the script that completes commands and options in Bash and Zsh. */
+/** Writes the script that completes commands, options and job names in Bash and Zsh. */
 final class Completion {
+  /**
+   * Adds the job names to picocli's script. They come from the store, so they never pass through
+   * {@code compgen}, which would run the commands in a name such as {@code $(command)}.
+   */
   @SuppressWarnings("InlineFormatString") // The script is easier to read apart from its arguments.
-  private static final String TEMPLATE =
+  private static final String JOB_NAMES =
       """
-      if [ -n "${ZSH_VERSION-}" ]; then
-        autoload -U +X bashcompinit && bashcompinit
-      fi
+
       _tenure() {
-        local words=
-        if [ "$COMP_CWORD" -eq 1 ]; then
-          words="%s completion help"
-        else
-          case "$COMP_CWORD ${COMP_WORDS[1]} ${COMP_WORDS[2]}" in
-      %s
-          esac
-        fi
-        COMPREPLY=($(compgen -W "$words" -- "${COMP_WORDS[COMP_CWORD]}"))
+        local name typed="${COMP_WORDS[COMP_CWORD]}"
+        case "$COMP_CWORD ${COMP_WORDS[1]} ${COMP_WORDS[2]-} $typed" in
+          *" -"*) _complete_tenure ;;
+          %s)
+            COMPREPLY=()
+            while IFS= read -r -t 5 name; do
+              name=$(printf %%q "$name")
+              if [[ $name == "$typed"* ]]; then COMPREPLY+=("$name"); fi
+            done < <(tenure job list --names 2>/dev/null </dev/null) ;;
+          *) _complete_tenure ;;
+        esac
       }
       complete -o default -F _tenure tenure
       """;
@@ -35,27 +36,37 @@ final class Completion {
   private Completion() {}
 
   static String script() {
-    Map<String, List<String>> subcommands = new LinkedHashMap<>();
-    List<String> optionCases = new ArrayList<>();
-    for (Action action : Action.values()) {
-      List<String> words = List.of(action.toString().split(" "));
-      subcommands
-          .computeIfAbsent(words.get(0), first -> new ArrayList<>())
-          .addAll(words.subList(1, words.size()));
-      Set<String> options = new TreeSet<>(action.options());
-      options.addAll(StoreOptions.NAMES);
-      optionCases.add(oneCase("*[0-9]\" " + action + "\"*", options));
-    }
-    Stream<String> subcommandCases =
-        subcommands.entrySet().stream()
-            .filter(command -> !command.getValue().isEmpty())
-            .map(command -> oneCase("\"2 " + command.getKey() + " \"*", command.getValue()));
-    return TEMPLATE.formatted(
-        String.join(" ", subcommands.keySet()),
-        Stream.concat(subcommandCases, optionCases.stream()).collect(Collectors.joining("\n")));
+    String beforeJobName =
+        Stream.of(Action.values())
+            .filter(action -> action.isForJob() && action.isNamed())
+            .map(action -> "\"3 " + action + " \"*")
+            .collect(Collectors.joining("|"));
+    return AutoComplete.bash("tenure", new picocli.CommandLine(commands()))
+        + JOB_NAMES.formatted(beforeJobName);
   }
 
-  private static String oneCase(String pattern, Collection<String> words) {
-    return "      " + pattern + ") words=\"" + String.join(" ", words) + "\" ;;";
+  private static CommandSpec commands() {
+    CommandSpec root = withOptions(Option.OF_STORE.stream()).name("tenure");
+    for (Action action : Action.values()) {
+      CommandSpec parent = action.words().size() == 1 ? root : group(root, action.words().get(0));
+      parent.addSubcommand(
+          action.verb(), withOptions(Stream.of(Option.values()).filter(action::accepts)));
+    }
+    return root.addSubcommand("completion", CommandSpec.create())
+        .addSubcommand("help", CommandSpec.create())
+        .addSubcommand("version", CommandSpec.create());
+  }
+
+  private static CommandSpec group(CommandSpec root, String name) {
+    if (!root.subcommands().containsKey(name)) {
+      root.addSubcommand(name, withOptions(Option.OF_STORE.stream()));
+    }
+    return requireNonNull(root.subcommands().get(name)).getCommandSpec();
+  }
+
+  private static CommandSpec withOptions(Stream<Option> options) {
+    CommandSpec command = CommandSpec.create();
+    options.forEach(option -> command.addOption(option.spec()));
+    return command;
   }
 }

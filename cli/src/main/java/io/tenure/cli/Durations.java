@@ -15,14 +15,10 @@ public final class Durations {
    * @throws IllegalArgumentException if it has another form, or is negative
    */
   public static Duration parse(String text) {
-    return parse("a duration", text);
-  }
-
-  static Duration parse(String option, String text) {
-    Duration duration = SettingText.duration(option, text);
+    Duration duration = SettingText.duration("a duration", text);
     if (duration.isNegative()) {
       throw new IllegalArgumentException(
-          option + " must not be negative, but is '" + SettingText.strip(text) + "'");
+          "a duration must not be negative, but is '" + SettingText.strip(text) + "'");
     }
     return duration;
   }

@@ -48,12 +48,6 @@ record Invocation(List<String> words, List<byte[]> bytes, Map<String, String> en
     return read(LocaleText.ofThisProcess(), Path.of("/proc/self"), System.getenv(), args);
   }
 
-  /** Returns the CLI's own arguments, which come before {@code --}. */
-  List<String> ownWords() {
-    int end = words.indexOf(PROGRAM_FOLLOWS);
-    return end < 0 ? words : words.subList(0, end);
-  }
-
   /** Returns the last {@code count} arguments as the original bytes. */
   List<byte[]> last(int count) {
     return bytes.subList(bytes.size() - count, bytes.size());

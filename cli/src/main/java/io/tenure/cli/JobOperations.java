@@ -8,9 +8,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The commands that control a job. */
-record JobOperations(Jobs jobs, Arguments arguments) {
+record JobOperations(Jobs jobs, Arguments arguments, Consumer<String> progress) {
   Answer run() throws InterruptedException {
     String name = arguments.name();
     return switch (arguments.action()) {
@@ -44,7 +45,9 @@ record JobOperations(Jobs jobs, Arguments arguments) {
     if (arguments.waitTimeout().isEmpty()) {
       return new Answer(List.of("job " + name + " will run for " + due), json);
     }
-    Optional<JobRun.Outcome> outcome = jobs.awaitRun(name, due, arguments.waitTimeout().get());
+    RunWatch watch = new RunWatch(jobs, name, due, progress);
+    Optional<JobRun.Outcome> outcome = watch.await(arguments.waitTimeout().get());
+    json.put("failedAttempts", watch.failures().stream().map(OverviewJson::run).toList());
     outcome.ifPresent(known -> json.put("result", OverviewJson.word(known)));
     boolean succeeded = outcome.equals(Optional.of(JobRun.Outcome.SUCCEEDED));
     String ending =

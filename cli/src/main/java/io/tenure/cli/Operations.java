@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** The commands that show or change a namespace. */
 final class Operations {
@@ -22,32 +23,36 @@ final class Operations {
 
   private final Operator operator;
   private final Arguments arguments;
+  private final Consumer<String> progress;
   private final String name;
 
-  private Operations(Operator operator, Arguments arguments) {
+  private Operations(Operator operator, Arguments arguments, Consumer<String> progress) {
     this.operator = operator;
     this.arguments = arguments;
+    this.progress = progress;
     this.name = arguments.name();
   }
 
   /**
    * Runs a command.
    *
+   * @param progress receives what happens while the command waits
    * @throws IllegalStateException with a message for the user, if the command could not be carried
    *     out
    */
-  static Answer run(Arguments arguments) throws InterruptedException {
-    return run(Operator.create(arguments.backend(), arguments.namespace()), arguments);
+  static Answer run(Arguments arguments, Consumer<String> progress) throws InterruptedException {
+    return run(Operator.create(arguments.backend(), arguments.namespace()), arguments, progress);
   }
 
   /**
    * Runs a command and closes the operator. After a failure the operator is closed in the
    * background, because closing may take a whole request timeout if the store does not answer.
    */
-  static Answer run(Operator operator, Arguments arguments) throws InterruptedException {
+  static Answer run(Operator operator, Arguments arguments, Consumer<String> progress)
+      throws InterruptedException {
     boolean done = false;
     try {
-      Answer answer = new Operations(operator, arguments).run();
+      Answer answer = new Operations(operator, arguments, progress).run();
       done = true;
       return answer;
     } finally {
@@ -62,7 +67,9 @@ final class Operations {
   private Answer run() throws InterruptedException {
     return switch (arguments.action()) {
       case JOB_RUN, JOB_PAUSE, JOB_RESUME, JOB_CANCEL, JOB_RESET, JOB_REMOVE ->
-          new JobOperations(operator.jobs(), arguments).run();
+          new JobOperations(operator.jobs(), arguments, progress).run();
+      case JOB_LIST -> new JobViews(operator, arguments).list();
+      case JOB_SHOW -> new JobViews(operator, arguments).show();
       case LIST -> list();
       case SHOW -> show();
       case REVOKE -> revoke(arguments.token().orElseThrow());
@@ -75,12 +82,8 @@ final class Operations {
 
   private Answer list() throws InterruptedException {
     List<String> names = operator.names();
-    return new Answer(
-        names,
-        names,
-        names.isEmpty()
-            ? Optional.of("nothing in namespace '" + arguments.namespace() + "'")
-            : Optional.empty());
+    Answer answer = new Answer(names, names);
+    return names.isEmpty() ? answer.foundNothing("nothing", arguments.store()) : answer;
   }
 
   private Answer show() throws InterruptedException {
@@ -108,7 +111,8 @@ final class Operations {
     json.put("name", name);
     takeover.ifPresent(longest -> json.put("takeoverMillis", longest.toMillis()));
     json.put("queue", queue.stream().map(Operations::json).toList());
-    return new Answer(lines, json);
+    Answer answer = new Answer(lines, json);
+    return queue.isEmpty() ? answer.foundNothing("nobody holds it", arguments.store()) : answer;
   }
 
   private static String line(Contender contender) {
@@ -128,7 +132,7 @@ final class Operations {
         + (contender.isRevoked() ? "  revoked" : "");
   }
 
-  private static Map<String, Object> json(Contender contender) {
+  static Map<String, Object> json(Contender contender) {
     Candidate who = contender.candidate();
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("holds", contender.isHolder());

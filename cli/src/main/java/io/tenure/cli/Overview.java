@@ -15,8 +15,10 @@ import java.util.stream.Stream;
  * The jobs, elections and locks of a namespace.
  *
  * @param elections the elections that do not belong to a job
+ * @param problems what is wrong with the store, such as a quarantine
  */
-record Overview(List<JobDetails> jobs, List<Queue> elections, List<Queue> locks) {
+record Overview(
+    List<JobDetails> jobs, List<Queue> elections, List<Queue> locks, List<String> problems) {
   /** A lock or an election that has at least one holder. */
   record Queue(String name, List<Candidate> holders, int waiting) {}
 
@@ -27,7 +29,12 @@ record Overview(List<JobDetails> jobs, List<Queue> elections, List<Queue> locks)
     return new Overview(
         jobs,
         ofKind("election/", queues).filter(queue -> !ofJobs.contains(queue.name())).toList(),
-        ofKind("lock/", queues).toList());
+        ofKind("lock/", queues).toList(),
+        operator.problems());
+  }
+
+  boolean isEmpty() {
+    return jobs.isEmpty() && elections.isEmpty() && locks.isEmpty();
   }
 
   private static Stream<Queue> ofKind(String kind, Map<String, List<Operator.Contender>> queues) {
@@ -47,12 +54,16 @@ record Overview(List<JobDetails> jobs, List<Queue> elections, List<Queue> locks)
 
   /**
    * Returns a sentence for each job and election whose leader has changed since the earlier
-   * overview.
+   * overview, and one when the store's problems begin or end.
    */
   List<String> changesSince(Overview earlier) {
     Map<String, Candidate> before = earlier.leaders();
     Map<String, Candidate> now = leaders();
     List<String> changes = new ArrayList<>();
+    // The problems are counted and not compared, because a sentence may contain a countdown.
+    if (problems.size() != earlier.problems.size()) {
+      changes.addAll(problems.isEmpty() ? List.of("the store has no more problems") : problems);
+    }
     now.forEach(
         (name, leader) -> {
           Candidate former = before.get(name);

@@ -21,10 +21,11 @@ final class OverviewJson {
     json.put("jobs", overview.jobs().stream().map(OverviewJson::job).toList());
     json.put("elections", overview.elections().stream().map(OverviewJson::election).toList());
     json.put("locks", overview.locks().stream().map(OverviewJson::lock).toList());
+    json.put("problems", overview.problems());
     return json;
   }
 
-  private static Map<String, Object> job(JobDetails details) {
+  static Map<String, Object> job(JobDetails details) {
     JobStatus job = details.status();
     Map<String, Object> json = named(job.name());
     job.leader().ifPresent(leader -> json.put("leader", holder(leader)));
@@ -41,7 +42,7 @@ final class OverviewJson {
     return json;
   }
 
-  private static Map<String, Object> run(JobRun run) {
+  static Map<String, Object> run(JobRun run) {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("due", run.due().toString());
     json.put("started", run.started().toString());

@@ -6,6 +6,7 @@ import io.tenure.JobRun;
 import io.tenure.JobStatus;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -21,37 +22,63 @@ record OverviewText(ZonedDateTime now, Terminal terminal) {
   private static final DateTimeFormatter DATE =
       DateTimeFormatter.ofPattern("uuuu-MM-dd", Locale.ROOT);
 
-  List<String> lines(Overview overview) {
-    Table jobs = new Table("JOB", "LEADER", "LAST RUN", "NEXT RUN");
-    overview
-        .jobs()
-        .forEach(
-            job ->
-                jobs.add(
-                    needsAttention(job),
-                    job.status().name(),
-                    job.status().leader().map(Candidate::id).orElse("none"),
-                    job.status().lastRun().map(this::lastRun).orElse("-"),
-                    nextRun(job)));
+  /** Returns the format for the present time and the present width of the terminal. */
+  static OverviewText current() {
+    return new OverviewText(ZonedDateTime.now(ZoneId.systemDefault()), Terminal.current());
+  }
+
+  /**
+   * Formats the whole overview.
+   *
+   * @param place the store and the namespace, which an empty overview names
+   */
+  List<String> lines(Overview overview, String place) {
     Table elections = new Table("ELECTION", "LEADER", "TOKEN", "STANDBYS");
     overview.elections().forEach(election -> add(elections, election));
     Table locks = new Table("LOCK", "HOLDER", "TOKEN", "WAITING");
     overview.locks().forEach(lock -> add(locks, lock));
-
-    List<String> lines = new ArrayList<>();
-    for (List<String> block :
+    return paragraphs(
         List.of(
-            jobs.lines(terminal),
-            earlierFailures(overview),
-            warnings(overview),
+            alarming(overview.problems().stream()),
+            overview.isEmpty() ? nothingIn(place) : List.of(),
+            jobs(overview.jobs()),
             elections.lines(terminal),
-            locks.lines(terminal))) {
+            locks.lines(terminal)));
+  }
+
+  /** Formats the table of the jobs, and the remarks below it. */
+  List<String> jobs(List<JobDetails> jobs) {
+    Table table = new Table("JOB", "LEADER", "LAST RUN", "NEXT RUN");
+    jobs.forEach(
+        job ->
+            table.add(
+                needsAttention(job),
+                job.status().name(),
+                job.status().leader().map(Candidate::id).orElse("none"),
+                job.status().lastRun().map(this::lastRun).orElse("-"),
+                nextRun(job)));
+    return paragraphs(List.of(table.lines(terminal), earlierFailures(jobs), warnings(jobs)));
+  }
+
+  private static List<String> paragraphs(List<List<String>> blocks) {
+    List<String> lines = new ArrayList<>();
+    for (List<String> block : blocks) {
       if (!block.isEmpty() && !lines.isEmpty()) {
         lines.add("");
       }
       lines.addAll(block);
     }
-    return lines.isEmpty() ? List.of("There are no jobs, elections or locks.") : lines;
+    return lines;
+  }
+
+  private List<String> nothingIn(String place) {
+    return Stream.of("There are no jobs, elections or locks.", "This is " + place + ".")
+        .flatMap(terminal::wrap)
+        .toList();
+  }
+
+  private List<String> alarming(Stream<String> sentences) {
+    return sentences.flatMap(terminal::wrap).map(terminal::red).toList();
   }
 
   private static void add(Table table, Overview.Queue queue) {
@@ -75,9 +102,9 @@ record OverviewText(ZonedDateTime now, Terminal terminal) {
   }
 
   /** Lists the failures of the last week that a later run has pushed out of the table. */
-  private List<String> earlierFailures(Overview overview) {
+  private List<String> earlierFailures(List<JobDetails> jobs) {
     Instant weekAgo = now.minusWeeks(1).toInstant();
-    return overview.jobs().stream()
+    return jobs.stream()
         .filter(job -> !job.lastFailure().equals(job.status().lastRun()))
         .flatMap(
             job ->
@@ -87,21 +114,20 @@ record OverviewText(ZonedDateTime now, Terminal terminal) {
                         run ->
                             "%s: last failure %s, %s"
                                 .formatted(job.status().name(), when(run.started()), lastRun(run))))
-        .map(line -> Table.fit(line, Table.WIDTH))
+        .flatMap(terminal::wrap)
         .toList();
   }
 
-  private List<String> warnings(Overview overview) {
-    return overview.jobs().stream()
-        .map(JobDetails::status)
-        .filter(job -> job.pausedSince().isPresent() && !job.outdatedReplicas().isEmpty())
-        .flatMap(
-            job ->
-                Stream.of(
-                    job.name() + " is paused, but these replicas are too old to obey:",
-                    "  " + String.join(", ", job.outdatedReplicas())))
-        .map(line -> terminal.red(Table.fit(line, Table.WIDTH)))
-        .toList();
+  private List<String> warnings(List<JobDetails> jobs) {
+    return alarming(
+        jobs.stream()
+            .map(JobDetails::status)
+            .filter(job -> job.pausedSince().isPresent() && !job.outdatedReplicas().isEmpty())
+            .flatMap(
+                job ->
+                    Stream.of(
+                        job.name() + " is paused, but these replicas are too old to obey:",
+                        "  " + String.join(", ", job.outdatedReplicas()))));
   }
 
   private String lastRun(JobRun run) {
@@ -138,11 +164,11 @@ record OverviewText(ZonedDateTime now, Terminal terminal) {
   }
 
   /** The leader's clock may be ahead of this machine's. */
-  private String since(Instant start) {
+  String since(Instant start) {
     return span(start.isAfter(now.toInstant()) ? Duration.ZERO : Duration.between(start, now));
   }
 
-  private String until(Instant due) {
+  String until(Instant due) {
     Duration left = Duration.between(now.toInstant(), due);
     return left.isNegative() ? span(left.negated()) + " late" : "in " + span(left);
   }
@@ -155,7 +181,7 @@ record OverviewText(ZonedDateTime now, Terminal terminal) {
   }
 
   /** Formats a duration with at most its two largest units, such as "3h 20m". */
-  private static String span(Duration span) {
+  static String span(Duration span) {
     if (span.toDays() > 0) {
       return span.toDays() + "d " + span.toHoursPart() + "h";
     }

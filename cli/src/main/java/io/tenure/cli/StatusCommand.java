@@ -18,21 +18,23 @@ import java.util.concurrent.TimeUnit;
 final class StatusCommand {
   private static final long REFRESH_MILLIS = 1_000;
   private static final int CHANGES_SHOWN = 10;
+  private static final String ENGINE_LOG_LEVEL =
+      "org.slf4j.simpleLogger.log.io.tenure.cas.CasBackend";
 
   private final Arguments arguments;
   private final PrintStream out;
   private final PrintStream err;
-  private final Terminal terminal;
   private final Deque<String> recentChanges = new ArrayDeque<>();
 
-  StatusCommand(Arguments arguments, PrintStream out, PrintStream err, Terminal terminal) {
+  StatusCommand(Arguments arguments, PrintStream out, PrintStream err) {
     this.arguments = arguments;
     this.out = out;
     this.err = err;
-    this.terminal = arguments.json() ? Terminal.NONE : terminal;
   }
 
   void run() throws InterruptedException {
+    // The overview shows a quarantine, so the log need not repeat it.
+    System.getProperties().putIfAbsent(ENGINE_LOG_LEVEL, "error");
     try (Operator operator = Operator.create(arguments.backend(), arguments.namespace())) {
       Overview shown = Overview.read(operator);
       print(shown);
@@ -55,33 +57,35 @@ final class StatusCommand {
     if (arguments.json()) {
       out.println(Answer.toJson(OverviewJson.of(overview)));
     } else {
-      new OverviewText(ZonedDateTime.now(ZoneId.systemDefault()), terminal)
-          .lines(overview)
-          .forEach(out::println);
+      OverviewText.current().lines(overview, arguments.store().place()).forEach(out::println);
     }
   }
 
   /**
-   * Shows a new overview. A terminal is redrawn completely. If the output is not a terminal, only
-   * the changes of leaders are printed. With {@code --json}, the whole overview is printed whenever
-   * it has changed.
+   * Shows a new overview. With {@code --json}, the whole overview is printed whenever it has
+   * changed. Otherwise a terminal is redrawn completely, and a pipe gets only the changes.
    */
   private void update(Overview shown, Overview next) {
-    List<String> changes = next.changesSince(shown).stream().map(StatusCommand::stamped).toList();
-    if (terminal.isInteractive()) {
-      recentChanges.addAll(changes);
-      while (recentChanges.size() > CHANGES_SHOWN) {
-        recentChanges.remove();
+    if (arguments.json()) {
+      if (!next.equals(shown)) {
+        print(next);
       }
-      out.print(Terminal.CLEAR_SCREEN);
-      print(next);
-      out.println();
-      recentChanges.forEach(change -> out.println(Table.fit(change, Table.WIDTH)));
-    } else if (!arguments.json()) {
-      changes.forEach(out::println);
-    } else if (!next.equals(shown)) {
-      print(next);
+      return;
     }
+    List<String> changes = next.changesSince(shown).stream().map(StatusCommand::stamped).toList();
+    OverviewText text = OverviewText.current();
+    if (!text.terminal().isInteractive()) {
+      changes.forEach(out::println);
+      return;
+    }
+    recentChanges.addAll(changes);
+    while (recentChanges.size() > CHANGES_SHOWN) {
+      recentChanges.remove();
+    }
+    out.print(Terminal.CLEAR_SCREEN);
+    text.lines(next, arguments.store().place()).forEach(out::println);
+    out.println();
+    recentChanges.forEach(out::println);
   }
 
   private static String stamped(String sentence) {

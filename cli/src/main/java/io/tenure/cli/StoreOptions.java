@@ -1,7 +1,6 @@
 package io.tenure.cli;
 
 import io.tenure.internal.support.SettingText;
-import io.tenure.spi.Backend;
 import io.tenure.spi.StoreAddress;
 import io.tenure.spi.StoreProvider;
 import io.tenure.spi.StoreProvider.Login;
@@ -10,117 +9,81 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
-/** The options that select the store and give the credentials and TLS settings for it. */
-final class StoreOptions {
-  static final List<String> NAMES =
-      List.of(
-          "--store",
-          "--namespace",
-          "--root",
-          "--user",
-          "--password-file",
-          "--token-file",
-          "--tls",
-          "--trust",
-          "--certificate",
-          "--key");
+/** Reads the options and variables that select the store and say how to log in to it. */
+record StoreOptions(CommandLine line, Map<String, String> environment) {
+  private static final String VARIABLE = "TENURE_STORE";
 
-  private final Map<String, String> environment;
-  private String storeSetting = "TENURE_STORE";
-  private Optional<String> store;
-  private Optional<String> namespace;
-  private Optional<String> root = Optional.empty();
-  private Optional<String> user = Optional.empty();
-  private Optional<Path> passwordFile = Optional.empty();
-  private Optional<Path> tokenFile = Optional.empty();
-  private boolean tls;
-  private Optional<Path> trust = Optional.empty();
-  private Optional<Path> certificate = Optional.empty();
-  private Optional<Path> key = Optional.empty();
-
-  StoreOptions(Map<String, String> environment) {
-    this.environment = environment;
-    this.store = Optional.ofNullable(environment.get(storeSetting)).filter(uri -> !uri.isBlank());
-    this.namespace = Optional.ofNullable(environment.get("TENURE_NAMESPACE"));
-  }
-
-  /** Reads an option and its value. Returns false if the option is not a store option. */
-  boolean take(String option, CommandLine line) {
-    switch (option) {
-      case "--store" -> {
-        storeSetting = option;
-        store = Optional.of(line.valueOf(option));
-      }
-      case "--namespace" -> namespace = Optional.of(line.valueOf(option));
-      case "--root" -> root = Optional.of(line.valueOf(option));
-      case "--user" -> user = SettingText.credential(line.valueOf(option));
-      case "--password-file" -> passwordFile = Optional.of(file(option, line));
-      case "--token-file" -> tokenFile = Optional.of(file(option, line));
-      case "--tls" -> tls = true;
-      case "--trust" -> trust = Optional.of(file(option, line));
-      case "--certificate" -> certificate = Optional.of(file(option, line));
-      case "--key" -> key = Optional.of(file(option, line));
-      default -> {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private static Path file(String option, CommandLine line) {
-    try {
-      return Path.of(line.valueOf(option));
-    } catch (InvalidPathException e) {
-      // Do not print the argument, because it may be a misplaced secret.
-      throw new IllegalArgumentException(
-          "this locale cannot encode the file name after " + option + LocaleText.REMEDY, e);
-    }
-  }
-
-  /** Returns the given namespace, or the clients' default namespace if none was given. */
-  String namespace() {
-    return namespace.orElse("default");
-  }
-
-  boolean hasNamespace() {
-    return namespace.isPresent();
-  }
+  /** Matches a parameter such as {@code sslpassword}, {@code password2} or {@code clientSecret}. */
+  private static final Pattern SECRET_PARAMETER =
+      Pattern.compile("(?i)[?&;(,]([\\w.-]*(password|passwd|pwd|secret|token)\\d?)=");
 
   /**
    * Creates the backend. Reads files, but does no other I/O.
    *
    * @throws IllegalArgumentException if options are missing or contradict each other
    */
-  Backend backend() {
+  Store storeFor(Action action) {
+    String namespace = namespace(action);
     GrpcLog.quieten();
+    Optional<String> argument = line.value(Option.STORE);
     String text =
-        store.orElseThrow(() -> new IllegalArgumentException("give --store, with the store's URI"));
-    String remedy = "see --user and --token-file";
+        argument
+            .or(() -> Optional.ofNullable(environment.get(VARIABLE)).filter(uri -> !uri.isBlank()))
+            .orElseThrow(() -> new IllegalArgumentException("give --store, with the store's URI"));
     // The URI may contain a password only if it comes from the environment variable, because other
     // users of the machine can read a process's arguments but not its environment.
+    String remedy = "see --user, --password-file and --token-file";
     StoreAddress uri =
-        storeSetting.equals("--store")
-            ? StoreAddress.parse(storeSetting, text, remedy)
-            : StoreAddress.parseConfidential(storeSetting, text, remedy);
+        argument.isPresent()
+            ? StoreAddress.parse(Option.STORE.toString(), text, remedy)
+            : StoreAddress.parseConfidential(VARIABLE, text, remedy);
     StoreProvider provider =
         uri.provider()
             .filter(StoreProvider::isShared)
             .orElseThrow(() -> uri.unknown(StoreProvider::isShared));
-    return uri.connect(access(provider));
+    String root = line.value(Option.ROOT).map(path -> " with --root '" + path + "'").orElse("");
+    return new Store(
+        uri.connect(access(action, provider, text)),
+        namespace,
+        "namespace '" + namespace + "' of " + uri + root,
+        argument.flatMap(StoreOptions::exposedSecrets));
   }
 
-  private Access access(StoreProvider provider) {
-    if (certificate.isPresent() != key.isPresent()) {
+  private String namespace(Action action) {
+    Optional<String> given =
+        line.value(Option.NAMESPACE)
+            .or(() -> Optional.ofNullable(environment.get("TENURE_NAMESPACE")));
+    if (given.isEmpty() && action == Action.GENERATION_RAISE) {
+      // If the command fell back to the default namespace and the clients use another one, it would
+      // report success, and the clients' tokens could still repeat.
+      throw new IllegalArgumentException(
+          "give --namespace, with the clients' namespace: \"default\" if they set none");
+    }
+    return given.orElse("default");
+  }
+
+  /** These secrets only cause a warning, because scripts may rely on their being accepted. */
+  private static Optional<String> exposedSecrets(String address) {
+    List<String> names =
+        SECRET_PARAMETER.matcher(address).results().map(found -> found.group(1)).toList();
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "other users of this machine can read %s in --store: put the address into %s instead"
+                .formatted(String.join(" and ", names), VARIABLE));
+  }
+
+  private Access access(Action action, StoreProvider provider, String address) {
+    Optional<String> user = line.value(Option.USER).flatMap(SettingText::credential);
+    if (line.has(Option.CERTIFICATE) != line.has(Option.KEY)) {
       throw new IllegalArgumentException("--certificate and --key must be given together");
     }
-    if (!tls && (trust.isPresent() || key.isPresent())) {
-      throw new IllegalArgumentException("--trust, --certificate and --key need --tls");
-    }
-    if (user.isEmpty() && passwordFile.isPresent() && !provider.hasLoginInAddress()) {
+    if (user.isEmpty() && line.has(Option.PASSWORD_FILE) && !provider.hasLoginInAddress()) {
       throw new IllegalArgumentException("--password-file needs --user");
     }
-    Optional<String> token = Secrets.find(tokenFile, environment, "TENURE_TOKEN");
+    Optional<String> token = Secrets.find(file(Option.TOKEN_FILE), environment, "TENURE_TOKEN");
     if (token.isPresent() && provider.login() != Login.TOKEN) {
       throw new IllegalArgumentException(
           provider.scheme() + " has no token: give --user and a password");
@@ -129,21 +92,47 @@ final class StoreOptions {
       throw new IllegalArgumentException(provider.scheme() + " has no users: give --token-file");
     }
     return new Access(
-        root, user, token.isPresent() ? token : password(provider), tls, trust, certificate, key);
+        line.value(Option.ROOT),
+        user,
+        token.isPresent() ? token : password(provider, user.isPresent(), address),
+        // Some stores would ignore the files without TLS, and send the login in plain text.
+        line.has(Option.TLS) || line.has(Option.TRUST) || line.has(Option.CERTIFICATE),
+        file(Option.TRUST),
+        file(Option.CERTIFICATE),
+        file(Option.KEY),
+        action.setsUpStore());
   }
 
-  private Optional<String> password(StoreProvider provider) {
-    boolean userInAddress =
-        provider.hasLoginInAddress()
-            && store.filter(uri -> uri.matches("(?s)[^?]*@.*|.*[?&]user=.*")).isPresent();
-    if (user.isEmpty() && !userInAddress && passwordFile.isEmpty()) {
+  private Optional<String> password(StoreProvider provider, boolean hasUser, String address) {
+    boolean takesPassword =
+        hasUser
+            || line.has(Option.PASSWORD_FILE)
+            || (provider.hasLoginInAddress() && !hasOnlyPassword(address));
+    if (!takesPassword) {
       return Optional.empty();
     }
-    Optional<String> password = Secrets.find(passwordFile, environment, "TENURE_PASSWORD");
+    Optional<String> password =
+        Secrets.find(file(Option.PASSWORD_FILE), environment, "TENURE_PASSWORD");
     if (password.isEmpty() && !provider.hasLoginInAddress()) {
       throw new IllegalArgumentException(
           "--user needs a password, in --password-file or TENURE_PASSWORD");
     }
     return password;
+  }
+
+  /** TENURE_PASSWORD does not replace the parameter {@code password} unless a user is named. */
+  private static boolean hasOnlyPassword(String address) {
+    return address.matches("(?s).*[?&]password=.*")
+        && !address.matches("(?s)[^?]*@.*|.*[?&]user=.*");
+  }
+
+  private Optional<Path> file(Option option) {
+    try {
+      return line.value(option).map(Path::of);
+    } catch (InvalidPathException e) {
+      // Do not print the argument, because it may be a misplaced secret.
+      throw new IllegalArgumentException(
+          "this locale cannot encode the file name after " + option + LocaleText.REMEDY, e);
+    }
   }
 }

@@ -1,24 +1,30 @@
 package io.tenure.cli;
 
+import static io.tenure.cli.Terminal.columns;
+
 import io.tenure.spi.Printable;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Rows of untrusted text in aligned columns, which are shortened to fit a terminal. */
+/**
+ * Rows of untrusted text in aligned columns. The first column has the names that users type, so it
+ * is never cut: a name that leaves no room for the other columns gets a line of its own. The other
+ * columns are shortened, from left to right, only if they do not fit even then.
+ */
 final class Table {
-  static final int WIDTH = 80;
-
   private static final String GAP = "  ";
   private static final String CUT = "..";
 
-  /**
-   * Characters from this code point on are mostly two columns wide, including CJK scripts and
-   * emoji.
-   */
-  private static final int FIRST_WIDE = 0x2E80;
+  /** This column keeps its end, because the names of replicas often differ only there. */
+  private static final int REPLICA_COLUMN = 1;
+
+  /** A name up to this width always stays in its row. */
+  private static final int SHORT_NAME = 12;
+
+  /** No column is cut below this width, which holds any token. */
+  private static final int MIN_CUT_WIDTH = 19;
 
   private final List<String> header;
   private final List<Row> rows = new ArrayList<>();
@@ -38,69 +44,74 @@ final class Table {
     if (rows.isEmpty()) {
       return List.of();
     }
-    int[] widths = widths();
-    List<String> lines = new ArrayList<>(List.of(terminal.bold(line(header, widths))));
+    int[] widths = widths(terminal.width());
+    List<String> lines = new ArrayList<>();
+    lines(header, widths).forEach(line -> lines.add(terminal.bold(line)));
     for (Row row : rows) {
-      String line = line(row.cells(), widths);
-      lines.add(row.isTrouble() ? terminal.red(line) : line);
+      lines(row.cells(), widths)
+          .forEach(line -> lines.add(row.isTrouble() ? terminal.red(line) : line));
     }
     return lines;
   }
 
-  /**
-   * Returns column widths that fit the line. The first two columns contain names and shrink first,
-   * so that the sentences in the other columns stay readable.
-   */
-  private int[] widths() {
-    int[] widths = header.stream().mapToInt(Table::width).toArray();
+  private int[] widths(int available) {
+    int[] widths = header.stream().mapToInt(Terminal::columns).toArray();
+    widths[0] = Math.max(widths[0], longestNameWithin(SHORT_NAME));
     for (Row row : rows) {
-      for (int column = 0; column < widths.length; column++) {
-        widths[column] = Math.max(widths[column], width(row.cells().get(column)));
+      for (int column = 1; column < widths.length; column++) {
+        widths[column] = Math.max(widths[column], columns(row.cells().get(column)));
       }
     }
-    int room = WIDTH - GAP.length() * (widths.length - 1);
-    for (int excess = IntStream.of(widths).sum() - room; excess > 0; excess--) {
-      int widest =
-          IntStream.range(0, widths.length)
-              .boxed()
-              .max(Comparator.comparingInt(column -> widths[column] * (column < 2 ? 5 : 2)))
-              .orElseThrow();
-      widths[widest]--;
+    int spare = available - GAP.length() * (widths.length - 1) - IntStream.of(widths).sum();
+    for (int column = 1; column < widths.length && spare < 0; column++) {
+      int cut = Math.min(-spare, Math.max(0, widths[column] - MIN_CUT_WIDTH));
+      widths[column] -= cut;
+      spare += cut;
     }
+    widths[0] = Math.max(widths[0], longestNameWithin(widths[0] + spare));
     return widths;
   }
 
-  private static String line(List<String> cells, int[] widths) {
+  private int longestNameWithin(int room) {
+    return rows.stream()
+        .mapToInt(row -> columns(row.cells().get(0)))
+        .filter(name -> name <= room)
+        .max()
+        .orElse(0);
+  }
+
+  private static List<String> lines(List<String> cells, int[] widths) {
+    String name = cells.get(0);
+    boolean hasOwnLine = columns(name) > widths[0];
     StringBuilder line = new StringBuilder();
     for (int column = 0; column < widths.length; column++) {
-      String text = fit(cells.get(column), widths[column]);
-      line.append(text).append(" ".repeat(widths[column] - width(text))).append(GAP);
+      String cell = column == 0 && hasOwnLine ? "" : cells.get(column);
+      String text = fit(cell, widths[column], column == REPLICA_COLUMN);
+      line.append(text).append(" ".repeat(widths[column] - columns(text))).append(GAP);
     }
-    return line.toString().stripTrailing();
+    String row = line.toString().stripTrailing();
+    return hasOwnLine ? List.of(name, row) : List.of(row);
   }
 
   /**
-   * Escapes a text and, if it is wider than {@code width}, replaces its middle with two dots. The
-   * beginning and the end are kept, because names often differ only there.
+   * Replaces a part of a text that is too wide with two dots.
+   *
+   * @param keepsEnd whether to cut the middle instead of the end
    */
-  static String fit(String untrusted, int width) {
-    String text = Printable.escape(untrusted);
-    if (width(text) <= width) {
+  private static String fit(String text, int width, boolean keepsEnd) {
+    if (columns(text) <= width) {
       return text;
     }
     int[] points = text.codePoints().toArray();
     for (int kept = Math.min(points.length, width); ; kept--) {
+      int atEnd = keepsEnd ? (kept + 1) / 2 : 0;
       String shortened =
-          new String(points, 0, kept / 2)
+          new String(points, 0, kept - atEnd)
               + CUT
-              + new String(points, points.length - (kept + 1) / 2, (kept + 1) / 2);
-      if (width(shortened) <= width || kept == 0) {
+              + new String(points, points.length - atEnd, atEnd);
+      if (columns(shortened) <= width || kept == 0) {
         return shortened;
       }
     }
-  }
-
-  private static int width(String text) {
-    return text.codePoints().map(point -> point >= FIRST_WIDE ? 2 : 1).sum();
   }
 }

@@ -10,6 +10,7 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The main class of the {@code tenure} CLI. Without arguments it prints the help text. */
@@ -34,6 +35,8 @@ public final class TenureCommand {
     // Log lines go to System.err and also contain users' names for locks and jobs, so they must be
     // encoded in the same way as the command's own output.
     System.setErr(err);
+    // Picocli would look up its converters for dates and SQL at every start, and none is used.
+    System.setProperty("picocli.converters.excludes", ".*");
     System.exit(run(locale.stream(FileDescriptor.out), err, () -> Invocation.ofThisProcess(args)));
   }
 
@@ -58,33 +61,33 @@ public final class TenureCommand {
     }
   }
 
-  /**
-   * Runs the invocation. A hint for the user ({@link Answer#remark}) goes to standard error only if
-   * there is a console. JDK 22 to 24 report a console even without a terminal, so those versions
-   * always print the hint.
-   */
-  @SuppressWarnings("SystemConsoleNull")
   private static int run(PrintStream out, PrintStream err, Invocation invocation)
       throws InterruptedException {
-    List<String> own = invocation.ownWords();
-    if (own.isEmpty() || own.contains("--help") || List.of("help", "-h").contains(own.get(0))) {
-      out.print(Usage.TEXT);
-      return own.isEmpty() ? MISUSED : DONE;
+    if (invocation.words().isEmpty()) {
+      out.print(Usage.page(List.of()));
+      return MISUSED;
     }
-    if (List.of("--version", "version").contains(own.get(0))) {
+    CommandLine line = new CommandLine(invocation.words().toArray(String[]::new));
+    Optional<List<String>> topic = line.helpTopic();
+    if (topic.isPresent()) {
+      out.print(Usage.page(topic.get()));
+    } else if (line.asksForVersion()) {
       out.println(NAME + " " + version());
-      return DONE;
-    }
-    if (own.get(0).equals("completion")) {
+    } else if (line.begins("completion")) {
       out.print(Completion.script());
-      return DONE;
+    } else {
+      return run(out, err, invocation, Arguments.parse(line, invocation.environment()));
     }
-    Arguments arguments =
-        Arguments.parse(
-            new CommandLine(invocation.words().toArray(String[]::new)), invocation.environment());
+    return DONE;
+  }
+
+  private static int run(
+      PrintStream out, PrintStream err, Invocation invocation, Arguments arguments)
+      throws InterruptedException {
+    Consumer<String> warn = warning -> err.println(NAME + ": " + Printable.line(warning));
+    arguments.store().warning().ifPresent(warn);
     if (arguments.action() == Action.EXEC) {
-      SettingText.suspiciousName("the name", arguments.name().substring("lock/".length()))
-          .ifPresent(warning -> err.println(NAME + ": " + warning));
+      SettingText.suspiciousName("the name", arguments.lock()).ifPresent(warn);
       return Execution.run(arguments, invocation.last(arguments.program().size()), err);
     }
     if (arguments.action() == Action.SIDECAR) {
@@ -93,22 +96,19 @@ public final class TenureCommand {
     }
     // Warn if the namespace looks mistyped. The commands exec and sidecar were handled above and do
     // not need this check, because they create a client, which logs the same warning.
-    SettingText.suspiciousName("the namespace", arguments.namespace())
-        .ifPresent(warning -> err.println(NAME + ": " + warning));
+    SettingText.suspiciousName("the namespace", arguments.namespace()).ifPresent(warn);
     if (arguments.action() == Action.STATUS) {
-      new StatusCommand(arguments, out, err, Terminal.of(System.getenv())).run();
+      new StatusCommand(arguments, out, err).run();
       return DONE;
     }
-    Answer answer = Operations.run(arguments);
+    Answer answer = Operations.run(arguments, warn);
     if (arguments.json()) {
       out.println(Answer.toJson(answer.json()));
     } else {
-      answer.lines().forEach(line -> out.println(Printable.line(line)));
-      if (System.console() != null) {
-        answer.remark().ifPresent(remark -> err.println(Printable.line(remark)));
-      }
+      answer.lines().forEach(out::println);
+      answer.remark().ifPresent(warn);
     }
-    answer.warning().ifPresent(warning -> err.println(NAME + ": " + Printable.line(warning)));
+    answer.warning().ifPresent(warn);
     return answer.isDone() ? DONE : NOT_DONE;
   }
 

@@ -135,6 +135,18 @@ class AccessTest {
     TlsFiles files = mutual();
     try (StoreServer server = Servers.etcd().unsafeNoFsync().tls(files).processes().start()) {
       assertNeedsCertificate("etcd://" + server.address(), files, files.certificate(), files.key());
+      String withoutFlag = tls(files, files.certificate(), files.key()).replace("--tls ", "");
+      assertRaised(raise(NOTHING, "etcd://https://" + server.address(), withoutFlag), 1);
+    }
+  }
+
+  @Test
+  @NeedsStore("postgresql")
+  void postgresqlsAddressTurnsTlsOnForAnOwnAuthority() throws Exception {
+    TlsFiles files = SelfSigned.in(directory);
+    try (StoreServer server = Servers.postgresql().unsafeNoFsync().tls(files).start()) {
+      String uri = "postgresql://" + server.address() + "?sslmode=verify-full";
+      assertRaised(raise(NOTHING, uri, "--trust " + files.authority()), 0);
     }
   }
 

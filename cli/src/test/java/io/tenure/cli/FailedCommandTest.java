@@ -54,7 +54,7 @@ class FailedCommandTest {
     Arguments list = Arguments.parse(new CommandLine("list", "--store", "etcd://a"), Map.of());
     Operator operator = Operator.create(new Unreachable(), "default");
 
-    assertThatThrownBy(() -> Operations.run(operator, list))
+    assertThatThrownBy(() -> Operations.run(operator, list, progress -> {}))
         .isInstanceOf(BackendUnavailableException.class)
         .hasMessageContaining("no server can be reached");
     reported.countDown();

@@ -52,7 +52,7 @@ class InvocationTest {
 
     Invocation typed = read(UTF_8, UMLAUT, "--".getBytes(UTF_8), latin);
 
-    assertThat(typed.ownWords()).containsExactly("\u00fc");
+    assertThat(typed.words()).startsWith("\u00fc", "--");
     assertThat(typed.last(1)).containsExactly(latin);
     assertRefused("argument 1 is not in UTF-8", () -> read(UTF_8, latin));
   }

@@ -53,7 +53,8 @@ class OperationsTest {
     Map<String, String> environment =
         Map.of("TENURE_STORE", "etcd://" + server.address(), "TENURE_NAMESPACE", "shop");
     CommandResult ran = CommandResult.command(environment, words);
-    assertThat(ran.code() == TenureCommand.DONE).as(ran.toString()).isEqualTo(ran.err().isEmpty());
+    boolean isQuiet = ran.err().isEmpty() || ran.err().contains(" in namespace 'shop' of ");
+    assertThat(ran.code() == TenureCommand.DONE).as(ran.toString()).isEqualTo(isQuiet);
     return ran;
   }
 

@@ -7,6 +7,7 @@ import io.tenure.FencingToken;
 import io.tenure.JobDetails;
 import io.tenure.JobRun;
 import io.tenure.JobStatus;
+import io.tenure.Operator.Contender;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,13 +20,14 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class OverviewTextTest {
   private static final ZonedDateTime NOW = ZonedDateTime.parse("2027-01-05T12:12:00Z");
   private static final Instant TWO = Instant.parse("2027-01-05T02:00:00Z");
 
   private static Candidate candidate(String id, long token) {
-    return new Candidate(id, "host", 1, Map.of(), FencingToken.of(token));
+    return new Candidate(id, id.replace("billing", "app"), 7874, Map.of(), FencingToken.of(token));
   }
 
   private record Details(
@@ -67,13 +69,22 @@ class OverviewTextTest {
   }
 
   private static List<String> lines(Overview overview) {
-    return new OverviewText(NOW, Terminal.NONE).lines(overview);
+    return new OverviewText(NOW, Terminal.NONE).lines(overview, "the place");
+  }
+
+  private static List<String> lines(Overview overview, int width) {
+    return new OverviewText(NOW, new Terminal(true, false, width)).lines(overview, "the place");
+  }
+
+  private static Overview overview(
+      List<JobDetails> jobs, List<Overview.Queue> elections, List<Overview.Queue> locks) {
+    return new Overview(jobs, elections, locks, List.of());
   }
 
   @Test
   void theOverviewLooksAsInTheGuide() throws IOException {
     Overview overview =
-        new Overview(
+        overview(
             List.of(
                 job("invoices", JobRun.Outcome.GIVEN_UP, Optional.of(TWO)),
                 job("reports", JobRun.Outcome.SUCCEEDED, Optional.empty())),
@@ -103,8 +114,7 @@ class OverviewTextTest {
         status("a", JobRun.Outcome.SUCCEEDED, Optional.of(TWO).filter(any -> isPaused));
     JobDetails job = new Details(status, state, Optional.of(TWO), Optional.empty());
 
-    assertThat(lines(new Overview(List.of(job), List.of(), List.of())).get(1))
-        .endsWith("  " + shown);
+    assertThat(lines(overview(List.of(job), List.of(), List.of())).get(1)).endsWith("  " + shown);
   }
 
   @Test
@@ -116,36 +126,113 @@ class OverviewTextTest {
             Optional.empty(),
             status("reports", JobRun.Outcome.FAILED, Optional.empty()).lastRun());
 
-    assertThat(lines(new Overview(List.of(job), List.of(), List.of())))
+    assertThat(lines(overview(List.of(job), List.of(), List.of())))
         .contains("reports: last failure 02:00 today, failed in attempt 3: TimeoutException");
   }
 
-  @Test
-  void longAndHostileNamesStayTextWithinEightyColumns() {
+  @ParameterizedTest
+  @ValueSource(ints = {20, 80, 160})
+  void namesAndTokensStayWholeAndOnlyNamesExceedTheWidth(int width) {
     String name = "\033[2J" + "long/".repeat(40) + "end";
+    String printed = name.replace("\033", "\\u001b");
     Overview overview =
-        new Overview(
+        overview(
             List.of(job(name, JobRun.Outcome.GIVEN_UP, Optional.of(TWO), "old-" + name)),
             List.of(),
-            List.of(new Overview.Queue(name, List.of(candidate(name, 3596549276000010L)), 0)));
+            List.of(new Overview.Queue(name, List.of(candidate(name, Long.MAX_VALUE)), 0)));
 
-    assertThat(lines(overview))
-        .allMatch(line -> line.length() <= 80 && !line.contains("\033"))
-        .anyMatch(line -> line.contains("too old to obey"))
-        .anyMatch(line -> line.contains("3596549276000010") && line.contains("/end"));
+    assertThat(lines(overview, width))
+        .noneMatch(line -> line.contains("\033"))
+        .allMatch(line -> line.length() <= Math.max(width, 80) || line.endsWith(printed))
+        .anyMatch(line -> line.contains("old-" + printed))
+        .anyMatch(line -> line.contains("/end  " + Long.MAX_VALUE))
+        .filteredOn(printed::equals)
+        .hasSize(3);
+  }
+
+  @Test
+  void aNameGetsItsOwnLineOnlyIfTheTerminalIsTooNarrow() {
+    String name = "customer-statement-export-monthly";
+    Overview overview =
+        overview(
+            List.of(
+                job(name, JobRun.Outcome.GIVEN_UP, Optional.empty()),
+                job("reports", JobRun.Outcome.GIVEN_UP, Optional.empty())),
+            List.of(),
+            List.of());
+
+    assertThat(lines(overview, 80))
+        .containsExactly(
+            "JOB      LEADER     LAST RUN                          NEXT RUN",
+            name,
+            "         billing-2  failed 3 times: TimeoutException  in 13h 48m",
+            "reports  billing-2  failed 3 times: TimeoutException  in 13h 48m");
+    assertThat(lines(overview, 160)).hasSize(3).isEqualTo(lines(overview));
+  }
+
+  @Test
+  void aPipeGetsEveryCellInFull() {
+    String name = "long/".repeat(50);
+    Overview.Queue lock = new Overview.Queue(name, List.of(candidate(name, 2)), 0);
+
+    assertThat(lines(overview(List.of(), List.of(), List.of(lock))).get(1))
+        .startsWith(name + "  " + name + "  2");
+  }
+
+  @Test
+  void aProblemIsAChangeWhenItBeginsAndEndsButNotWhenItCountsDown() {
+    Overview healthy = overview(List.of(), List.of(), List.of());
+    Overview first = new Overview(List.of(), List.of(), List.of(), List.of("9 more seconds"));
+    Overview later = new Overview(List.of(), List.of(), List.of(), List.of("8 more seconds"));
+
+    assertThat(first.changesSince(healthy)).containsExactly("9 more seconds");
+    assertThat(later.changesSince(first)).isEmpty();
+    assertThat(healthy.changesSince(later)).containsExactly("the store has no more problems");
+  }
+
+  @Test
+  void aJobIsShownAsInTheGuide() throws IOException {
+    Instant next = TWO.plus(Duration.ofDays(1));
+    JobRun failure = status("", JobRun.Outcome.GIVEN_UP, Optional.empty()).lastRun().orElseThrow();
+    Instant noon = Instant.parse("2027-01-05T12:00:00Z");
+    JobStatus status =
+        new JobStatus(
+            "invoices",
+            Optional.of(candidate("billing-2", 2)),
+            Optional.of(failure),
+            Optional.of(TWO.minus(Duration.ofDays(1))),
+            Optional.of(next),
+            Optional.of(noon),
+            Optional.of(noon),
+            Optional.empty(),
+            List.of());
+    JobDetails job =
+        new Details(status, JobDetails.State.RUNNING, Optional.of(noon), Optional.of(failure));
+
+    List<String> lines =
+        new JobText(new OverviewText(NOW, Terminal.NONE))
+            .lines(job, List.of(replica("billing-2", 2), replica("billing-1", 6)));
+
+    assertThat(Files.readString(Path.of("../docs/guides/operations.md")))
+        .contains(String.join("\n", lines));
+  }
+
+  private static Contender replica(String id, long token) {
+    return new Contender(
+        candidate(id, token), token == 2, false, Optional.empty(), Duration.ZERO, Duration.ZERO);
   }
 
   @Test
   void changesOfLeaderAreListed() {
     Overview before =
-        new Overview(
+        overview(
             List.of(),
             List.of(
                 new Overview.Queue("a", List.of(candidate("one", 2)), 1),
                 new Overview.Queue("b", List.of(candidate("one", 4)), 0)),
             List.of());
     Overview after =
-        new Overview(
+        overview(
             List.of(),
             List.of(new Overview.Queue("a", List.of(candidate("two", 6)), 0)),
             List.of());

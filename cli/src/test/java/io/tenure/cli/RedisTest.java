@@ -1,10 +1,20 @@
 package io.tenure.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.internal.testkit.RedisCommands;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.server.NeedsStore;
+import io.tenure.testkit.server.SelfSigned;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
+import io.tenure.testkit.server.TlsFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @NeedsStore("redis")
 @Tag("full")
@@ -14,6 +24,47 @@ class RedisTest {
     try (StoreServer server = Servers.redis().start()) {
       DatabaseTest.assertEveryCommandRuns(
           server.url() + "?allowTwoHoldersAfterDataLoss=true", "billing");
+    }
+  }
+
+  @Test
+  void theStatusShowsAQuarantineWithTheTimeThatIsLeft() {
+    try (StoreServer server = Servers.redis().start()) {
+      String status = "status --store " + server.url() + "?maxTtl=10m";
+
+      CommandResult ran = CommandResult.command(status);
+
+      assertThat(ran.code()).isEqualTo(TenureCommand.DONE);
+      assertThat(ran.out()).containsPattern("^Redis is in quarantine for \\d+ more seconds");
+      assertThat(CommandResult.command(status + " --json").out())
+          .contains("\"problems\":[\"Redis is in quarantine");
+    }
+  }
+
+  @Test
+  void theSchemeTurnsTlsOnForAnOwnAuthority(@TempDir Path directory) throws Exception {
+    TlsFiles files = SelfSigned.in(directory);
+    try (StoreServer server = Servers.redis().tls(files).start()) {
+      assertThat(server.url()).startsWith("rediss://");
+      CommandResult ran =
+          CommandResult.command("list --store " + server.url() + " --trust " + files.authority());
+
+      assertThat(ran.code()).as(ran.toString()).isEqualTo(TenureCommand.DONE);
+    }
+  }
+
+  @Test
+  void thePasswordVariableNeedsNoUserAndDoesNoHarmWithoutAPassword() throws IOException {
+    try (StoreServer server = Servers.redis().start()) {
+      String list = "list --store " + server.url();
+      Map<String, String> password = Map.of("TENURE_PASSWORD", "canary");
+      assertThat(CommandResult.command(password, list).code()).isEqualTo(TenureCommand.DONE);
+
+      RedisCommands.send(
+          server.address(), Eventually.BOUND, "CONFIG", "SET", "requirepass", "canary");
+
+      assertThat(CommandResult.command(list).code()).isEqualTo(TenureCommand.NOT_DONE);
+      assertThat(CommandResult.command(password, list).code()).isEqualTo(TenureCommand.DONE);
     }
   }
 }

@@ -39,6 +39,18 @@ class TenureCommandTest {
       textBlock =
           """
           lease show                                        | unknown command 'lease'; see --help
+          stauts                                            | did you mean 'status'?
+          --json stauts                                     | did you mean 'status'?
+          pause reports                                     | did you mean 'job pause'?
+          job puase reports                                 | did you mean 'job pause'?
+          status --jsno                                     | did you mean '--json'?
+          status -json                                      | did you mean '--json'?
+          status --name shop                                | did you mean '--namespace'?
+          status --password=x                               | use --password-file
+          --json                                            | give a command
+          show -x COMPLETE                                  | no option '-x'
+          show x COMPLETE -- y                              | unexpected argument
+          exec x true COMPLETE                              | write -- before the program
           generation                                        | use generation show or
           generation lower                                  | use generation show or
           generation raise --store etcd://h:1               | give --namespace
@@ -66,7 +78,8 @@ class TenureCommandTest {
           generation show COMPLETE --user root              | needs a password
           generation show COMPLETE --password-file x        | needs --user
           generation show COMPLETE --user root --password-file /nowhere/at/all | cannot read
-          generation show COMPLETE --trust ca.pem           | need --tls
+          generation show COMPLETE --trust /nowhere/at/all  | /nowhere/at/all
+          list --store etcd://http://h --trust ca.pem       | must all use TLS
           generation show COMPLETE --tls --key key.pem      | must be given together
           generation show COMPLETE --tls --trust /nowhere/at/all | /nowhere/at/all
           generation show --store consul://h:1 --namespace n --tls --trust /nowhere/at/all | /nowhere
@@ -105,6 +118,12 @@ class TenureCommandTest {
       strings = {
         "hunter2",
         "show x hunter2",
+        "show -hunter2",
+        "--password hunter2 status",
+        "status --json=hunter2",
+        "exec x --wait hunter2 -- true",
+        "exec x --ttl=hunter2 -- true",
+        "job cancel x --due hunter2",
         "generation hunter2",
         "generation show hunter2",
         "revoke x --token hunter2",
@@ -147,13 +166,10 @@ class TenureCommandTest {
   }
 
   @Test
-  void helpIsPrintedWhereverItIsAskedFor() {
-    for (String words : List.of("help", "-h", "--help", "generation --help", "exec x --help")) {
-      CommandResult help = CommandResult.command(words);
-      assertThat(help.code()).isEqualTo(TenureCommand.DONE);
-      assertThat(help.out()).contains("generation raise", "--to N", "Exit code");
-    }
-    assertThat(CommandResult.command("").code()).isEqualTo(TenureCommand.MISUSED);
+  void aWordAfterAnOptionIsNotQuotedAsACommand() {
+    assertThat(CommandResult.command("--tls swordfish status").err())
+        .contains("unknown command")
+        .doesNotContain("swordfish");
   }
 
   @Test

@@ -1,0 +1,105 @@
+package io.tenure.cli;
+
+/**
+ * What the help says about one command.
+ *
+ * @param summary one line for the list of commands
+ * @param details lines of at most 80 columns, or an empty string
+ * @param example the arguments of a typical call
+ */
+record HelpPage(String summary, String details, String example) {
+  private static final String PREFIXES =
+      """
+      NAME is lock/accounts or election/reports, as "list" prints it. A NAME without a
+      prefix means a lock.
+      """;
+
+  static HelpPage of(Action action) {
+    return switch (action) {
+      case STATUS ->
+          new HelpPage(
+              "Show all jobs, elections and locks.",
+              "Problems of the store, such as a quarantine, come first.\n",
+              "status --watch");
+      case JOB_LIST -> new HelpPage("List the jobs.", "", "job list --names");
+      case JOB_SHOW -> new HelpPage("Show everything about one job.", "", "job show reports");
+      case JOB_RUN ->
+          new HelpPage(
+              "Start an extra run of a job.",
+              """
+              With --wait, the command reports each failed attempt, and the exit code is 0
+              only if the run has succeeded in time.
+              """,
+              "job run reports --wait 10m");
+      case JOB_PAUSE ->
+          new HelpPage(
+              "Stop a job's scheduled runs.",
+              "An attempt in progress continues, and \"job run\" still works.\n",
+              "job pause reports");
+      case JOB_RESUME ->
+          new HelpPage(
+              "Resume a paused job.",
+              "The job does not catch up on the due times of the pause.\n",
+              "job resume reports");
+      case JOB_CANCEL ->
+          new HelpPage(
+              "End the current run and any requested run.",
+              "The run gets no further attempt. The command does not wait for it to stop.\n",
+              "job cancel reports --due 2027-01-05T02:00:00Z");
+      case JOB_RESET ->
+          new HelpPage(
+              "Forget which runs of a job are done.",
+              "A due time that has already run may then run again.\n",
+              "job reset reports");
+      case JOB_REMOVE ->
+          new HelpPage(
+              "Delete the records of a retired job.",
+              "The command is refused while a replica schedules the job.\n",
+              "job remove reports");
+      case LIST -> new HelpPage("List the locks and elections that are in use.", "", "list");
+      case SHOW ->
+          new HelpPage(
+              "Show who holds a lock or leads, and who waits.", PREFIXES, "show election/reports");
+      case REVOKE ->
+          new HelpPage(
+              "Ask a client to give up its place, and wait for it.",
+              PREFIXES,
+              "revoke accounts/42 --token 8");
+      case GENERATION_SHOW ->
+          new HelpPage("Show the generation (the high bits of each token).", "", "generation show");
+      case GENERATION_RAISE ->
+          new HelpPage(
+              "Raise the generation after the store has lost data.",
+              """
+              New tokens are then greater than all earlier tokens. Stop all clients of the
+              namespace before a restore, and start them after raising the generation, because
+              a session keeps the generation that it was opened with. A restored store may
+              hold an outdated generation, so give --to one more than the highest that was
+              ever used. The command needs an explicit namespace.
+              """,
+              "generation raise --namespace default --to 1");
+      case EXEC ->
+          new HelpPage(
+              "Run a program while holding a lock.",
+              """
+              The command waits for the lock, without a limit unless --wait sets one, and
+              returns the program's exit code. The program finds its fencing token in
+              TENURE_FENCING_TOKEN. If the lock is being lost, the command first stops the
+              program and all its child processes. If the command gets SIGTERM, it forwards
+              the signal to those processes, and holds the lock until they have ended.
+              """,
+              "exec backup --wait 10s -- pg_dump --file=/backup/shop.sql shop");
+      case SIDECAR ->
+          new HelpPage(
+              "Release the locks of local processes that crash.",
+              """
+              The sidecar watches DIR, the crash directory of an application on this machine,
+              until it gets SIGTERM. When the application's process dies, the sidecar removes
+              that process's entries from the store, so that failover does not wait for the
+              TTL. It must have the same user id, store and namespace as the application. It
+              does not release locks held by "exec", whose program can outlive the CLI.
+              """,
+              "sidecar /run/reports");
+    };
+  }
+}

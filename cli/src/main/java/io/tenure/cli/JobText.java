@@ -1,0 +1,94 @@
+package io.tenure.cli;
+
+import static java.time.temporal.ChronoUnit.SECONDS;
+
+import io.tenure.Candidate;
+import io.tenure.JobDetails;
+import io.tenure.JobRun;
+import io.tenure.JobStatus;
+import io.tenure.Operator.Contender;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Formats everything about one job, and shortens nothing. Times are in UTC, and due times are
+ * exact, because {@code job cancel --due} needs them so.
+ */
+record JobText(OverviewText times) {
+  List<String> lines(JobDetails details, List<Contender> replicas) {
+    JobStatus job = details.status();
+    List<String> lines = new ArrayList<>();
+    add(lines, "Name", job.name());
+    add(lines, "State", words(details.state()));
+    add(lines, "Paused since", job.pausedSince().map(this::past).stream());
+    add(lines, "Leader", replicas.isEmpty() ? Stream.of("none") : replica(replicas.get(0)));
+    add(lines, "Standbys", replicas.stream().skip(1).flatMap(JobText::replica));
+    add(lines, "Too old", job.outdatedReplicas().stream().map(id -> id + " ignores commands"));
+    add(lines, "Current run", job.running().map(due -> "due " + due).stream());
+    add(lines, "Running for", details.runningSince().map(this::runningFor).stream());
+    add(lines, "Requested", job.requested().map(this::past).stream());
+    add(lines, "Next due", nextDue(details));
+    add(lines, "Last run", attempt(job.lastRun()));
+    add(lines, "Last success", job.lastSuccess().map(this::past).orElse("none"));
+    boolean isSame = job.lastRun().isPresent() && job.lastRun().equals(details.lastFailure());
+    add(lines, "Last failure", isSame ? Stream.of("the last run") : attempt(details.lastFailure()));
+    return lines;
+  }
+
+  private static void add(List<String> lines, String label, String value) {
+    add(lines, label, Stream.of(value));
+  }
+
+  /** Puts the label before the first value, and adds nothing if there is no value. */
+  private static void add(List<String> lines, String label, Stream<String> values) {
+    int first = lines.size();
+    values.forEach(
+        value -> lines.add("%-15s%s".formatted(lines.size() == first ? label + ":" : "", value)));
+  }
+
+  private static Stream<String> replica(Contender contender) {
+    Candidate who = contender.candidate();
+    return Stream.of(
+        who.id() + (contender.isRevoked() ? " (revoked)" : ""),
+        "  host %s, process %s, token %s".formatted(who.host(), who.pid(), who.token()));
+  }
+
+  /** A due time is late only if the job is waiting to start it. */
+  private String nextDue(JobDetails job) {
+    boolean isAwaited =
+        job.state() == JobDetails.State.IDLE || job.state() == JobDetails.State.NO_LEADER;
+    return job.status()
+        .nextDue()
+        .map(due -> due + (isAwaited ? " (" + times.until(due) + ")" : ""))
+        .orElse("none");
+  }
+
+  private String runningFor(Instant start) {
+    return times.since(start) + " (since " + start.truncatedTo(SECONDS) + ")";
+  }
+
+  private Stream<String> attempt(Optional<JobRun> attempt) {
+    if (attempt.isEmpty()) {
+      return Stream.of("none");
+    }
+    JobRun run = attempt.get();
+    return Stream.concat(
+        Stream.of(
+            "%s in attempt %d on %s".formatted(words(run.outcome()), run.attempt(), run.replica()),
+            "due " + run.due() + (run.manual() ? " (manual)" : ""),
+            "started " + past(run.started()),
+            "took " + OverviewText.span(run.duration())),
+        run.error().map(error -> "error " + error).stream());
+  }
+
+  private String past(Instant time) {
+    return time.truncatedTo(SECONDS) + " (" + times.since(time) + " ago)";
+  }
+
+  private static String words(Enum<?> constant) {
+    return OverviewJson.word(constant).replace('_', ' ');
+  }
+}
