@@ -46,6 +46,7 @@ final class ChangedScheduleTest {
             assertThat(record).startsWith("done=").doesNotContain("running");
             assertThat(schedule.next(Instant.parse(record.substring("done=".length()))))
                 .isAfter(now);
+            assertThat(cell("planned:invoices")).isNotEmpty();
             assertThat(cell("upcoming:invoices")).isNotEmpty();
           });
     }
