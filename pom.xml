@@ -538,7 +538,7 @@
             </systemPropertyVariables>
           </configuration>
           <executions>
-            <!-- This execution is off by default. The backends' modules turn it on for -Pfull. -->
+            <!-- This execution is off by default. The backends' modules turn it on for -Polder-versions. -->
             <execution>
               <id>oldest</id>
               <phase>none</phase>
@@ -674,10 +674,7 @@
   </build>
 
   <profiles>
-    <!--
-      mvn -Pfull verify: the tests on the newest version of each store, except for those of -Pproofs and .ci/release.
-      The backends' modules add the tests with the tag "safety" on every older version.
-    -->
+    <!-- mvn -Pfull verify: the tests on the newest version of each store, except for those of -Pproofs and .ci/release. -->
     <profile>
       <id>full</id>
       <properties>
@@ -687,6 +684,24 @@
       </properties>
     </profile>
 
+    <!-- mvn -Pfull,older-versions verify: only the tests with the tag "safety", which the backends' modules run on every older version. -->
+    <profile>
+      <id>older-versions</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- mvn -Pproofs -pl verification/proofs -am verify: the tests that keep all cores busy, and therefore run alone. -->
     <profile>
       <id>proofs</id>

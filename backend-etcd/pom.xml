@@ -155,7 +155,7 @@
 
   <profiles>
     <profile>
-      <id>full</id>
+      <id>older-versions</id>
       <build>
         <plugins>
           <plugin>

@@ -127,7 +127,7 @@
 
   <profiles>
     <profile>
-      <id>full</id>
+      <id>older-versions</id>
       <build>
         <plugins>
           <plugin>

@@ -124,10 +124,13 @@
   <profiles>
     <profile>
       <id>full</id>
-      <!-- This module uses more forks, because the rest of the build waits for it and it tests the most versions. -->
+      <!-- This module uses more forks, because the rest of the build waits for it. -->
       <properties>
         <surefire.forks>3</surefire.forks>
       </properties>
+    </profile>
+    <profile>
+      <id>older-versions</id>
       <build>
         <plugins>
           <plugin>
