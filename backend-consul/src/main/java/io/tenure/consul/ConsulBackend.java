@@ -84,9 +84,10 @@ public final class ConsulBackend implements Backend {
   /**
    * Creates a backend with default settings, for an agent that needs no token.
    *
-   * @param address the agent's address, {@code http://host:port} or {@code https://host:port}. The
-   *     default port is 8500, or 8501 for https. Separate several agents of one datacenter with
-   *     commas: the client uses one agent until a request to it fails, and then moves to the next
+   * @param address the agent's address, {@code consul://host:port}, {@code http://host:port} or
+   *     {@code https://host:port}. The default port is 8500, or 8501 for https. Separate several
+   *     agents of one datacenter with commas: the client uses one agent until a request to it
+   *     fails, and then moves to the next
    * @return the backend
    * @throws IllegalArgumentException if an address is malformed
    */
@@ -102,7 +103,7 @@ public final class ConsulBackend implements Backend {
    * @throws IllegalArgumentException if the address is malformed
    */
   public static Builder builder(String address) {
-    return new Builder(AgentAddresses.parse(address));
+    return new Builder(AgentAddresses.parse(ConsulStoreProvider.urls(address)));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.tenure.consul;
 
+import io.tenure.internal.support.StoreUrl;
 import io.tenure.spi.Backend;
 import io.tenure.spi.PemFiles;
 import io.tenure.spi.ServerAddresses;
@@ -26,6 +27,14 @@ public final class ConsulStoreProvider implements StoreProvider {
   @Override
   public Login login() {
     return Login.TOKEN;
+  }
+
+  /** Returns the URLs of the agents in a text that may be a {@code consul://} address. */
+  static String urls(String text) {
+    return StoreUrl.after("consul", text)
+        .map(
+            agents -> String.join(",", ServerAddresses.parse(agents, false, PORT, TLS_PORT).urls()))
+        .orElse(text);
   }
 
   @Override

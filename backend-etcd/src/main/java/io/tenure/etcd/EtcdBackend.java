@@ -19,6 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A backend that keeps everything in etcd.
@@ -80,7 +81,8 @@ public final class EtcdBackend implements Backend {
   /**
    * Creates a backend that makes its own connections, with default settings.
    *
-   * @param endpoints the servers, all {@code http://host:port} or all {@code https://host:port}
+   * @param endpoints the servers, all {@code http://host:port} or all {@code https://host:port}, or
+   *     the address {@code etcd://host:port,host:port}
    * @return the backend
    * @throws IllegalArgumentException if no endpoint is given, or an endpoint is malformed
    */
@@ -96,7 +98,9 @@ public final class EtcdBackend implements Backend {
    * @throws IllegalArgumentException if no endpoint is given, or an endpoint is malformed
    */
   public static Builder builder(String... endpoints) {
-    return new Builder(new OwnClient(List.of(endpoints)));
+    return new Builder(
+        new OwnClient(
+            Stream.of(endpoints).map(EtcdStoreProvider::urls).flatMap(List::stream).toList()));
   }
 
   /**

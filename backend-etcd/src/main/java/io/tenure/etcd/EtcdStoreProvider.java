@@ -1,9 +1,11 @@
 package io.tenure.etcd;
 
+import io.tenure.internal.support.StoreUrl;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ServerAddresses;
 import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreProvider;
+import java.util.List;
 
 /**
  * Creates a backend from an address of the form {@code etcd://host:2379,host:2379}. The default
@@ -24,6 +26,13 @@ public final class EtcdStoreProvider implements StoreProvider {
   @Override
   public Login login() {
     return Login.USER;
+  }
+
+  /** Returns the URLs of the servers in an endpoint that may be an {@code etcd://} address. */
+  static List<String> urls(String endpoint) {
+    return StoreUrl.after("etcd", endpoint)
+        .map(servers -> ServerAddresses.parse(servers, false, PORT, PORT).urls())
+        .orElse(List.of(endpoint));
   }
 
   @Override

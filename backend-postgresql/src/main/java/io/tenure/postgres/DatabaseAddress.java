@@ -3,7 +3,8 @@ package io.tenure.postgres;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.function.Predicate.not;
 
-import java.net.URLDecoder;
+import io.tenure.internal.support.Spelling;
+import io.tenure.internal.support.StoreUrl;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,8 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -28,17 +28,9 @@ import java.util.stream.Stream;
  */
 record DatabaseAddress(
     String hosts, String database, Optional<String> formerDatabase, Properties properties) {
-  private static final String HOST = "(?:[A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+])(?::[0-9]{1,5})?";
-  private static final String HOSTS = HOST + "(?:," + HOST + ")*";
+  /** The parameters that are Tenure's and not the driver's. */
+  private static final List<String> SETTINGS = List.of("schema", "pollMillis");
 
-  private static final Pattern ADDRESS =
-      Pattern.compile(
-          "(?:jdbc:)?postgres(?:ql)?://(?:(?<user>[^:@/?]*)(?::(?<password>[^@/?]*))?@)?"
-              + "(?<hosts>"
-              + HOSTS
-              + ")?(?:/(?<database>[^/?]*)/?)?(?:\\?(?<parameters>.*))?");
-
-  private static final Pattern PORT = Pattern.compile(":([0-9]+)(?:,|$)");
   private static final List<String> SSL_MODES =
       List.of("disable", "allow", "prefer", "require", "verify-ca", "verify-full");
 
@@ -72,50 +64,41 @@ record DatabaseAddress(
    *     address, because it may contain a password
    */
   static DatabaseAddress parse(String text) {
-    Matcher parts = ADDRESS.matcher(text);
-    if (!parts.matches()) {
-      throw malformed();
-    }
+    StoreUrl url =
+        StoreUrl.parse(text)
+            .filter(parsed -> parsed.scheme().matches("postgres(ql)?") && parsed.mode().isEmpty())
+            .orElseThrow(DatabaseAddress::malformed);
     Properties properties = new Properties();
-    Optional.ofNullable(parts.group("user"))
-        .ifPresent(user -> properties.setProperty("user", decoded(user)));
-    Optional.ofNullable(parts.group("password"))
-        .ifPresent(password -> properties.setProperty("password", decoded(password)));
-    String parameters = Optional.ofNullable(parts.group("parameters")).orElse("");
-    for (String parameter :
-        (text.startsWith("jdbc:") ? parameters.replace("+", "%20") : parameters).split("&", 0)) {
-      if (!parameter.isEmpty()) {
-        String[] pair = parameter.split("=", 2);
-        String name = decoded(pair[0]);
-        String value = pair.length == 2 ? decoded(pair[1]) : "true";
-        properties.setProperty(
-            DRIVER_NAMES.getOrDefault(name, name),
-            name.equals("target_session_attrs") && value.equals("read-write") ? "primary" : value);
-      }
+    url.user().ifPresent(user -> properties.setProperty("user", user));
+    url.password().ifPresent(password -> properties.setProperty("password", password));
+    UnaryOperator<String> decoding = url.isJdbc() ? StoreUrl::decodeForm : StoreUrl::decode;
+    for (StoreUrl.Parameter parameter : url.parameters()) {
+      String name = decoding.apply(parameter.name());
+      String value = parameter.value().map(decoding).orElse("true");
+      properties.setProperty(
+          DRIVER_NAMES.getOrDefault(name, name),
+          name.equals("target_session_attrs") && value.equals("read-write") ? "primary" : value);
     }
     // sslrootcert=system implies verify-full, as in libpq. Anyone can get a certificate from a
     // public CA, so trusting those CAs protects nothing unless the host name is checked too.
     if ("system".equals(properties.getProperty("sslrootcert"))) {
       properties.putIfAbsent("sslmode", "verify-full");
     }
-    String hosts = Optional.ofNullable(parts.group("hosts")).orElseGet(() -> hosts(properties));
-    check(hosts, properties);
+    String hosts = url.hosts().isEmpty() ? hosts(properties) : url.hosts();
+    checkSslMode(properties);
     if (hosts.contains(",")) {
       properties.putIfAbsent("targetServerType", "primary");
     }
-    String inPath =
-        Optional.ofNullable(parts.group("database"))
-            .filter(not(String::isEmpty))
-            .orElse("postgres");
+    String inPath = url.path().isEmpty() ? "postgres" : url.path();
     String database =
         Optional.ofNullable((String) properties.remove("dbname"))
-            .filter(name -> !name.isEmpty() && !name.equals(decoded(inPath)))
+            .filter(name -> !name.isEmpty() && !name.equals(StoreUrl.decode(inPath)))
             .map(name -> URLEncoder.encode(name, UTF_8))
             .orElse(inPath);
     // Earlier versions of Tenure ignored the parameter dbname and used the database in the URL's
     // path, so their tables may still be in that database. This cannot apply to an address without
     // a host, because those versions refused such addresses.
-    boolean hasMoved = !database.equals(inPath) && parts.group("hosts") != null;
+    boolean hasMoved = !database.equals(inPath) && !url.hosts().isEmpty();
     return new DatabaseAddress(
         hosts, database, hasMoved ? Optional.of(inPath) : Optional.empty(), properties);
   }
@@ -144,25 +127,19 @@ record DatabaseAddress(
       return "";
     }
     String hosts = port == null ? host : host + ":" + port;
-    if (host == null || hosts == null || !hosts.matches(HOSTS)) {
+    if (host == null || hosts == null || !StoreUrl.isHostList(hosts)) {
       throw malformed();
     }
     return hosts;
   }
 
   /**
-   * Rejects invalid values early. Otherwise every attempt to connect would fail as if the server
+   * Rejects an invalid value early. Otherwise every attempt to connect would fail as if the server
    * were down.
    */
-  private static void check(String hosts, Properties properties) {
+  private static void checkSslMode(Properties properties) {
     if (!SSL_MODES.contains(properties.getProperty("sslmode", "prefer").toLowerCase(Locale.ROOT))) {
       throw new IllegalArgumentException("sslmode must be one of " + SSL_MODES);
-    }
-    if (PORT.matcher(hosts)
-        .results()
-        .map(port -> Integer.parseInt(port.group(1)))
-        .anyMatch(port -> port < 1 || port > 65_535)) {
-      throw new IllegalArgumentException("a port must be 1 to 65535: " + hosts);
     }
   }
 
@@ -191,31 +168,25 @@ record DatabaseAddress(
         .filter(properties::containsKey)
         .map(name -> "the parameter %s is ignored, and Tenure connects to %s".formatted(name, this))
         .forEach(warnings::add);
+    properties.stringPropertyNames().stream()
+        .filter(not(SETTINGS::contains))
+        .flatMap(name -> Spelling.nearMiss(name, SETTINGS).stream())
+        .forEach(warnings::add);
     return warnings;
   }
 
-  /** Returns the value of {@code schema}, which is Tenure's parameter and not the driver's. */
+  /** Returns the value of {@code schema}. */
   Optional<String> schema() {
     return Optional.ofNullable(properties.getProperty("schema")).map(Schema::checkName);
   }
 
-  /** Returns the value of {@code pollMillis}, which is Tenure's parameter and not the driver's. */
+  /** Returns the value of {@code pollMillis}. */
   Optional<Duration> pollEvery() {
     Optional<String> millis = Optional.ofNullable(properties.getProperty("pollMillis"));
     if (millis.isPresent() && !millis.get().matches("[1-9][0-9]{1,3}|10000")) {
       throw new IllegalArgumentException("pollMillis must be a number from 10 to 10000");
     }
     return millis.map(Long::valueOf).map(Duration::ofMillis);
-  }
-
-  private static String decoded(String text) {
-    // Check for a malformed percent escape here, because URLDecoder's error message would quote a
-    // part of the text, which may be a password.
-    if (text.matches(".*%(?!\\p{XDigit}{2}).*")) {
-      throw new IllegalArgumentException("a percent sign in an address must be written as %25");
-    }
-    // In a URI a plus sign is a literal plus, whereas in forms and JDBC parameters it is a space.
-    return URLDecoder.decode(text.replace("+", "%2B"), UTF_8);
   }
 
   /** Returns the driver's URL for a database on this server. */

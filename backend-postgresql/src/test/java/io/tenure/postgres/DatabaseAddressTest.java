@@ -78,6 +78,16 @@ class DatabaseAddressTest {
   }
 
   @Test
+  void noParameterOfTheDriverIsTakenForANearMiss() {
+    for (PGProperty property : PGProperty.values()) {
+      assertThat(
+              DatabaseAddress.parse("postgresql://db?" + property.getName() + "=require")
+                  .warnings())
+          .noneMatch(warning -> warning.contains("did you mean"));
+    }
+  }
+
+  @Test
   void ofSeveralHostsThePrimaryIsUsed() {
     assertThat(DatabaseAddress.parse("postgresql://a,b/app").properties())
         .isEqualTo(Map.of("targetServerType", "primary"));
@@ -136,7 +146,10 @@ class DatabaseAddressTest {
   @CsvSource({
     "sslcrl=a.crl, sslcrl does not protect",
     "sslmode=require&sslrootcert=ca.pem, add sslmode=verify-full",
-    "port=6432, port is ignored"
+    "port=6432, port is ignored",
+    "shema=locks, is not a setting of Tenure: did you mean schema?",
+    "Schema=locks, did you mean schema?",
+    "poll_millis=100, did you mean pollMillis?"
   })
   void aParameterWithoutEffectIsAProblemInHealth(String parameters, String problem) {
     try (CoordinationClient client =

@@ -75,6 +75,7 @@ class SecuredTest {
         CREATE ROLE secured;
         CREATE USER certified SUPERUSER;
         CREATE USER app SUPERUSER PASSWORD 'p@ss' IN ROLE secured;
+        CREATE USER "a+b" SUPERUSER PASSWORD 'c+d' IN ROLE secured;
         CREATE USER rotated SUPERUSER PASSWORD 'first' IN ROLE secured""");
   }
 
@@ -106,6 +107,17 @@ class SecuredTest {
         .client(StoreAddress.parse("store", "postgresql://" + server.address(), "").connect(access))
         .lock("x")
         .acquireAsync();
+  }
+
+  @Test
+  void inAJdbcUrlAsASettingAPlusSignIsASpaceExceptInTheLogin() {
+    String url =
+        "jdbc:postgresql://%s/postgres?user=a+b&password=c+d&options=-c+statement_timeout%%3D90000"
+            .formatted(server.address());
+
+    try (Lease lease = answer(patient.client(Backend.connect(url)).lock("x").acquireAsync())) {
+      assertThat(lease.name()).isEqualTo("x");
+    }
   }
 
   @Test

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElseGet;
 
 import io.tenure.internal.support.Artifacts;
+import io.tenure.internal.support.StoreUrl;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.StoreConnection;
@@ -91,7 +92,7 @@ public final class ZooKeeperBackend implements Backend {
    * Creates a backend that makes its own connections, with default settings.
    *
    * @param connectString the servers, {@code host:port,host:port}, optionally followed by an
-   *     existing chroot
+   *     existing chroot, or the address {@code zookeeper://host:port,host:port/chroot?tick=2s}
    * @return the backend
    * @throws IllegalArgumentException if the connect string is malformed
    */
@@ -107,7 +108,9 @@ public final class ZooKeeperBackend implements Backend {
    * @throws IllegalArgumentException if the connect string is malformed
    */
   public static Builder builder(String connectString) {
-    return new Builder(connectString);
+    return StoreUrl.after("zookeeper", connectString)
+        .map(ZooKeeperStoreProvider::builder)
+        .orElseGet(() -> new Builder(connectString));
   }
 
   /**

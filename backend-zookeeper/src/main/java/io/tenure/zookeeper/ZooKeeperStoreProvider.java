@@ -44,13 +44,8 @@ public final class ZooKeeperStoreProvider implements StoreProvider {
 
   @Override
   public Backend connect(String address, StoreAccess access) {
-    String[] parts = address.split("\\?", 2);
-    int path = (parts[0] + "/").indexOf('/');
-    List<String> servers =
-        ServerAddresses.parse(parts[0].substring(0, path), access.tls(), PORT, PORT).servers();
-    String chroot = parts[0].substring(path).replaceFirst("/+$", "");
-    String connectString = String.join(",", servers) + chroot;
-    ZooKeeperBackend.Builder builder = ZooKeeperBackend.builder(connectString);
+    Address parsed = Address.parse(address, access.tls());
+    ZooKeeperBackend.Builder builder = ZooKeeperBackend.builder(parsed.connectString());
     access.root().ifPresent(builder::root);
     access
         .user()
@@ -63,11 +58,33 @@ public final class ZooKeeperStoreProvider implements StoreProvider {
     if (access.tls()) {
       builder.clientConfig(TlsConfig.of(access));
     }
-    Optional<Duration> tick = parts.length == 1 ? Optional.empty() : Optional.of(tick(parts[1]));
-    return new UriBackend(connectString, tick, every -> builder.tickTime(every).build());
+    return new UriBackend(
+        parsed.connectString(), parsed.tick(), every -> builder.tickTime(every).build());
   }
 
-  private static Duration tick(String option) {
+  /** The parts of the text after {@code zookeeper://}. */
+  private record Address(String connectString, Optional<Duration> tick) {
+    static Address parse(String text, boolean tls) {
+      String[] parts = text.split("\\?", 2);
+      int path = (parts[0] + "/").indexOf('/');
+      List<String> servers =
+          ServerAddresses.parse(parts[0].substring(0, path), tls, PORT, PORT).servers();
+      String chroot = parts[0].substring(path).replaceFirst("/+$", "");
+      return new Address(
+          String.join(",", servers) + chroot,
+          parts.length == 1 ? Optional.empty() : Optional.of(parseTick(parts[1])));
+    }
+  }
+
+  /** Returns a builder for the text after {@code zookeeper://}. */
+  static ZooKeeperBackend.Builder builder(String address) {
+    Address parsed = Address.parse(address, false);
+    ZooKeeperBackend.Builder builder = ZooKeeperBackend.builder(parsed.connectString());
+    parsed.tick().ifPresent(builder::tickTime);
+    return builder;
+  }
+
+  private static Duration parseTick(String option) {
     Matcher tick = TICK.matcher(option);
     if (!tick.matches()) {
       throw new IllegalArgumentException(

@@ -1,5 +1,7 @@
 package io.tenure.spi;
 
+import java.util.Objects;
+
 /**
  * Describes a store and how to connect to it. Each client opens its own {@link StoreConnection}.
  *
@@ -7,6 +9,27 @@ package io.tenure.spi;
  * any number of clients may share it.
  */
 public interface Backend {
+  /**
+   * Creates the backend for the address of any store whose artifact is on the class path or module
+   * path. The address means the same as in {@code tenure.store} and {@code TENURE_STORE}. This
+   * method does not connect to the store yet.
+   *
+   * <pre>{@code
+   * Backend backend = Backend.connect(System.getenv("TENURE_STORE"));
+   * }</pre>
+   *
+   * @param address such as {@code postgresql://app:secret@db/app}, {@code redis://cache}, {@code
+   *     etcd://etcd-1,etcd-2} or {@code sqlite:tenure.db}. For the login of etcd, ZooKeeper, Consul
+   *     or Kubernetes, use the builder of that backend instead
+   * @return the backend
+   * @throws IllegalArgumentException if the address is malformed, or the store's artifact is
+   *     missing. The message contains no password
+   */
+  static Backend connect(String address) {
+    return StoreAddress.connect(
+        Objects.requireNonNull(address, "the store's address is null: is its variable set?"));
+  }
+
   /**
    * Returns the store's properties and limits, such as the range of TTLs that it accepts.
    *

@@ -1,6 +1,7 @@
 package io.tenure.spi;
 
 import io.tenure.internal.support.Artifacts;
+import io.tenure.internal.support.StoreUrl;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -26,6 +27,10 @@ public final class StoreAddress {
       Pattern.compile(
           "(?i)[^/]*//[^/?:]*:[^/?]*@.*|.*[?&](token|\\w*password|secret|auth)=.*", Pattern.DOTALL);
 
+  /** Matches the parameters that log in or that choose the tables. */
+  private static final Pattern KEEPS_PLUS =
+      Pattern.compile("(?i)user|\\w*password|dbname|(current)?schema");
+
   private final String setting;
   private final String text;
   private final String scheme;
@@ -34,14 +39,45 @@ public final class StoreAddress {
   private StoreAddress(String setting, String text) {
     this.setting = setting;
     this.text = text.strip();
-    // Ignore a leading "jdbc:", so that users can give a database's JDBC URL as the address.
-    Matcher parts = URI.matcher(this.text.replaceFirst("(?i)^jdbc:", ""));
+    // Ignore a leading "jdbc:", so that users can give a database's JDBC URL as the address. The
+    // provider gets the AWS wrapper as a mode, as in "mysql:aws-wrapper://host".
+    String uri =
+        this.text
+            .replaceFirst("(?i)^jdbc:(aws-wrapper:)(\\w+:)", "$2$1")
+            .replaceFirst("(?i)^jdbc:", "");
+    Matcher parts = URI.matcher(uri);
     boolean complete = parts.matches();
     this.scheme = complete ? parts.group("scheme").toLowerCase(Locale.ROOT) : "";
-    // Some users repeat the scheme for each server, as in "etcd://a,etcd://b". Strip the
-    // repetitions, which leaves "a,b".
-    this.address =
-        complete ? parts.group("address").replaceAll("(?i),\\s*" + scheme + "://", ",") : "";
+    String rest = complete ? StoreUrl.after(scheme, uri).orElse(parts.group("address")) : "";
+    this.address = this.text.matches("(?is)jdbc:postgres.*") ? withSpacesEscaped(rest) : rest;
+  }
+
+  /**
+   * A plus sign means a space in PostgreSQL's JDBC URLs, but not in its URIs, and the provider does
+   * not learn which of the two it gets. Settings that work have literal plus signs in some
+   * parameters, so those stay.
+   */
+  private static String withSpacesEscaped(String address) {
+    String[] parts = address.split("\\?", 2);
+    if (parts.length == 1) {
+      return address;
+    }
+    return StoreUrl.parameters(parts[1]).stream()
+        .map(
+            it ->
+                KEEPS_PLUS.matcher(it.name()).matches() ? it.text() : it.text().replace("+", "%20"))
+        .collect(Collectors.joining("&", parts[0] + "?", ""));
+  }
+
+  /** Implements {@link Backend#connect}. */
+  static Backend connect(String text) {
+    StoreAddress parsed = new StoreAddress("the address", text);
+    Optional<String> artifact = Artifacts.ofScheme(parsed.scheme);
+    if (parsed.provider().isEmpty() && artifact.isPresent()) {
+      throw new IllegalArgumentException(parsed + " needs the dependency " + artifact.get());
+    }
+    return parseConfidential("the address", text, "pass them to the backend's builder")
+        .connect(StoreAccess.NONE);
   }
 
   /**

@@ -2,8 +2,6 @@ package io.tenure.examples;
 
 import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.spi.Backend;
-import io.tenure.spi.StoreAccess;
-import io.tenure.spi.StoreAddress;
 
 /**
  * Lets every example run on any store. An application that knows its store calls that store's
@@ -14,10 +12,6 @@ final class Stores {
 
   /** Connects to the store whose URI is the first argument, or uses memory if there is none. */
   static Backend fromArguments(String... args) {
-    if (args.length == 0) {
-      return InMemoryBackend.create();
-    }
-    return StoreAddress.parse("the store", args[0], "pass them to the backend's builder instead")
-        .connect(StoreAccess.NONE);
+    return args.length == 0 ? InMemoryBackend.create() : Backend.connect(args[0]);
   }
 }

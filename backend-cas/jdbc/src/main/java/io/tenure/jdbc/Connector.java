@@ -77,6 +77,10 @@ final class Connector {
     }
   }
 
+  List<String> problems() {
+    return address.problems();
+  }
+
   private Properties properties(int timeoutMillis) {
     Properties properties = address.properties();
     if (address.product().isServer()) {

@@ -1,12 +1,12 @@
 package io.tenure.jdbc;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNullElse;
 
 import io.tenure.internal.support.SettingText;
+import io.tenure.internal.support.Spelling;
+import io.tenure.internal.support.StoreUrl;
+import io.tenure.internal.support.StoreUrl.Parameter;
+import io.tenure.internal.support.Warnings;
 import io.tenure.spi.Printable;
-import java.net.URL;
-import java.net.URLDecoder;
 import java.sql.Driver;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -32,25 +32,17 @@ final class JdbcAddress {
   private static final Pattern URL =
       Pattern.compile("(?is)(?:jdbc:)?(?<scheme>[a-z0-9]+):(?<rest>.*)");
 
-  /**
-   * Matches the part of a MySQL or MariaDB URL after the scheme. The group {@code mode} is an
-   * optional prefix, such as {@code sequential:}, that selects the JDBC driver's own handling of
-   * several hosts.
-   */
-  private static final Pattern SERVER =
-      Pattern.compile(
-          "(?s)(?<mode>[a-z-]+:)?//(?:(?<login>[^/?]*)@)?(?<hosts>[^/?@]+)"
-              + "(?:/(?<database>[^/?@]*)/?)?(?:\\?(?<query>.*))?");
+  /** The AWS wrapper stands before the scheme in a URL, and is otherwise like a driver's mode. */
+  private static final String AWS_WRAPPER = "aws-wrapper:";
 
-  private static final Pattern PLAIN_HOSTS = Pattern.compile("[\\w.:,\\[\\]%-]+");
   private static final Pattern SECURITY =
       Pattern.compile("(?i).*(ssl|tls|cert|keystore|truststore).*");
-  private static final Set<String> SETTINGS =
-      Set.of(
-          "maxttl",
-          "oldprimarytimeout",
-          "allowtwoholdersafterdataloss",
-          "waitoutquarantine",
+  private static final List<String> SETTINGS =
+      List.of(
+          "maxTtl",
+          "oldPrimaryTimeout",
+          "allowTwoHoldersAfterDataLoss",
+          "waitOutQuarantine",
           "schema");
 
   private final Product product;
@@ -59,6 +51,7 @@ final class JdbcAddress {
   private final String shown;
   private final Map<String, String> properties = new LinkedHashMap<>();
   private final Map<String, String> settings = new LinkedHashMap<>();
+  private final Warnings warnings = new Warnings(JdbcBackend.class);
 
   private JdbcAddress(Product product, Driver driver, List<String> urls, String shown) {
     this.product = product;
@@ -68,7 +61,9 @@ final class JdbcAddress {
   }
 
   static JdbcAddress parse(String text) {
-    Matcher url = URL.matcher(text.strip());
+    Matcher url =
+        URL.matcher(
+            text.strip().replaceFirst("(?i)^jdbc:" + AWS_WRAPPER + "(\\w+:)", "$1" + AWS_WRAPPER));
     Optional<Product> product =
         url.matches() ? Product.named(url.group("scheme")) : Optional.empty();
     if (product.isEmpty()) {
@@ -90,9 +85,10 @@ final class JdbcAddress {
     if (file.isBlank() || file.contains(":memory:") || rest.contains("mode=memory")) {
       throw new IllegalArgumentException(Sqlite.NEEDS_FILE);
     }
-    Map<String, String> parameters = parameters(parts.length > 1 ? parts[1] : "", value -> value);
+    List<Parameter> parameters = StoreUrl.parameters(parts.length > 1 ? parts[1] : "");
+    Map<String, String> values = values(parameters, UnaryOperator.identity());
     String query =
-        parameters.entrySet().stream()
+        values.entrySet().stream()
             .filter(parameter -> !isSetting(parameter.getKey()))
             .map(parameter -> parameter.getKey() + "=" + parameter.getValue())
             .collect(Collectors.joining("&"));
@@ -103,8 +99,9 @@ final class JdbcAddress {
             requireDriver(Product.SQLITE),
             List.of(query.isEmpty() ? url : url + "?" + query),
             url);
-    parameters.keySet().removeIf(name -> !isSetting(name));
-    address.settings.putAll(parameters);
+    address.warnAboutNearMisses(values.keySet());
+    values.keySet().removeIf(name -> !isSetting(name));
+    address.settings.putAll(values);
     return address;
   }
 
@@ -120,81 +117,64 @@ final class JdbcAddress {
   }
 
   private static JdbcAddress ofServer(Product product, String rest) {
-    Matcher parts = SERVER.matcher(rest);
-    if (!parts.matches() || !hasValidHosts(parts.group("hosts"))) {
-      throw new IllegalArgumentException(
-          "the URL must have the form %s//user:password@host:3306/database?name=value, in which a"
-                  .formatted(product.urlPrefix())
-              + " password's characters / ? and % are percent-encoded");
-    }
+    StoreUrl parts =
+        StoreUrl.parse(product.urlPrefix() + rest)
+            .filter(url -> namesServer(url) && !url.path().contains("@"))
+            .orElseThrow(() -> malformed(product));
     // The JDBC drivers of MySQL and MariaDB each work with both servers, so use the other driver if
     // the driver that the URL names is not on the class path.
     Product other = product == Product.MYSQL ? Product.MARIADB : Product.MYSQL;
     Product speaker =
-        findDriver(product).isEmpty() && findDriver(other).isPresent() ? other : product;
-    String mode = requireNonNullElse(parts.group("mode"), "");
-    String hosts = parts.group("hosts");
-    String database = requireNonNullElse(parts.group("database"), "");
-    Function<String, String> url =
-        host -> speaker.urlPrefix() + mode + "//" + host + "/" + database;
+        findDriver(product.urlPrefix()).isEmpty() && findDriver(other.urlPrefix()).isPresent()
+            ? other
+            : product;
+    boolean isWrapped = parts.mode().equalsIgnoreCase(AWS_WRAPPER);
+    String prefix =
+        isWrapped
+            ? speaker.urlPrefix().replace("jdbc:", "jdbc:" + AWS_WRAPPER)
+            : speaker.urlPrefix() + parts.mode();
+    String hosts = parts.hosts();
+    Function<String, String> url = host -> prefix + "//" + host + "/" + parts.path();
     // Make one URL per host, so that Connector can look for the writable primary. Given the whole
     // list, the JDBC drivers would also accept a read-only host. If the URL selects a driver's own
     // multi-host mode, the list stays whole.
-    String[] candidates = mode.isEmpty() ? hosts.split(",") : new String[] {hosts};
+    String[] candidates = parts.mode().isEmpty() ? hosts.split(",") : new String[] {hosts};
     JdbcAddress address =
         new JdbcAddress(
             product,
-            requireDriver(speaker),
+            isWrapped ? requireWrapper(speaker, prefix) : requireDriver(speaker),
             Stream.of(candidates).map(url).toList(),
             url.apply(hosts));
     // Percent-decode the parameters only in a mysql: URL. That matches the JDBC drivers: MySQL's
     // driver decodes them, and MariaDB's driver does not.
     UnaryOperator<String> decoding =
-        product == Product.MYSQL ? JdbcAddress::decode : UnaryOperator.identity();
-    parameters(requireNonNullElse(parts.group("query"), ""), decoding).forEach(address::set);
-    Optional.ofNullable(parts.group("login")).ifPresent(address::setLogin);
+        product == Product.MYSQL ? StoreUrl::decodeForm : UnaryOperator.identity();
+    values(parts.parameters(), decoding).forEach(address::set);
+    parts.user().ifPresent(user -> address.set("user", user));
+    parts.password().ifPresent(password -> address.set("password", password));
     address.refuseUnknownSecurityParameters();
+    address.warnAboutNearMisses(address.properties.keySet());
     return address;
   }
 
-  /**
-   * Returns whether the text is a list of hosts with optional numeric ports. A non-numeric port is
-   * rejected because it usually comes from user:password with an unescaped slash in the password,
-   * and so must not reach the driver's error messages.
-   */
-  private static boolean hasValidHosts(String hosts) {
-    return PLAIN_HOSTS.matcher(hosts).matches()
-        && !hosts.endsWith(",")
-        && Stream.of(hosts.split(",")).allMatch(host -> host.matches("(\\[.*]|[^:]+)(:\\d{1,5})?"));
+  /** A socket factory, such as the connector of Cloud SQL, finds the server without a host. */
+  private static boolean namesServer(StoreUrl url) {
+    return !url.hosts().isEmpty()
+        || url.parameters().stream().anyMatch(it -> it.name().equals("socketFactory"));
   }
 
-  private static Map<String, String> parameters(String query, UnaryOperator<String> decoding) {
-    Map<String, String> parameters = new LinkedHashMap<>();
-    for (String pair : query.split("&")) {
-      String[] parts = pair.split("=", 2);
-      if (!pair.isEmpty()) {
-        parameters.put(parts[0], parts.length > 1 ? decoding.apply(parts[1]) : "true");
-      }
-    }
-    return parameters;
+  private static IllegalArgumentException malformed(Product product) {
+    return new IllegalArgumentException(
+        "the URL must have the form %s//user:password@host:3306/database?name=value, in which a"
+                .formatted(product.urlPrefix())
+            + " password's characters / ? and % are percent-encoded");
   }
 
-  private static String decode(String text) {
-    try {
-      return URLDecoder.decode(text, UTF_8);
-    } catch (IllegalArgumentException e) {
-      // The original exception is not attached as the cause, because its message may quote a part
-      // of the password.
-      throw new IllegalArgumentException("a percent sign in the URL must be written as %25");
-    }
-  }
-
-  private void setLogin(String login) {
-    String[] parts = login.replace("+", "%2B").split(":", 2);
-    set("user", decode(parts[0]));
-    if (parts.length > 1) {
-      set("password", decode(parts[1]));
-    }
+  private static Map<String, String> values(
+      List<Parameter> parameters, UnaryOperator<String> decoding) {
+    Map<String, String> values = new LinkedHashMap<>();
+    parameters.forEach(it -> values.put(it.name(), it.value().map(decoding).orElse("true")));
+    return values;
   }
 
   /** Sets a property of the driver, or a setting of Tenure. */
@@ -209,7 +189,20 @@ final class JdbcAddress {
   }
 
   private static boolean isSetting(String name) {
-    return SETTINGS.contains(name.toLowerCase(Locale.ROOT));
+    return SETTINGS.stream().anyMatch(name::equalsIgnoreCase);
+  }
+
+  /** An error would stop the applications that already run with such an address. */
+  private void warnAboutNearMisses(Set<String> names) {
+    names.stream()
+        .filter(name -> !isSetting(name))
+        .flatMap(name -> Spelling.nearMiss(name, SETTINGS).stream())
+        .forEach(warnings::report);
+  }
+
+  /** Returns the mistakes in the address, for the client's health. */
+  List<String> problems() {
+    return warnings.sentences();
   }
 
   /**
@@ -229,7 +222,10 @@ final class JdbcAddress {
 
   boolean driverKnows(String property) {
     try {
-      return Stream.of(driver.getPropertyInfo(urls.get(0), new Properties()))
+      // The AWS wrapper lists only its own properties, and passes the others on.
+      String url = urls.get(0).replace("jdbc:" + AWS_WRAPPER, "jdbc:");
+      Driver speaker = url.equals(urls.get(0)) ? driver : DriverManager.getDriver(url);
+      return Stream.of(speaker.getPropertyInfo(url, new Properties()))
           .anyMatch(known -> known.name.equals(property));
     } catch (SQLException e) {
       throw new IllegalArgumentException("the JDBC driver rejects the URL: " + e.getMessage(), e);
@@ -237,17 +233,27 @@ final class JdbcAddress {
   }
 
   private static Driver requireDriver(Product product) {
-    return findDriver(product)
+    return findDriver(product.urlPrefix())
         .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "the JDBC driver for %s is missing: add %s to the class path, which for the CLI is TENURE_CLASSPATH"
-                        .formatted(product.title(), product.driverArtifact())));
+            () -> missing("the JDBC driver for " + product.title(), product.driverArtifact()));
   }
 
-  private static Optional<Driver> findDriver(Product product) {
+  private static Driver requireWrapper(Product wrapped, String urlPrefix) {
+    requireDriver(wrapped);
+    return findDriver(urlPrefix)
+        .orElseThrow(
+            () -> missing("the AWS wrapper", "software.amazon.jdbc:aws-advanced-jdbc-wrapper"));
+  }
+
+  private static IllegalArgumentException missing(String driver, String artifact) {
+    return new IllegalArgumentException(
+        "%s is missing: add %s to the class path, which for the CLI is TENURE_CLASSPATH"
+            .formatted(driver, artifact));
+  }
+
+  private static Optional<Driver> findDriver(String urlPrefix) {
     try {
-      return Optional.of(DriverManager.getDriver(product.urlPrefix() + "//host/"));
+      return Optional.of(DriverManager.getDriver(urlPrefix + "//host/"));
     } catch (SQLException e) {
       return Optional.empty();
     }
@@ -268,11 +274,8 @@ final class JdbcAddress {
   }
 
   private static void ifTrue(String name, String value, Runnable setting) {
-    if (value.equalsIgnoreCase("true")) {
+    if (SettingText.flag(name, value)) {
       setting.run();
-    } else if (!value.equalsIgnoreCase("false")) {
-      throw new IllegalArgumentException(
-          "%s must be true or false, but is '%s'".formatted(name, Printable.line(value)));
     }
   }
 

@@ -6,6 +6,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
 /**
@@ -60,6 +61,11 @@ final class OwnConnections implements Connections {
     for (Connection connection = idle.poll(); connection != null; connection = idle.poll()) {
       Connections.closeQuietly(connection);
     }
+  }
+
+  @Override
+  public List<String> problems() {
+    return connector.problems();
   }
 
   @Override

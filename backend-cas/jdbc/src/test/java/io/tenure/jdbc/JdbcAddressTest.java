@@ -1,20 +1,28 @@
 package io.tenure.jdbc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
+import io.tenure.CoordinationClient;
 import io.tenure.spi.Backend;
 import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreAddress;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JdbcAddressTest {
   private static Backend connect(String address, StoreAccess access) {
@@ -28,6 +36,7 @@ class JdbcAddressTest {
     "sqlite:///var/lib/tenure.db, SQLite, jdbc:sqlite:/var/lib/tenure.db",
     "mysql://app:secret@db:3306/app?ssl-mode=REQUIRED, MySQL, jdbc:mysql://db:3306/app",
     "jdbc:mysql://[::1]:3306/app/?password=secret, MySQL, jdbc:mysql://[::1]:3306/app",
+    "jdbc:mysql:///app?cloudSqlInstance=p:r:i&socketFactory=a.B, MySQL, jdbc:mysql:///app",
     "'MariaDB://db-1,db-2/app', MariaDB, 'jdbc:mariadb://db-1,db-2/app'",
     "'jdbc:mariadb:sequential://a,b/app', MariaDB, 'jdbc:mariadb:sequential://a,b/app'"
   })
@@ -69,6 +78,7 @@ class JdbcAddressTest {
     "mysql://app:canary/1@db/app, percent-encoded",
     "mysql://app:canary?@db/app, percent-encoded",
     "mysql://app:canary%zz@db/app, %25",
+    "jdbc:aws-wrapper:mysql://db/app?password=canary, aws-advanced-jdbc-wrapper",
     "mysql:///app, must have the form",
     "mysql://db/app?sslaccept=strict, sslaccept",
     "mariadb://db/app?trustCertificateKeyStorePassword=canary, might ignore it",
@@ -86,6 +96,41 @@ class JdbcAddressTest {
         .isThrownBy(() -> JdbcBackend.connect(address))
         .withMessageContaining(explanation)
         .withMessageNotContaining("canary");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "mariadb://db/app?old-primary-timeout=60s, 'old-primary-timeout', oldPrimaryTimeout",
+    "mysql://db/app?oldPrimaryTimout=60s, oldPrimaryTimout, oldPrimaryTimeout",
+    "sqlite:tenure.db?max_ttl=60s, max_ttl, maxTtl"
+  })
+  void aNearMissOfASettingIsAProblem(String address, String written, String meant) {
+    assertThat(JdbcAddress.parse(address).problems())
+        .singleElement(STRING)
+        .contains("'" + written + "'", "did you mean " + meant + "?");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"mysql://db/app", "mariadb://db/app", "sqlite:tenure.db"})
+  void noParameterOfADriverIsTakenForANearMiss(String address) throws SQLException {
+    JdbcAddress plain = JdbcAddress.parse(address);
+    String all =
+        Stream.of(plain.driver().getPropertyInfo(plain.urls().get(0), new Properties()))
+            .map(property -> property.name + "=1")
+            .collect(joining("&"));
+
+    assertThat(all).contains("&");
+    assertThat(JdbcAddress.parse(address + "?maxttl=1m&" + all).problems()).isEmpty();
+  }
+
+  @Test
+  void aNearMissIsListedInTheHealth(@TempDir Path directory) throws InterruptedException {
+    try (CoordinationClient client =
+        CoordinationClient.create(Backend.connect("sqlite:" + directory.resolve("t.db?shema=x")))) {
+      client.lock("a").acquire().close();
+
+      assertThat(client.health().problems()).anyMatch(it -> it.contains("did you mean schema?"));
+    }
   }
 
   /** Users have copied the statement into migrations, so it must not change. */

@@ -1,19 +1,17 @@
 package io.tenure.redis;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.function.Predicate.not;
 
 import io.tenure.internal.support.SettingText;
+import io.tenure.internal.support.StoreUrl;
+import io.tenure.internal.support.StoreUrl.Parameter;
 import io.tenure.spi.Printable;
 import io.tenure.spi.ServerAddresses;
-import java.net.URLDecoder;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An address such as {@code redis://user:password@host:6379/0?maxTtl=1m}. Error messages never
@@ -22,11 +20,6 @@ import org.jspecify.annotations.Nullable;
 final class RedisAddress {
   private static final int SERVER_PORT = 6379;
   private static final int SENTINEL_PORT = 26379;
-
-  private static final Pattern FORM =
-      Pattern.compile(
-          "(?i)(redis(?<tls>s)?://)?((?<login>[^/?]*)@)?(?<hosts>[^/?@]+)"
-              + "(/(?<database>[0-9]{1,9})?)?(\\?(?<parameters>.*))?");
 
   private static final List<String> PARAMETERS =
       List.of(
@@ -46,70 +39,61 @@ final class RedisAddress {
   private final Optional<String> password;
   private final Map<String, String> parameters;
 
-  private RedisAddress(Matcher parts) {
-    tls = parts.group("tls") != null;
-    parameters = parseParameters(parts.group("parameters"));
+  private RedisAddress(StoreUrl url) {
+    tls = url.scheme().equals("rediss");
+    parameters = parseParameters(url.parameters());
     int port = sentinelMaster().isPresent() ? SENTINEL_PORT : SERVER_PORT;
     servers =
-        ServerAddresses.parse(parts.group("hosts"), false, port, port).servers().stream()
+        ServerAddresses.parse(url.hosts(), false, port, port).servers().stream()
             .map(Endpoint::parse)
             .toList();
-    database = Optional.ofNullable(parts.group("database")).map(Integer::parseInt).orElse(0);
-
-    String[] login = Optional.ofNullable(parts.group("login")).orElse("").split(":", 2);
-    user = decodeUnlessEmpty(login[0]);
-    password = login.length == 2 ? decodeUnlessEmpty(login[1]) : Optional.empty();
+    database = url.path().isEmpty() ? 0 : Integer.parseInt(url.path());
+    user = url.user().filter(not(String::isEmpty));
+    password = url.password().filter(not(String::isEmpty));
   }
 
   static RedisAddress parse(String address) {
-    Matcher parts = FORM.matcher(address.strip());
-    if (!parts.matches()) {
-      throw new IllegalArgumentException(
-          "the address must be redis://[[user]:password@]host[:port][/database][?name=value], or"
-              + " rediss://… for TLS; write / and ? in a password as %2F and %3F");
-    }
-    return new RedisAddress(parts);
+    String text = address.strip();
+    return StoreUrl.parse(text.matches("(?is)rediss?://.*") ? text : "redis://" + text)
+        .filter(url -> !url.hosts().isEmpty() && url.path().matches("[0-9]{0,9}"))
+        .map(RedisAddress::new)
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "the address must be redis://[[user]:password@]host[:port][/database]"
+                        + "[?name=value], or rediss://… for TLS; write / and ? in a password as %2F"
+                        + " and %3F"));
   }
 
-  private static Map<String, String> parseParameters(@Nullable String query) {
+  private static Map<String, String> parseParameters(List<Parameter> written) {
     Map<String, String> parameters = new HashMap<>();
-    if (query == null || query.isEmpty()) {
-      return parameters;
-    }
-    for (String pair : query.split("&")) {
-      String[] parts = pair.split("=", 2);
-      if (!PARAMETERS.contains(parts[0])) {
-        // Do not show the unknown parameter's name if it may be secret. If a password contains an
-        // unescaped question mark or ampersand, the rest of the password is parsed as a parameter
-        // name.
-        boolean mayBeSecret = query.contains("@") || query.contains("Password=");
-        throw new IllegalArgumentException(
-            "the address has an unknown parameter%s (allowed: %s)"
-                .formatted(
-                    mayBeSecret ? "" : " '" + Printable.line(parts[0]) + "'",
-                    String.join(", ", PARAMETERS)));
+    for (Parameter parameter : written) {
+      String name =
+          PARAMETERS.stream()
+              .filter(parameter.name()::equalsIgnoreCase)
+              .findFirst()
+              .orElseThrow(() -> unknown(parameter, written));
+      String value = parameter.value().orElse("");
+      if (value.isEmpty()) {
+        throw new IllegalArgumentException("the parameter " + name + " needs a value");
       }
-      if (parts.length < 2 || parts[1].isEmpty()) {
-        throw new IllegalArgumentException("the parameter " + parts[0] + " needs a value");
-      }
-      if (parameters.put(parts[0], decode(parts[1])) != null) {
-        throw new IllegalArgumentException("the address has the parameter " + parts[0] + " twice");
+      if (parameters.put(name, StoreUrl.decode(value)) != null) {
+        throw new IllegalArgumentException("the address has the parameter " + name + " twice");
       }
     }
     return parameters;
   }
 
-  private static Optional<String> decodeUnlessEmpty(String text) {
-    return text.isEmpty() ? Optional.empty() : Optional.of(decode(text));
-  }
-
-  @SuppressWarnings("UnusedException") // The cause would repeat a part of a password.
-  private static String decode(String text) {
-    try {
-      return URLDecoder.decode(text.replace("+", "%2B"), UTF_8);
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("write a percent sign in the address as %25");
-    }
+  private static IllegalArgumentException unknown(Parameter parameter, List<Parameter> all) {
+    // If a password contains an unescaped question mark or ampersand, the rest of the password is
+    // parsed as a parameter's name.
+    boolean mayBeSecret =
+        all.stream().anyMatch(any -> any.text().matches("(?is).*(@|password=).*"));
+    return new IllegalArgumentException(
+        "the address has an unknown parameter%s (allowed: %s)"
+            .formatted(
+                mayBeSecret ? "" : " '" + Printable.line(parameter.name()) + "'",
+                String.join(", ", PARAMETERS)));
   }
 
   boolean tls() {
@@ -153,11 +137,6 @@ final class RedisAddress {
   }
 
   boolean isEnabled(String name) {
-    String value = parameter(name).orElse("false");
-    if (!value.equals("true") && !value.equals("false")) {
-      throw new IllegalArgumentException(
-          "%s must be true or false, but is '%s'".formatted(name, Printable.line(value)));
-    }
-    return value.equals("true");
+    return parameter(name).filter(text -> SettingText.flag(name, text)).isPresent();
   }
 }

@@ -70,7 +70,7 @@ class RedisAddressTest {
           redis://                                         | the address must be redis://
           postgresql://cache                               | the address must be redis://
           redis://cache/first                              | the address must be redis://
-          redis://cache:0                                  | the servers must be host:port
+          redis://cache:0                                  | a port must be 1 to 65535
           redis://cache?timeout=1s                         | unknown parameter 'timeout' (allowed:
           redis://cache?maxTtl                             | maxTtl needs a value
           redis://cache?maxTtl=30                          | maxTtl must be a number and a unit
@@ -81,7 +81,7 @@ class RedisAddressTest {
           redis://cache?root=a}b                           | root must consist of
           redis://app:canary/x@cache                       | write / and ? in a password
           redis://app:1?canary@cache                       | unknown parameter (allowed:
-          redis://app:%x-canary@cache                      | write a percent sign
+          redis://app:%x-canary@cache                      | must be written as %25
           redis://cache?sentinelPassword=x&canary          | unknown parameter (allowed:
           """)
   void aWrongAddressIsRejectedWithoutItsPassword(String address, String message) {

@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A backend that keeps everything in the {@code Lease} objects of a Kubernetes cluster. It suits
@@ -71,6 +73,8 @@ public final class KubernetesBackend implements Backend {
           64,
           "number in the Lease's annotation");
 
+  private static final Pattern ADDRESS = Pattern.compile("(?is)kubernetes:(?://)?(.*)");
+
   private final Settings settings;
   private final Permissions permissions = new Permissions();
 
@@ -105,12 +109,15 @@ public final class KubernetesBackend implements Backend {
    * Returns a builder for a backend that runs outside the cluster, or that uses another cluster.
    *
    * @param server the API server's address, for example {@code http://127.0.0.1:8001} for {@code
-   *     kubectl proxy}
+   *     kubectl proxy}, or the store's address, {@code kubernetes://host:port/namespace}
    * @return the builder
    * @throws IllegalArgumentException if the address is malformed
    */
   public static Builder builder(String server) {
-    return new Builder(Builder.checked(server), false);
+    Matcher address = ADDRESS.matcher(server.strip());
+    return address.matches()
+        ? KubernetesStoreProvider.builder(address.group(1), false)
+        : new Builder(Builder.checked(server), false);
   }
 
   @Override

@@ -36,17 +36,7 @@ public final class KubernetesStoreProvider implements StoreProvider {
 
   @Override
   public Backend connect(String address, StoreAccess access) {
-    Matcher parts = ADDRESS.matcher(address);
-    if (!parts.matches()) {
-      throw new IllegalArgumentException(
-          "it must be kubernetes: in a pod, or kubernetes://host:port, each with or without"
-              + " /namespace");
-    }
-    KubernetesBackend.Builder builder = builder(parts.group("server"), access.tls());
-    String namespace = parts.group("namespace");
-    if (namespace != null && !namespace.isEmpty()) {
-      builder.namespace(namespace);
-    }
+    KubernetesBackend.Builder builder = builder(address, access.tls());
     access.root().ifPresent(builder::named);
     access.password().ifPresent(secret -> builder.token(() -> secret));
     access.trust().ifPresent(builder::trust);
@@ -54,7 +44,23 @@ public final class KubernetesStoreProvider implements StoreProvider {
     return builder.build();
   }
 
-  private static KubernetesBackend.Builder builder(String server, boolean tls) {
+  /** Returns a builder for the text after {@code kubernetes:} or {@code kubernetes://}. */
+  static KubernetesBackend.Builder builder(String address, boolean tls) {
+    Matcher parts = ADDRESS.matcher(address);
+    if (!parts.matches()) {
+      throw new IllegalArgumentException(
+          "it must be kubernetes: in a pod, or kubernetes://host:port, each with or without"
+              + " /namespace");
+    }
+    KubernetesBackend.Builder builder = forServer(parts.group("server"), tls);
+    String namespace = parts.group("namespace");
+    if (namespace != null && !namespace.isEmpty()) {
+      builder.namespace(namespace);
+    }
+    return builder;
+  }
+
+  private static KubernetesBackend.Builder forServer(String server, boolean tls) {
     if (!server.isEmpty()) {
       boolean isPlain = !tls && LOCAL.matcher(server).matches();
       return KubernetesBackend.builder((isPlain ? "http://" : "https://") + server);

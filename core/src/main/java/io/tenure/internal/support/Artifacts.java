@@ -104,6 +104,20 @@ public final class Artifacts {
     return Optional.of(sentence);
   }
 
+  /** Returns the coordinates of the backend for the scheme of an address, if Tenure has one. */
+  public static Optional<String> ofScheme(String scheme) {
+    String store =
+        switch (scheme) {
+          case "memory" -> "inmemory";
+          case "postgres", "postgresql" -> "postgresql";
+          case "mysql", "mariadb", "sqlite" -> "jdbc";
+          case "redis", "rediss" -> "redis";
+          case "consul", "etcd", "kubernetes", "zookeeper" -> scheme;
+          default -> "";
+        };
+    return store.isEmpty() ? Optional.empty() : Optional.of("io.tenure:tenure-backend-" + store);
+  }
+
   /** Runs code of another artifact. If that code fails to link, the error names the versions. */
   public static <T> T linking(Supplier<T> call) {
     try {

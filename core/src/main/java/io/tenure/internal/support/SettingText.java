@@ -108,6 +108,20 @@ public final class SettingText {
     };
   }
 
+  /**
+   * Reads {@code true} or {@code false}, in any case.
+   *
+   * @param setting the name of the setting, for the error message
+   * @throws IllegalArgumentException if the text is anything else
+   */
+  public static boolean flag(String setting, String text) {
+    if (!text.equalsIgnoreCase("true") && !text.equalsIgnoreCase("false")) {
+      throw new IllegalArgumentException(
+          "%s must be true or false, but is '%s'".formatted(setting, Printable.line(text)));
+    }
+    return Boolean.parseBoolean(text);
+  }
+
   /** Removes spaces and invisible characters from both ends. */
   public static String strip(String text) {
     return PADDING.matcher(text).replaceAll("");

@@ -1,9 +1,9 @@
 package io.tenure.spring;
 
+import io.tenure.internal.support.Spelling;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
@@ -58,20 +58,7 @@ final class UnknownProperties {
   private static ConfigurationPropertyName nearest(
       ConfigurationPropertyName name, List<ConfigurationPropertyName> known) {
     return Collections.min(
-        known, Comparator.comparingInt(other -> distance(name.toString(), other.toString())));
-  }
-
-  /** Returns how many characters must be inserted, deleted or replaced. */
-  private static int distance(String from, String to) {
-    int[] row = IntStream.rangeClosed(0, to.length()).toArray();
-    for (int i = 0; i < from.length(); i++) {
-      int[] above = row.clone();
-      row[0] = i + 1;
-      for (int j = 0; j < to.length(); j++) {
-        int replaced = above[j] + (from.charAt(i) == to.charAt(j) ? 0 : 1);
-        row[j + 1] = Math.min(replaced, Math.min(above[j + 1], row[j]) + 1);
-      }
-    }
-    return row[to.length()];
+        known,
+        Comparator.comparingInt(other -> Spelling.distance(name.toString(), other.toString())));
   }
 }

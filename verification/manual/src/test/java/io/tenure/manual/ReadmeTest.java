@@ -40,6 +40,7 @@ final class ReadmeTest {
         + " backend-kubernetes/src/test/java/io/tenure/kubernetes/backend/PageLines.java",
     "docs/backends/your-own-store.md,"
         + " verification/proofs/src/test/java/io/tenure/cas/MapDriver.java"
+        + " verification/proofs/src/test/java/io/tenure/cas/MapStoreProvider.java"
         + " verification/proofs/src/test/java/io/tenure/cas/MapContractTest.java",
     "docs/simulation.md, manual/StorePageLines",
     "docs/testing-your-code.md, test/SimulatedTaskTest test/FrozenProcessTest",

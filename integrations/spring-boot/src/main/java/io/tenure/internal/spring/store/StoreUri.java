@@ -1,5 +1,6 @@
 package io.tenure.internal.spring.store;
 
+import io.tenure.internal.support.Artifacts;
 import io.tenure.spi.Backend;
 import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreAddress;
@@ -163,21 +164,10 @@ public final class StoreUri {
     if (!hasNoHost && !uri.contains("://")) {
       return unknown;
     }
-    String artifact =
-        switch (store.scheme()) {
-          case "memory" -> "inmemory";
-          case "postgres", "postgresql" -> "postgresql";
-          case "mysql", "mariadb", "sqlite" -> "jdbc";
-          case "redis", "rediss" -> "redis";
-          case "consul", "etcd", "kubernetes", "zookeeper" -> store.scheme();
-          default -> "";
-        };
-    return artifact.isEmpty()
-        ? unknown
-        : new IllegalArgumentException(
-            unknown.getMessage()
-                + "; for this store add the dependency io.tenure:tenure-backend-"
-                + artifact);
+    return Artifacts.ofScheme(store.scheme())
+        .map(artifact -> unknown.getMessage() + "; for this store add the dependency " + artifact)
+        .map(IllegalArgumentException::new)
+        .orElse(unknown);
   }
 
   private static void refuse(boolean wrong, String why) {
