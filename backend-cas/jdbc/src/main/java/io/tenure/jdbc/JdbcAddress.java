@@ -1,6 +1,6 @@
 package io.tenure.jdbc;
 
-
+import io.tenure.internal.support.Artifacts;
 import io.tenure.internal.support.SettingText;
 import io.tenure.internal.support.Spelling;
 import io.tenure.internal.support.StoreUrl;
@@ -29,6 +29,16 @@ import java.util.stream.Stream;
  * no error message of a driver can repeat a password. No message of this class repeats the URL.
  */
 final class JdbcAddress {
+  // This class needs the core's internals before the engine has checked the core's version.
+  static {
+    try {
+      Artifacts.warnIfMixed();
+    } catch (NoClassDefFoundError e) {
+      throw new LinkageError(
+          "tenure-core is an older version than tenure-backend-jdbc; import the BOM tenure-bom", e);
+    }
+  }
+
   private static final Pattern URL =
       Pattern.compile("(?is)(?:jdbc:)?(?<scheme>[a-z0-9]+):(?<rest>.*)");
 

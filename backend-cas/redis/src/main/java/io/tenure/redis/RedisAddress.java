@@ -2,6 +2,7 @@ package io.tenure.redis;
 
 import static java.util.function.Predicate.not;
 
+import io.tenure.internal.support.Artifacts;
 import io.tenure.internal.support.SettingText;
 import io.tenure.internal.support.StoreUrl;
 import io.tenure.internal.support.StoreUrl.Parameter;
@@ -18,6 +19,17 @@ import java.util.Optional;
  * repeat a part of the address that may be a password.
  */
 final class RedisAddress {
+  // This class needs the core's internals before the engine has checked the core's version.
+  static {
+    try {
+      Artifacts.warnIfMixed();
+    } catch (NoClassDefFoundError e) {
+      throw new LinkageError(
+          "tenure-core is an older version than tenure-backend-redis; import the BOM tenure-bom",
+          e);
+    }
+  }
+
   private static final int SERVER_PORT = 6379;
   private static final int SENTINEL_PORT = 26379;
 
