@@ -43,8 +43,8 @@ record JobViews(Operator operator, Arguments arguments) {
                         .formatted(
                             wanted,
                             arguments.store().place(),
-                            Spelling.closest(wanted, all.stream().map(JobViews::name))
-                                .map(Spelling::question)
+                            Suggestions.closest(wanted, all.stream().map(JobViews::name))
+                                .map(Suggestions::question)
                                 .orElse(""))));
   }
 

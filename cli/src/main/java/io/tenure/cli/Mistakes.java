@@ -31,7 +31,7 @@ final class Mistakes {
     return new IllegalArgumentException(
         "unknown command"
             + (isQuotable ? " '" + first + "'" : "")
-            + similarCommand(first).map(Spelling::question).orElse("; see --help"));
+            + similarCommand(first).map(Suggestions::question).orElse("; see --help"));
   }
 
   private static Optional<String> similarCommand(String word) {
@@ -43,15 +43,15 @@ final class Mistakes {
         .filter(action -> action.verb().equals(word))
         .map(Action::toString)
         .findFirst()
-        .or(() -> Spelling.closest(word, firstWords));
+        .or(() -> Suggestions.closest(word, firstWords));
   }
 
   private static IllegalArgumentException unknownVerb(List<Action> group, Optional<String> verb) {
     String name = group.get(0).words().get(0);
     String all = group.stream().map(Action::toString).collect(Collectors.joining(" or "));
     return new IllegalArgumentException(
-        verb.flatMap(typed -> Spelling.closest(typed, group.stream().map(Action::verb)))
-            .map(meant -> "unknown action" + Spelling.question(name + " " + meant))
+        verb.flatMap(typed -> Suggestions.closest(typed, group.stream().map(Action::verb)))
+            .map(meant -> "unknown action" + Suggestions.question(name + " " + meant))
             .orElse("missing or unknown action: use " + all));
   }
 
@@ -64,8 +64,8 @@ final class Mistakes {
     String advice =
         flag.equals("--password")
             ? "; use --password-file or TENURE_PASSWORD, which other users cannot see"
-            : Spelling.closest(flag, Stream.concat(accepted, Stream.of("--help")))
-                .map(Spelling::question)
+            : Suggestions.closest(flag, Stream.concat(accepted, Stream.of("--help")))
+                .map(Suggestions::question)
                 .orElse(action.map(Mistakes::seeHelp).orElse("; see tenure --help"));
     // In "-pSECRET", nothing separates the option from its value.
     boolean isQuotable = flag.startsWith("--") || flag.length() == 2;

@@ -7,8 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tenure.CoordinationClient;
 import io.tenure.Schedule;
-import io.tenure.spi.StoreAccess;
-import io.tenure.spi.StoreAddress;
+import io.tenure.spi.Backend;
 import io.tenure.testkit.server.NeedsStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,8 +31,7 @@ class JobCommandsTest {
   void schedule(@TempDir Path directory) throws InterruptedException {
     store = "sqlite:" + directory.resolve("tenure.db");
     client =
-        CoordinationClient.builder(
-                StoreAddress.parse("the store", store, "").connect(StoreAccess.NONE))
+        CoordinationClient.builder(Backend.connect(store))
             .candidate("billing-1")
             .leaseTtl(Duration.ofMinutes(3))
             .renewEvery(Duration.ofMillis(200))

@@ -8,8 +8,7 @@ import io.tenure.JobStatus;
 import io.tenure.Lease;
 import io.tenure.Schedule;
 import io.tenure.SingletonTask;
-import io.tenure.spi.StoreAccess;
-import io.tenure.spi.StoreAddress;
+import io.tenure.spi.Backend;
 import io.tenure.testkit.server.ChildProgram;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
@@ -104,8 +103,7 @@ class ManualTest {
   }
 
   private static CoordinationClient connect(String store) {
-    return CoordinationClient.builder(
-            StoreAddress.parse("the store", store, "").connect(StoreAccess.NONE))
+    return CoordinationClient.builder(Backend.connect(store))
         .leaseTtl(Duration.ofMinutes(3))
         .renewEvery(Duration.ofMillis(200))
         .build();
