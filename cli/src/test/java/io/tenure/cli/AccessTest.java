@@ -10,6 +10,7 @@ import io.tenure.testkit.server.StoreServer;
 import io.tenure.testkit.server.TlsFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
@@ -144,7 +145,16 @@ class AccessTest {
   @NeedsStore("postgresql")
   void postgresqlsAddressTurnsTlsOnForAnOwnAuthority() throws Exception {
     TlsFiles files = SelfSigned.in(directory);
-    try (StoreServer server = Servers.postgresql().unsafeNoFsync().tls(files).start()) {
+    Files.setPosixFilePermissions(files.key(), PosixFilePermissions.fromString("rw-------"));
+    try (StoreServer server =
+        Servers.postgresql()
+            .processes()
+            .unsafeNoFsync()
+            .arguments(
+                "--ssl=on",
+                "--ssl_cert_file=" + files.certificate(),
+                "--ssl_key_file=" + files.key())
+            .start()) {
       String uri = "postgresql://" + server.address() + "?sslmode=verify-full";
       assertRaised(raise(NOTHING, uri, "--trust " + files.authority()), 0);
     }
