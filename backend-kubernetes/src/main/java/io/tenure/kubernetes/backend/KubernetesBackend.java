@@ -185,6 +185,8 @@ public final class KubernetesBackend implements Backend {
         URI address = URI.create(server.replaceAll("/+$", ""));
         String scheme = String.valueOf(address.getScheme());
         if (address.getHost() != null
+            && address.getPort() != 0
+            && address.getPort() <= 65_535
             && address.getRawQuery() == null
             && address.getRawUserInfo() == null
             && (scheme.equals("http") || scheme.equals("https"))) {

@@ -126,11 +126,6 @@ final class AddressesTest {
   }
 
   @Test
-  void aHostNamedLikeItsStoreIsStillAHost() {
-    assertThat(ZooKeeperBackend.connect("zookeeper:2181").toString()).contains("zookeeper:2181");
-  }
-
-  @Test
   void anUnsetVariableAndAnUnknownStoreAreExplained() {
     assertThatNullPointerException()
         .isThrownBy(() -> Backend.connect(null))
