@@ -109,6 +109,23 @@ public interface CasDriver extends AutoCloseable {
   }
 
   /**
+   * Opens a new connection as a new client would, asks its server for the {@linkplain Server#id()
+   * identity}, and closes the connection. After a switch in the DNS or in a proxy, this is the only
+   * way to notice a replaced server that still answers on the open connections.
+   *
+   * <p>The backend calls this method every five seconds, on a third thread. If the identity differs
+   * from that of {@link #server()}, the backend acts as after {@code STORE_REGRESSED}. If the
+   * method fails with another outcome, the client lists that in its health and keeps working, so a
+   * failure must leave the driver's other connections alone.
+   *
+   * @return the identity; by default empty, and the backend then does not ask this driver again
+   * @throws Exception if the request failed
+   */
+  default Optional<String> serverAtAddress() throws Exception {
+    return Optional.empty();
+  }
+
+  /**
    * Subscribes to a channel until the driver is closed, if the store has publish and subscribe. The
    * backend calls this method once. Messages may be lost, because the backend also polls.
    *

@@ -8,6 +8,7 @@ import io.tenure.internal.support.DataLossReports;
 import io.tenure.internal.support.Stages;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.ClientSpec;
+import io.tenure.spi.DaemonThread;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Entry;
 import io.tenure.spi.Mutation;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -60,12 +62,10 @@ public final class CasConnection implements StoreConnection, DataLossReports {
           "the TTL is %s, but the backend's maxTtl allows at most %s on %s"
               .formatted(spec.ttl(), settings.maxTtl(), settings.store()));
     }
-    return new CasConnection(
-        settings,
-        spec,
-        new ThreadedDriver(settings.store(), spec, drivers),
-        Ticker.system(),
-        Scheduler.create("tenure-cas-timer"));
+    Scheduler timer = Scheduler.create("tenure-cas-timer");
+    Executor checks = check -> DaemonThread.of("tenure-cas-address-check", check).start();
+    AsyncDriver driver = new ThreadedDriver(settings.store(), spec, drivers, timer, checks);
+    return new CasConnection(settings, spec, driver, Ticker.system(), timer);
   }
 
   @Override

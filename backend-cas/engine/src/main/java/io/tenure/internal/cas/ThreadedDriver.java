@@ -8,36 +8,49 @@ import io.tenure.internal.support.Causes;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.DaemonThread;
+import io.tenure.spi.Scheduler;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.Ticker;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Calls a blocking driver on two threads: one thread for sessions, and the other for buckets. */
+/**
+ * Calls a blocking driver on two threads: one thread for sessions, and the other for buckets. No
+ * call reaches a driver whose {@link AddressCheck} has found another server.
+ */
 final class ThreadedDriver implements AsyncDriver {
   private static final ClientLog log = ClientLog.of(CasBackend.class);
 
   private final String store;
   private final ClientSpec spec;
   private final CasDriver.Factory factory;
+  private final Scheduler timer;
+  private final Executor checks;
   private final ExecutorService buckets = startThread("tenure-cas-buckets", bucketQueue());
   private final ExecutorService sessions =
       startThread("tenure-cas-sessions", new LinkedBlockingQueue<>());
   private volatile Handle handle = new Handle();
 
-  ThreadedDriver(String store, ClientSpec spec, CasDriver.Factory factory) {
+  private record Opened(CasDriver driver, AddressCheck address) {}
+
+  ThreadedDriver(
+      String store, ClientSpec spec, CasDriver.Factory factory, Scheduler timer, Executor checks) {
     this.store = store;
     this.spec = spec;
     this.factory = factory;
+    this.timer = timer;
+    this.checks = checks;
   }
 
   /** On a single processor, spinning would only delay the thread that submits the next call. */
@@ -72,7 +85,9 @@ final class ThreadedDriver implements AsyncDriver {
 
   private static <T> void run(Handle present, Call<T> call, CompletableFuture<T> answer) {
     try {
-      answer.complete(call.on(present.open()));
+      Opened opened = present.open();
+      opened.address().requireSameServer();
+      answer.complete(call.on(opened.driver()));
     } catch (Exception | Error e) {
       answer.completeExceptionally(e);
     }
@@ -91,8 +106,11 @@ final class ThreadedDriver implements AsyncDriver {
 
   @Override
   public List<String> problems() {
-    CasDriver driver = handle.driver.get();
-    return driver == null ? List.of() : driver.problems();
+    Opened opened = handle.opened.get();
+    return opened == null
+        ? List.of()
+        : Stream.concat(opened.driver().problems().stream(), opened.address().problems().stream())
+            .toList();
   }
 
   /**
@@ -112,14 +130,14 @@ final class ThreadedDriver implements AsyncDriver {
 
   /** Holds one driver, which is opened lazily by the first call that needs it. */
   private final class Handle {
-    private final AtomicReference<@Nullable CasDriver> driver = new AtomicReference<>();
+    private final AtomicReference<@Nullable Opened> opened = new AtomicReference<>();
     private volatile boolean closed;
 
-    synchronized CasDriver open() {
-      CasDriver present = driver.get();
+    synchronized Opened open() {
+      Opened present = opened.get();
       if (present == null && !closed) {
         present = connect();
-        driver.set(present);
+        opened.set(present);
       }
       if (present == null || closed) {
         close();
@@ -132,14 +150,15 @@ final class ThreadedDriver implements AsyncDriver {
      * Opens a driver and asks it for the server's identity before any other call, because from then
      * on the driver must refuse to talk to any other server.
      */
-    private CasDriver connect() {
-      CasDriver opened = null;
+    private Opened connect() {
+      CasDriver driver = null;
       try {
-        opened = requireNonNull(factory.open(spec), "the factory returned no driver");
-        opened.server();
-        return opened;
+        driver = requireNonNull(factory.open(spec), "the factory returned no driver");
+        AddressCheck address = new AddressCheck(store, driver, driver.server().id(), timer, checks);
+        address.start();
+        return new Opened(driver, address);
       } catch (Exception e) {
-        closeQuietly(opened);
+        closeQuietly(driver);
         throw e instanceof StoreException known
             ? known
             : new StoreException(Outcome.NOT_DONE, store + ": " + Causes.describe(e), e);
@@ -148,7 +167,11 @@ final class ThreadedDriver implements AsyncDriver {
 
     void close() {
       closed = true;
-      closeQuietly(driver.getAndSet(null));
+      Opened former = opened.getAndSet(null);
+      if (former != null) {
+        former.address().stop();
+        closeQuietly(former.driver());
+      }
     }
 
     private void closeQuietly(@Nullable CasDriver open) {

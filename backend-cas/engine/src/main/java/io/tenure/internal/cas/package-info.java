@@ -41,8 +41,8 @@
  * {@code Browser} answers the reads in the meantime.
  *
  * <p>All state belongs to the connection's lane unless a comment says otherwise, and nothing blocks
- * except {@code ThreadedDriver}. The simulation replaces that class, the clock and the timers, and
- * runs the rest unchanged.
+ * except {@code ThreadedDriver} and its {@code AddressCheck}. The simulation replaces these, the
+ * clock and the timers, and runs the rest unchanged.
  */
 @NullMarked
 package io.tenure.internal.cas;

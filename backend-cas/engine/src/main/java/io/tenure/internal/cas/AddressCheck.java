@@ -1,0 +1,124 @@
+package io.tenure.internal.cas;
+
+import io.tenure.cas.CasBackend;
+import io.tenure.cas.CasDriver;
+import io.tenure.internal.support.Causes;
+import io.tenure.internal.support.Warnings;
+import io.tenure.spi.Scheduler;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps asking one driver where its address leads. Open connections stay with a replaced server for
+ * as long as it lives, while new clients already use its successor. Thread-safe.
+ */
+final class AddressCheck {
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
+  private static final String FAILED = "failed";
+
+  private final String store;
+  private final CasDriver driver;
+  private final String server;
+  private final Scheduler timer;
+  private final Executor thread;
+  private final Warnings warnings = new Warnings(CasBackend.class);
+  private final AtomicBoolean running = new AtomicBoolean();
+  private volatile @Nullable String evidence;
+  private volatile boolean stopped;
+
+  /**
+   * Creates a check that has not started.
+   *
+   * @param server the identity of the server that the driver met first
+   * @param thread runs each check, which blocks
+   */
+  AddressCheck(String store, CasDriver driver, String server, Scheduler timer, Executor thread) {
+    this.store = store;
+    this.driver = driver;
+    this.server = server;
+    this.timer = timer;
+    this.thread = thread;
+  }
+
+  void start() {
+    timer.schedule(this::due, INTERVAL.toNanos());
+  }
+
+  private void due() {
+    if (stopped) {
+      return;
+    }
+    start();
+    if (running.get()) {
+      // A lookup in the DNS, for example, ignores the driver's timeout.
+      failed("there was no answer within " + INTERVAL.toSeconds() + " s");
+    } else {
+      thread.execute(this::run);
+    }
+  }
+
+  private void run() {
+    if (running.getAndSet(true)) {
+      return;
+    }
+    try {
+      compare(driver.serverAtAddress());
+      warnings.clear(FAILED);
+    } catch (Exception | LinkageError e) {
+      if (e instanceof StoreException known && known.outcome() == Outcome.STORE_REGRESSED) {
+        replaced(Causes.message(e));
+      } else {
+        failed(Causes.message(e));
+      }
+    } finally {
+      running.set(false);
+    }
+  }
+
+  private void compare(Optional<String> found) {
+    if (found.isEmpty()) {
+      stop();
+    } else if (!found.get().equals(server)) {
+      replaced(
+          "%s may have lost writes: its address led to the server %s, and now leads to %s"
+              .formatted(store, server, found.get()));
+    }
+  }
+
+  private void replaced(String message) {
+    evidence = message;
+    stop();
+  }
+
+  private void failed(String cause) {
+    if (!stopped) {
+      warnings.report(
+          FAILED,
+          ("The client cannot check whether the address of %s still leads to the same server. It"
+                  + " keeps using its open connections, so it may miss a failover. Cause: %s")
+              .formatted(store, cause));
+    }
+  }
+
+  /** Throws {@code STORE_REGRESSED} once the address has led to another server. */
+  void requireSameServer() {
+    String message = evidence;
+    if (message != null) {
+      throw new StoreException(Outcome.STORE_REGRESSED, message);
+    }
+  }
+
+  List<String> problems() {
+    return stopped ? List.of() : warnings.sentences();
+  }
+
+  void stop() {
+    stopped = true;
+  }
+}
