@@ -40,12 +40,17 @@ final class ManualStore {
   static final Settings SINGLE =
       new Settings("the store", true, 128 * 1024, Settings.MAX_TTL, Duration.ZERO, false);
 
+  private static final String RENAMED = "-renamed";
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
   final Records records = new Records();
   boolean notifies;
   boolean checksSwaps;
   int server;
+
+  /** While this is set, the server has a later identity, which stands for no loss of data. */
+  boolean isRenamed;
+
   Duration clockOffset = Duration.ZERO;
   int largestRequest;
   Runnable beforeDelete = () -> {};
@@ -147,6 +152,11 @@ final class ManualStore {
     }
 
     @Override
+    public boolean isSameServer(String earlier, String later) {
+      return later.equals(earlier) || later.equals(earlier + RENAMED);
+    }
+
+    @Override
     public List<String> problems() {
       return List.of();
     }
@@ -232,7 +242,9 @@ final class ManualStore {
 
     @Override
     public Server server() {
-      return new Server("server-" + server, START.plus(clockOffset).plusNanos(nowNanos));
+      return new Server(
+          "server-" + server + (isRenamed ? RENAMED : ""),
+          START.plus(clockOffset).plusNanos(nowNanos));
     }
 
     @Override

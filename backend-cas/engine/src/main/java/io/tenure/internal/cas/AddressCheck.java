@@ -24,7 +24,7 @@ final class AddressCheck {
 
   private final String store;
   private final CasDriver driver;
-  private final String server;
+  private final ChangingIdentity identities;
   private final Scheduler timer;
   private final Executor thread;
   private final Warnings warnings = new Warnings(CasBackend.class);
@@ -35,40 +35,45 @@ final class AddressCheck {
   /**
    * Creates a check that has not started.
    *
-   * @param server the identity of the server that the driver met first
    * @param thread runs each check, which blocks
    */
-  AddressCheck(String store, CasDriver driver, String server, Scheduler timer, Executor thread) {
+  AddressCheck(
+      String store,
+      CasDriver driver,
+      ChangingIdentity identities,
+      Scheduler timer,
+      Executor thread) {
     this.store = store;
     this.driver = driver;
-    this.server = server;
+    this.identities = identities;
     this.timer = timer;
     this.thread = thread;
   }
 
-  void start() {
-    timer.schedule(this::due, INTERVAL.toNanos());
+  /** Begins to compare with the identity of the server that the driver met first. */
+  void start(String server) {
+    timer.schedule(() -> due(server), INTERVAL.toNanos());
   }
 
-  private void due() {
+  private void due(String server) {
     if (stopped) {
       return;
     }
-    start();
+    start(server);
     if (running.get()) {
       // A lookup in the DNS, for example, ignores the driver's timeout.
       failed("there was no answer within " + INTERVAL.toSeconds() + " s");
     } else {
-      thread.execute(this::run);
+      thread.execute(() -> run(server));
     }
   }
 
-  private void run() {
+  private void run(String server) {
     if (running.getAndSet(true)) {
       return;
     }
     try {
-      compare(driver.serverAtAddress());
+      compare(server, driver.serverAtAddress());
       warnings.clear(FAILED);
     } catch (Exception | LinkageError e) {
       if (e instanceof StoreException known && known.outcome() == Outcome.STORE_REGRESSED) {
@@ -81,10 +86,10 @@ final class AddressCheck {
     }
   }
 
-  private void compare(Optional<String> found) {
+  private void compare(String server, Optional<String> found) {
     if (found.isEmpty()) {
       stop();
-    } else if (!found.get().equals(server)) {
+    } else if (!identities.isSameServer(server, found.get())) {
       replaced(
           "%s may have lost writes: its address led to the server %s, and now leads to %s"
               .formatted(store, server, found.get()));

@@ -18,6 +18,11 @@ public interface AsyncDriver {
   /** Closes the present driver. Later calls go to a new driver. */
   void reopen();
 
+  /** Compares two identities as {@link ChangingIdentity} does. By default, they must be equal. */
+  default boolean isSameServer(String earlier, String later) {
+    return earlier.equals(later);
+  }
+
   /** Returns the problems of the present driver. Any thread may call this method. */
   List<String> problems();
 

@@ -87,6 +87,10 @@ record LayoutRecord(
         .orElse(0L);
   }
 
+  LayoutRecord withServer(String identity) {
+    return new LayoutRecord(buckets, identity, quarantine, pause, lastPause);
+  }
+
   LayoutRecord withQuarantine(Duration longest) {
     return new LayoutRecord(buckets, server, longest, pause, lastPause);
   }

@@ -41,6 +41,10 @@ final class Requests {
     return send(false, Outcome.NOT_DONE, CasDriver::server);
   }
 
+  boolean isSameServer(String earlier, String later) {
+    return driver.isSameServer(earlier, later);
+  }
+
   CompletableFuture<Boolean> subscribe(Consumer<String> changedKeys) {
     return send(false, Outcome.NOT_DONE, it -> it.subscribe(context.channel, changedKeys));
   }

@@ -127,7 +127,8 @@ final class StoreLayout {
 
   /**
    * Reads the layout, so that even an idle client notices a loss of data and sits the pause out. It
-   * also notes the age of the last pause. A client that has never reached the store sends nothing.
+   * also notes the age of the last pause, and a changed identity of the same server. A client that
+   * has never reached the store sends nothing.
    */
   CompletableFuture<Boolean> look() {
     if (!quarantine.knowsStore()) {
@@ -139,8 +140,20 @@ final class StoreLayout {
             present ->
                 quarantine
                     .aged(present.layout())
-                    .map(aged -> replace(present.tag(), aged))
+                    .or(() -> renamed(present.layout()))
+                    .map(next -> replace(present.tag(), next))
                     .orElse(completedFuture(true)));
+  }
+
+  /** Returns the layout with the server's present identity, if it has an earlier one. */
+  private Optional<LayoutRecord> renamed(LayoutRecord layout) {
+    return Optional.ofNullable(server)
+        .filter(id -> isEarlierIdentity(layout.server(), id))
+        .map(layout::withServer);
+  }
+
+  private boolean isEarlierIdentity(String earlier, String later) {
+    return !earlier.equals(later) && requests.isSameServer(earlier, later);
   }
 
   private CompletableFuture<Tagged> readUsable() {
@@ -157,10 +170,14 @@ final class StoreLayout {
               String id = Printable.escape(answer.id());
               clockMicros = ChronoUnit.MICROS.between(Instant.EPOCH, answer.time());
               clockReadNanos = context.ticker.read();
-              if (server != null && !server.equals(id)) {
+              if (server == null) {
+                return subscribe(id);
+              }
+              if (!requests.isSameServer(server, id)) {
                 throw requests.reportDataLoss("the server was " + server + " and is now " + id);
               }
-              return server != null ? completedFuture(true) : subscribe(id);
+              server = id;
+              return completedFuture(true);
             });
   }
 
@@ -178,7 +195,21 @@ final class StoreLayout {
   private CompletableFuture<Boolean> check() {
     return requests
         .read(false, Map.of(Keys.LAYOUT, 0L, sampleBucket, 0L))
-        .thenCompose(found -> check(found.get(Keys.LAYOUT), found.containsKey(sampleBucket)));
+        .thenCompose(
+            found -> {
+              Stored stored = found.get(Keys.LAYOUT);
+              boolean hasBuckets = found.containsKey(sampleBucket);
+              return catchUpWith(stored).thenCompose(current -> check(stored, hasBuckets));
+            });
+  }
+
+  /**
+   * Asks the server again if another client may have stored a later identity of the same server.
+   */
+  private CompletableFuture<Boolean> catchUpWith(@Nullable Stored layout) {
+    return layout != null && isEarlierIdentity(requireNonNull(server), decode(layout).server())
+        ? askServer()
+        : completedFuture(true);
   }
 
   private CompletableFuture<Boolean> check(@Nullable Stored stored, boolean hasBuckets) {
@@ -190,7 +221,8 @@ final class StoreLayout {
           .thenCompose(done -> check());
     }
     long tag = stored.tag();
-    LayoutRecord layout = decode(stored);
+    LayoutRecord found = decode(stored);
+    LayoutRecord layout = renamed(found).orElse(found);
     Quarantine.Verdict verdict = quarantine.judge(tag, layout, hasBuckets, id, storeMicros());
     if (verdict instanceof Quarantine.Begin begin) {
       return replace(tag, begin.next()).thenCompose(done -> check());
@@ -205,6 +237,9 @@ final class StoreLayout {
       return createBuckets(0)
           .thenCompose(created -> replace(tag, end.next()))
           .thenCompose(done -> check());
+    }
+    if (!layout.equals(found)) {
+      return replace(tag, layout).thenCompose(done -> check());
     }
     use(tag, layout);
     return completedFuture(true);
@@ -287,12 +322,18 @@ final class StoreLayout {
     }
     if (stored.tag() != askedTag) {
       LayoutRecord layout = decode(stored);
-      if (quarantine.isInterrupted(layout) || !layout.server().equals(server)) {
+      if (quarantine.isInterrupted(layout) || !isOfThisServer(layout)) {
         throw requests.reportDataLoss("its layout shows a new server or another quarantine");
       }
       return use(stored.tag(), layout);
     }
     return usable;
+  }
+
+  /** Another client may have noticed a changed identity before this client, or not yet. */
+  private boolean isOfThisServer(LayoutRecord layout) {
+    String id = requireNonNull(server);
+    return requests.isSameServer(layout.server(), id) || requests.isSameServer(id, layout.server());
   }
 
   /**

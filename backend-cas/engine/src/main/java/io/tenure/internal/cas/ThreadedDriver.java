@@ -105,6 +105,13 @@ final class ThreadedDriver implements AsyncDriver {
   }
 
   @Override
+  public boolean isSameServer(String earlier, String later) {
+    return factory instanceof ChangingIdentity identities
+        ? identities.isSameServer(earlier, later)
+        : earlier.equals(later);
+  }
+
+  @Override
   public List<String> problems() {
     Opened opened = handle.opened.get();
     return opened == null
@@ -154,8 +161,9 @@ final class ThreadedDriver implements AsyncDriver {
       CasDriver driver = null;
       try {
         driver = requireNonNull(factory.open(spec), "the factory returned no driver");
-        AddressCheck address = new AddressCheck(store, driver, driver.server().id(), timer, checks);
-        address.start();
+        AddressCheck address =
+            new AddressCheck(store, driver, ThreadedDriver.this::isSameServer, timer, checks);
+        address.start(driver.server().id());
         return new Opened(driver, address);
       } catch (Exception e) {
         closeQuietly(driver);
