@@ -1,5 +1,8 @@
 package io.tenure.redis;
 
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+
 /** The host and port of a server. An IPv6 address has no brackets here. */
 record Endpoint(String host, int port) {
   /** Reads {@code host:port}, where an IPv6 address may have brackets. */
@@ -8,6 +11,11 @@ record Endpoint(String host, int port) {
     return new Endpoint(
         text.substring(0, colon).replaceAll("[\\[\\]]", ""),
         Integer.parseInt(text.substring(colon + 1)));
+  }
+
+  /** Returns the exception for a server that Tenure cannot use. The reason begins with a verb. */
+  StoreException refusal(String reason) {
+    return new StoreException(Outcome.REFUSED, "Redis at " + this + " " + reason);
   }
 
   @Override

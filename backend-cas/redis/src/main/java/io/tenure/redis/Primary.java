@@ -39,14 +39,22 @@ final class Primary implements AutoCloseable {
   Primary(PrimaryFinder finder, Duration timeout) {
     this.finder = finder;
     this.timeout = timeout;
-    PrimaryFinder.Found first = finder.connect(Deadline.after(timeout));
+    Handshake.Found first = finder.connect(Deadline.after(timeout));
     identity = first.identity();
     open.add(first.connection());
     idle.add(first.connection());
   }
 
+  /** Returns the identity that the server had when this driver met it. */
   String identity() {
     return identity;
+  }
+
+  /** Returns the identity of the server that a new client would meet. */
+  String identityAtAddress() {
+    Handshake.Found found = finder.connect(Deadline.after(timeout));
+    found.connection().close();
+    return found.identity();
   }
 
   /** Runs a script in one round trip. */
@@ -86,9 +94,7 @@ final class Primary implements AutoCloseable {
     ServerConnection connection = connect(deadline);
     subscription = connection;
     try {
-      // Use a sharded channel (SSUBSCRIBE), because Redis Cluster would broadcast the messages of a
-      // plain channel to all of its nodes.
-      connection.call(deadline, "SSUBSCRIBE", channel);
+      connection.call(deadline, connection.dialect().subscribeCommand(), channel);
       return connection;
     } catch (RuntimeException e) {
       discard(connection);
@@ -97,9 +103,9 @@ final class Primary implements AutoCloseable {
   }
 
   private ServerConnection connect(Deadline deadline) {
-    PrimaryFinder.Found found = finder.connect(deadline);
+    Handshake.Found found = finder.connect(deadline);
     open.add(found.connection());
-    if (!found.identity().equals(identity)) {
+    if (!Identity.isSameServer(identity, found.identity())) {
       replacement = found.identity();
     }
     try {

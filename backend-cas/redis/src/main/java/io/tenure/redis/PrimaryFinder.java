@@ -3,6 +3,7 @@ package io.tenure.redis;
 import static io.tenure.redis.ServerConnection.items;
 import static io.tenure.redis.ServerConnection.text;
 
+import io.tenure.redis.Handshake.Found;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.util.List;
@@ -23,8 +24,7 @@ final class PrimaryFinder {
    */
   private final AtomicInteger preferred = new AtomicInteger();
 
-  /** A new connection, and the identity of the server behind it. */
-  record Found(ServerConnection connection, String identity) {}
+  private volatile boolean hasSeenReplicas;
 
   PrimaryFinder(Settings settings) {
     this.settings = settings;
@@ -73,51 +73,20 @@ final class PrimaryFinder {
   }
 
   private Found connectTo(Endpoint server, Deadline deadline) {
-    ServerConnection connection = ServerConnection.open(server, settings.tls(), deadline);
-    try {
-      settings.login().ifPresent(login -> connection.logIn(login, deadline));
-      requireSupported(server, ServerInfo.of(connection, deadline));
-      selectDatabase(connection, deadline);
-      Object answer =
-          connection.run(deadline, Script.IDENTIFY, List.of(settings.prefix()), "", List.of());
-      return new Found(connection, text(items(answer).get(0)));
-    } catch (RuntimeException e) {
-      connection.close();
-      throw e;
-    }
+    Found found = new Handshake(settings, server, deadline).run();
+    noteReplicas(found.info());
+    return found;
   }
 
-  private void requireSupported(Endpoint server, ServerInfo info) {
-    if (info.isSentinel()) {
-      throw refused(server, "is a Sentinel: add the parameter sentinelMaster=NAME to the address");
+  /**
+   * Notes whether a primary has replicas, and tells whether any primary at this address has had
+   * some. A primary that has lost its replicas may be the one that has just been replaced.
+   */
+  boolean noteReplicas(ServerInfo primary) {
+    if (primary.hasReplicas()) {
+      hasSeenReplicas = true;
     }
-    if (info.version().matches("[1-6]\\..*")) {
-      throw refused(
-          server, "has the version " + info.version() + ", but Tenure needs 7.0 or newer");
-    }
-    if (settings.servers().size() > 1 && settings.sentinelMaster().isEmpty() && !info.isCluster()) {
-      throw refused(
-          server,
-          "is not part of a Redis Cluster, but the address names several servers. Clients of"
-              + " independent servers would not exclude each other, so name only the primary, or"
-              + " name its Sentinels and add the parameter sentinelMaster=NAME");
-    }
-  }
-
-  private void selectDatabase(ServerConnection connection, Deadline deadline) {
-    if (settings.database() == 0) {
-      return;
-    }
-    try {
-      connection.call(deadline, "SELECT", Integer.toString(settings.database()));
-    } catch (ErrorReply e) {
-      throw e.code().equals("ERR")
-          ? new StoreException(
-              Outcome.REFUSED,
-              "cannot select the database " + settings.database() + ": " + e.getMessage(),
-              e)
-          : e;
-    }
+    return hasSeenReplicas;
   }
 
   private Endpoint askSentinel(Endpoint sentinel, String name, Deadline deadline) {
@@ -125,7 +94,7 @@ final class PrimaryFinder {
       settings.sentinelLogin().ifPresent(login -> connection.logIn(login, deadline));
       List<?> primary = items(askForPrimary(connection, name, deadline));
       if (primary.isEmpty()) {
-        throw refused(sentinel, "monitors no primary named '" + name + "': check sentinelMaster");
+        throw sentinel.refusal("monitors no primary named '" + name + "': check sentinelMaster");
       }
       return new Endpoint(text(primary.get(0)), Integer.parseInt(text(primary.get(1))));
     }
@@ -142,9 +111,5 @@ final class PrimaryFinder {
       sentinel.logIn(settings.login().get(), deadline);
       return sentinel.call(deadline, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", name);
     }
-  }
-
-  private static StoreException refused(Endpoint server, String reason) {
-    return new StoreException(Outcome.REFUSED, "Redis at " + server + " " + reason);
   }
 }

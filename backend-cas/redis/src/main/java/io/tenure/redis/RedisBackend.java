@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /**
- * A backend for Redis 7.0 or newer and for Valkey: a single server, Sentinel or Redis Cluster.
+ * A backend for Redis 6.0 or newer and for Valkey: a single server, Sentinel or Redis Cluster.
  *
  * <pre>{@code
  * Backend backend = RedisBackend.connect("redis://cache:6379");
@@ -31,8 +31,9 @@ import javax.net.ssl.SSLContext;
  * <p>If the primary has replicas, locks are exclusive only if {@code min-replicas-to-write} stops a
  * primary that has been replaced. The client's health reports a primary without that setting.
  *
- * <p>A backend has no open resources, and is thread-safe. Each client opens up to three
- * connections, and closes them when it is closed.
+ * <p>A backend has no open resources, and is thread-safe. Each client keeps up to three connections
+ * until it is closed. Every five seconds, it briefly opens another one, to check that the address
+ * still leads to the same server.
  */
 public final class RedisBackend implements Backend {
   private final Settings settings;
@@ -200,8 +201,10 @@ public final class RedisBackend implements Backend {
 
     /**
      * Says for how long a primary may still accept writes after it has been replaced. This time
-     * must be at least two seconds longer than the server's {@code min-replicas-max-lag}. Zero is
-     * enough for a server that never has replicas.
+     * must be at least two seconds longer than the server's {@code min-replicas-max-lag}. If the
+     * address can move to another server while the old one still accepts writes, the time must also
+     * cover the JVM's DNS cache plus five seconds and the time to connect. Zero is enough for a
+     * server that is never replaced.
      *
      * @param timeout from zero to a day; 12 seconds by default
      * @return this builder
@@ -215,7 +218,8 @@ public final class RedisBackend implements Backend {
      * Turns off the quarantine, which is the wait after a restart or failover of Redis, and with it
      * the limit of {@link #maxTtl}. If such an event has lost writes, two clients can then hold the
      * same lock. This setting suits development, and a single server with {@code appendfsync
-     * always}.
+     * always}. Tenure also requires it on a service whose scripts cannot read the server's identity
+     * from {@code INFO}.
      *
      * @return this builder
      */
@@ -253,10 +257,7 @@ public final class RedisBackend implements Backend {
               address.tls() ? tls.or(() -> Optional.of(PemFiles.context(StoreAccess.NONE))) : tls,
               "{" + root + "}:",
               allowsTwoHolders ? Optional.empty() : Optional.of(oldPrimaryTimeout));
-      PrimaryFinder finder = new PrimaryFinder(settings);
-      CasBackend.Builder engine =
-          CasBackend.builder(
-              "Redis", client -> new RedisDriver(settings, finder, client.requestTimeout()));
+      CasBackend.Builder engine = CasBackend.builder("Redis", new RedisDrivers(settings));
       if (!allowsTwoHolders) {
         engine.quarantine(maxTtl, oldPrimaryTimeout).quarantineEmptyStore();
       }

@@ -36,7 +36,7 @@ final class RedisDriver implements CasDriver {
   /** Connects to the present primary. */
   RedisDriver(Settings settings, PrimaryFinder finder, Duration timeout) {
     prefix = settings.prefix();
-    check = new ServerCheck(settings.oldPrimaryTimeout(), warnings);
+    check = new ServerCheck(settings.oldPrimaryTimeout(), finder, warnings);
     primary = new Primary(finder, timeout);
   }
 
@@ -131,11 +131,30 @@ final class RedisDriver implements CasDriver {
           String id = primary.identity();
           List<?> answer =
               items(connection.run(deadline, Script.IDENTIFY, List.of(prefix), id, List.of()));
-          Instant time =
-              Instant.ofEpochSecond(Long.parseLong(text(answer.get(1))))
-                  .plus(Long.parseLong(text(answer.get(2))), ChronoUnit.MICROS);
-          return new Server(id, time);
+          List<?> time =
+              answer.size() > 1 ? answer.subList(1, 3) : askForTime(connection, deadline);
+          return new Server(
+              text(answer.get(0)),
+              Instant.ofEpochSecond(Long.parseLong(text(time.get(0))))
+                  .plus(Long.parseLong(text(time.get(1))), ChronoUnit.MICROS));
         });
+  }
+
+  /** Some services offer TIME only outside of scripts. */
+  private static List<?> askForTime(ServerConnection connection, Deadline deadline) {
+    try {
+      return items(connection.call(deadline, "TIME"));
+    } catch (ErrorReply e) {
+      String reason = "does not offer TIME, on which fencing tokens are based: use another server";
+      throw e.isUnsupported() ? connection.server().refusal(reason) : e;
+    }
+  }
+
+  @Override
+  public Optional<String> serverAtAddress() {
+    return primary.identity().equals(Identity.UNKNOWN)
+        ? Optional.empty()
+        : Optional.of(primary.identityAtAddress());
   }
 
   @Override
@@ -148,7 +167,7 @@ final class RedisDriver implements CasDriver {
       }
       return true;
     } catch (ErrorReply e) {
-      if (!e.code().equals("NOPERM") && !e.code().equals("ERR")) {
+      if (!e.code().equals("NOPERM") && !e.isUnsupported()) {
         throw e;
       }
       warnings.report(

@@ -10,20 +10,23 @@ import java.util.HexFormat;
  * The Lua scripts, which Redis runs atomically. A record is a string that begins with its {@link
  * RecordFormat header}.
  *
- * <p>The first line of each script declares that it may write, even if it only reads. Redis
- * therefore rejects the script on a replica, and on a primary that {@code min-replicas-to-write}
- * has stopped. Such servers could answer with stale data.
+ * <p>The flags of each script declare that it may write, even if it only reads. Redis 7 therefore
+ * rejects the script on a replica, and on a primary that {@code min-replicas-to-write} has stopped.
+ * Such servers could answer with stale data.
  *
  * <p>Every script first compares the server's identity with its first argument. Checking once per
  * connection would not be enough, because a connection can stay open while its server is demoted or
  * promoted, and a proxy can switch servers behind an open connection.
  */
 enum Script {
-  /** Returns the server's identity and time. The key only selects the node of a Redis Cluster. */
+  /**
+   * Returns the server's identity, and its time if scripts may read that. The key only selects the
+   * node of a Redis Cluster.
+   */
   IDENTIFY(
       "#!lua flags=allow-oom",
       """
-      local time = redis.call('time')
+      local time = redis.pcall('time')
       return {identity, time[1], time[2]}
       """),
 
@@ -77,7 +80,7 @@ enum Script {
       end
       redis.call('mset', unpack(writes))
       for i = n + #KEYS + 3, #ARGV, 2 do
-        redis.pcall('spublish', ARGV[i], ARGV[i + 1])
+        redis.pcall($PUBLISH, ARGV[i], ARGV[i + 1])
       end
       return 1
       """),
@@ -101,40 +104,63 @@ enum Script {
       """);
 
   /**
-   * The start of every script, which fails if the server's identity is not the expected identity.
-   * The identity consists of {@code run_id}, which changes with each restart, and {@code
-   * master_replid2}, which changes with each promotion. {@code master_replid} is not used, because
-   * it also changes when the first replica connects, although no write is lost then.
+   * The start of every script. Its first argument is the expected {@link Identity}, or empty if any
+   * identity will do. For the identity {@code unknown}, the script checks nothing.
+   *
+   * <p>The script checks two things itself that its flags leave open. The flags admit a replica
+   * with {@code replica-read-only no}, and Redis 6 has no flags, so that its scripts could ignore
+   * {@code min-replicas-to-write}.
    */
   private static final String PROLOGUE =
       """
-      local info = redis.call('info', 'server', 'replication')
-      local function field(name)
-        local _, last = string.find(info, name, 1, true)
-        return string.sub(info, last + 1, last + 20)
-      end
-      local identity = field('run_id:') .. '-' .. field('master_replid2:')
-      if ARGV[1] ~= '' and ARGV[1] ~= identity then
-        return redis.error_reply('SERVERCHANGED ' .. identity)
+      local identity = ARGV[1]
+      if identity ~= 'unknown' then
+        local info = redis.pcall($INFO)
+        if type(info) ~= 'string' then
+          return redis.error_reply('NOIDENTITY scripts cannot call INFO: ' .. tostring(info.err))
+        end
+        local function field(name, length)
+          local _, last = string.find(info, name, 1, true)
+          return last and string.sub(info, last + 1, last + length)
+        end
+        local run, promotion = field('run_id:', 20), field('master_replid2:', 20)
+        if not run or not promotion then
+          return redis.error_reply('NOIDENTITY INFO lacks run_id or master_replid2')
+        end
+        if (field('\\nrole:', 6) or 'master') ~= 'master' then
+          return redis.error_reply('READONLY The server is a replica.')
+        end
+        if field('min_slaves_good_slaves:', 1) == '0' then
+          return redis.error_reply('NOREPLICAS Not enough good replicas to write.')
+        end
+        identity = run .. '-' .. promotion
+        if ARGV[1] ~= '' and ARGV[1] ~= identity
+            and identity ~= string.sub(ARGV[1], 1, 21) .. string.rep('0', 20) then
+          return redis.error_reply('SERVERCHANGED ' .. identity)
+        end
       end
       local function header(key) return redis.call('getrange', key, 0, 16) end
       """;
 
-  private final String source;
-  private final String digest;
+  private final String flags;
+  private final String template;
+  private final String redis7Digest;
+  private final String redis6Digest;
 
-  Script(String declaration, String body) {
-    source = declaration + "\n" + PROLOGUE + body;
-    digest = sha1(source);
+  Script(String flags, String body) {
+    this.flags = flags;
+    template = PROLOGUE + body;
+    redis7Digest = sha1(Dialect.REDIS_7.source(flags, template));
+    redis6Digest = sha1(Dialect.REDIS_6.source(flags, template));
   }
 
-  String source() {
-    return source;
+  String source(Dialect dialect) {
+    return dialect.source(flags, template);
   }
 
   /** Returns the name under which the server caches the script. */
-  String digest() {
-    return digest;
+  String digest(Dialect dialect) {
+    return dialect == Dialect.REDIS_7 ? redis7Digest : redis6Digest;
   }
 
   private static String sha1(String text) {

@@ -22,10 +22,12 @@ final class ServerCheck {
   private static final Duration LAG_DETECTION = Duration.ofSeconds(2);
 
   private final Optional<Duration> oldPrimaryTimeout;
+  private final PrimaryFinder finder;
   private final Warnings warnings;
 
-  ServerCheck(Optional<Duration> oldPrimaryTimeout, Warnings warnings) {
+  ServerCheck(Optional<Duration> oldPrimaryTimeout, PrimaryFinder finder, Warnings warnings) {
     this.oldPrimaryTimeout = oldPrimaryTimeout;
+    this.finder = finder;
     this.warnings = warnings;
   }
 
@@ -53,15 +55,16 @@ final class ServerCheck {
             () -> warnings.clear(REPLICATION));
   }
 
-  private static Optional<String> replicationProblem(
+  private Optional<String> replicationProblem(
       Duration timeout, ServerInfo info, ServerConnection connection, Deadline deadline) {
-    if (!info.hasReplicas()) {
+    if (!finder.noteReplicas(info)) {
       return Optional.empty();
     }
     if (!info.stopsWithoutReplicas()) {
       return Optional.of(
-          "has replicas, but min-replicas-to-write or min-replicas-max-lag is 0. A primary that is"
-              + " cut off would keep granting locks after a failover, so two clients could hold"
+          (info.hasReplicas() ? "has" : "had")
+              + " replicas, but min-replicas-to-write or min-replicas-max-lag is 0. A primary that"
+              + " is cut off would keep granting locks after a failover, so two clients could hold"
               + " the same lock: set min-replicas-to-write to at least 1 on all servers");
     }
     return maxLag(connection, deadline)

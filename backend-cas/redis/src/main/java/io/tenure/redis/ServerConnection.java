@@ -43,6 +43,7 @@ final class ServerConnection implements AutoCloseable {
   private final Endpoint server;
   private final Socket tcp;
   private final Connection jedis;
+  private Dialect dialect = Dialect.REDIS_7;
 
   private ServerConnection(Endpoint server, Socket tcp, Socket transport) {
     this.server = server;
@@ -108,16 +109,27 @@ final class ServerConnection implements AutoCloseable {
     return server;
   }
 
+  Dialect dialect() {
+    return dialect;
+  }
+
+  void fallBackToRedis6() {
+    dialect = Dialect.REDIS_6;
+  }
+
   @SuppressWarnings("UnusedException") // Some errors repeat the command with its password.
   void logIn(Credentials login, Deadline deadline) {
     try {
       call(deadline, "AUTH", login.user(), login.password());
     } catch (ErrorReply e) {
-      throw new StoreException(
-          Outcome.REFUSED,
-          ("Redis at %s rejected the login (%s): check the user and the password. In an address, a"
-                  + " password without a user needs a colon, as in redis://:password@host")
-              .formatted(server, e.code()));
+      // A server that is full or in protected mode sends its error before it has seen the login.
+      if (e.isTemporary() || e.code().equals("DENIED")) {
+        throw e;
+      }
+      throw server.refusal(
+          ("rejected the login (%s): check the user and the password. In an address, a password"
+                  + " without a user needs a colon, as in redis://:password@host")
+              .formatted(e.code()));
     }
   }
 
@@ -129,7 +141,7 @@ final class ServerConnection implements AutoCloseable {
       String identity,
       List<byte[]> arguments) {
     List<byte[]> words = new ArrayList<>(keys.size() + arguments.size() + 3);
-    words.add(bytes(script.digest()));
+    words.add(bytes(script.digest(dialect)));
     words.add(bytes(Integer.toString(keys.size())));
     keys.forEach(key -> words.add(bytes(key)));
     words.add(bytes(identity));
@@ -142,7 +154,7 @@ final class ServerConnection implements AutoCloseable {
       }
       // The server has not cached the script, so send its source. NOSCRIPT means that nothing has
       // run, so this second command cannot apply a write twice.
-      words.set(0, bytes(script.source()));
+      words.set(0, bytes(script.source(dialect)));
       return call(deadline, "EVAL", words);
     }
   }

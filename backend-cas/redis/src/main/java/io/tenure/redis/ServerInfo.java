@@ -5,16 +5,27 @@ import static io.tenure.redis.ServerConnection.text;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The fields that a server reports in its answer to {@code INFO}. */
+/** The fields that a server reports in its answer to {@code INFO}, or none if it lacks INFO. */
 record ServerInfo(Map<String, String> fields) {
   static ServerInfo of(ServerConnection connection, Deadline deadline) {
     Map<String, String> fields = new HashMap<>();
-    text(connection.call(deadline, "INFO"))
+    ask(connection, deadline)
         .lines()
         .map(line -> line.split(":", 2))
         .filter(parts -> parts.length == 2)
         .forEach(parts -> fields.put(parts[0], parts[1]));
     return new ServerInfo(fields);
+  }
+
+  private static String ask(ServerConnection connection, Deadline deadline) {
+    try {
+      return text(connection.call(deadline, "INFO"));
+    } catch (ErrorReply e) {
+      if (!e.isUnsupported()) {
+        throw e;
+      }
+      return "";
+    }
   }
 
   /**
@@ -23,6 +34,10 @@ record ServerInfo(Map<String, String> fields) {
    */
   String version() {
     return field("redis_version");
+  }
+
+  boolean isReplica() {
+    return field("role").matches("slave|replica");
   }
 
   boolean isSentinel() {

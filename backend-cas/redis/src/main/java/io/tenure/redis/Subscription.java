@@ -68,7 +68,7 @@ final class Subscription {
         // Any reply other than a published message ends this subscription, and the caller
         // subscribes again. For example, Redis Cluster sends "sunsubscribe" when the channel's slot
         // has moved to another node.
-        if (message.size() != 3 || !text(message.get(0)).equals("smessage")) {
+        if (message.size() != 3 || !text(message.get(0)).endsWith("message")) {
           return;
         }
         messages.accept(text(message.get(2)));

@@ -3,8 +3,9 @@
  *
  * <p>The compare-and-swap backend implements the protocol, and this package is its driver. {@code
  * RedisDriver} runs one {@code Script} for each call. {@code Primary} keeps the connections, which
- * {@code PrimaryFinder} opens, and makes sure that all scripts run on the same server. {@code
- * Subscription} receives the notifications that wake waiters.
+ * {@code PrimaryFinder} opens with a {@code Handshake}, and makes sure that all scripts run on the
+ * server with the same {@code Identity}. {@code Subscription} receives the notifications that wake
+ * waiters.
  */
 @NullMarked
 package io.tenure.redis;

@@ -1,6 +1,7 @@
 package io.tenure.redis;
 
 import static io.tenure.internal.testkit.RedisCommands.run;
+import static io.tenure.testkit.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -13,7 +14,10 @@ import io.tenure.testkit.server.ServerSetup;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
@@ -48,6 +52,18 @@ final class Drivers {
     assertThat(failure).isNotNull();
     assertThat(failure.outcome()).as(failure.getMessage()).isEqualTo(outcome);
     return assertThat(failure);
+  }
+
+  static void assertThatEverythingWorks(RedisDriver driver) {
+    List<String> heard = new CopyOnWriteArrayList<>();
+    assertThat(driver.server().id()).isNotEmpty();
+    assertThat(driver.subscribe("me", heard::add)).isTrue();
+    driver.create(Map.of("a", stored(1, "")));
+    assertThat(driver.swap(List.of(swap("a", 1, 2, "me")))).isTrue();
+    assertThat(driver.read(Map.of("a", 1L)).get("a").tag()).isEqualTo(2);
+    assertThat(driver.delete("a", 2)).isTrue();
+    eventually(() -> assertThat(heard).containsExactly("a"));
+    assertThat(driver.problems()).isEmpty();
   }
 
   /** Returns how often the server has run a command. */

@@ -74,7 +74,6 @@ class ModulePathTest {
             CoordinationClient.class,
             Class.forName("io.tenure.fencing.JdbcFencingGuard"),
             Class.forName("redis.clients.jedis.Connection"),
-            Class.forName("org.apache.commons.pool2.ObjectPool"),
             Class.forName("org.slf4j.Logger"),
             Class.forName("org.jspecify.annotations.NullMarked"))) {
       paths.add(

@@ -200,7 +200,7 @@ class RedisDriverTest {
     eventually(() -> assertThat(heard).containsExactly("a"));
 
     assertThat(run(server, "CLIENT", "KILL", "TYPE", "pubsub")).isEqualTo("1");
-    eventually(() -> assertThat(run(server, "PUBSUB", "SHARDCHANNELS")).isEqualTo("{tenure}:me"));
+    eventually(() -> assertThat(run(server, "CLIENT", "LIST", "TYPE", "pubsub")).isNotEmpty());
     driver.swap(List.of(swap("b", 4, 5, "me")));
     eventually(() -> assertThat(heard).containsExactly("a", "b"));
 
@@ -255,7 +255,8 @@ class RedisDriverTest {
       follow(replica, server);
       assertThat(problemsNow()).singleElement().asString().contains("set min-replicas-to-write");
 
-      run(server, "CONFIG", "SET", "min-replicas-to-write", "1", "min-replicas-max-lag", "11");
+      run(server, "CONFIG", "SET", "min-replicas-max-lag", "11");
+      run(server, "CONFIG", "SET", "min-replicas-to-write", "1");
       eventually(() -> assertThat(run(server, "INFO")).contains("min_slaves_good_slaves:1"));
       assertThat(problemsNow())
           .singleElement()

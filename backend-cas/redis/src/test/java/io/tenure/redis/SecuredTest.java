@@ -2,11 +2,11 @@ package io.tenure.redis;
 
 import static io.tenure.internal.testkit.RedisCommands.run;
 import static io.tenure.redis.Drivers.assertFails;
+import static io.tenure.redis.Drivers.assertThatEverythingWorks;
 import static io.tenure.redis.Drivers.open;
 import static io.tenure.redis.Drivers.stored;
 import static io.tenure.redis.Drivers.swap;
 import static io.tenure.redis.Drivers.volatileServer;
-import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
@@ -78,6 +77,22 @@ class SecuredTest {
           RedisDriver unlimited = open("redis://:other" + host)) {
         assertFails(Outcome.REFUSED, () -> limited.create(Map.of("a", stored(1, ""))));
         assertThatEverythingWorks(unlimited);
+      }
+    }
+  }
+
+  @Test
+  void aFullServerIsNeitherAWrongPasswordNorAMissingPermission() {
+    try (StoreServer server = volatileServer().start()) {
+      run(server, "ACL", "SETUSER", "app", "on", ">secret", "+@all", "~*");
+      String address = "redis://app:secret@" + server.address();
+      try (RedisDriver driver = open(address)) {
+        run(server, "CONFIG", "SET", "maxclients", "1");
+
+        assertFails(Outcome.NOT_DONE, () -> open(address));
+        assertFails(Outcome.NOT_DONE, () -> open(server.url() + "/1"));
+        assertFails(Outcome.NOT_DONE, () -> driver.subscribe("me", key -> {}));
+        assertThat(driver.server().id()).isNotEmpty();
       }
     }
   }
@@ -154,18 +169,12 @@ class SecuredTest {
             .filter(line -> line.startsWith("ACL SETUSER "))
             .findFirst()
             .orElseThrow();
+    if (run(server, "INFO", "server").contains("redis_version:6.")) {
+      command =
+          command
+              .replace(" &{tenure}:*", "")
+              .replace("+spublish +ssubscribe", "+publish +subscribe");
+    }
     run(server, command.split(" "));
-  }
-
-  private static void assertThatEverythingWorks(RedisDriver driver) {
-    List<String> heard = new CopyOnWriteArrayList<>();
-    assertThat(driver.server().id()).isNotEmpty();
-    assertThat(driver.subscribe("me", heard::add)).isTrue();
-    driver.create(Map.of("a", stored(1, "")));
-    assertThat(driver.swap(List.of(swap("a", 1, 2, "me")))).isTrue();
-    assertThat(driver.read(Map.of("a", 1L)).get("a").tag()).isEqualTo(2);
-    assertThat(driver.delete("a", 2)).isTrue();
-    eventually(() -> assertThat(heard).containsExactly("a"));
-    assertThat(driver.problems()).isEmpty();
   }
 }
