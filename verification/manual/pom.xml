@@ -107,6 +107,38 @@
       <scope>test</scope>
     </dependency>
 
+    <!-- BroughtLibrariesTest looks at what these artifacts bring. -->
+    <dependency>
+      <groupId>io.tenure</groupId>
+      <artifactId>tenure-cron</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tenure</groupId>
+      <artifactId>tenure-grpc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tenure</groupId>
+      <artifactId>tenure-micrometer</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tenure</groupId>
+      <artifactId>tenure-servlet</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tenure</groupId>
+      <artifactId>tenure-shedlock</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tenure</groupId>
+      <artifactId>tenure-spring-boot</artifactId>
+      <scope>test</scope>
+    </dependency>
+
     <!-- These dependencies only make this module the last of the build, so that its summary is complete. -->
     <dependency>
       <groupId>io.tenure</groupId>
@@ -137,19 +169,6 @@
     <dependency>
       <groupId>io.tenure</groupId>
       <artifactId>tenure-proofs</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-      <type>pom</type>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.tenure</groupId>
-      <artifactId>tenure-shedlock</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
       <type>pom</type>
