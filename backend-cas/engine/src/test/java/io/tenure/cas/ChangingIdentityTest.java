@@ -52,11 +52,11 @@ class ChangingIdentityTest {
   }
 
   @Test
-  void aPauseDoesNotBeginAgain() {
+  void aPauseGoesOnIfAnotherClientStoresTheNewIdentityFirst() {
     store.advance(QUARANTINE.dividedBy(2));
 
     store.isRenamed = true;
-    assertThat(failure(client().connection.openSession())).hasMessageContaining("quarantine");
+    store.put(Keys.LAYOUT, store.text(Keys.LAYOUT).replace("server-0", "server-0-renamed"));
     store.advance(QUARANTINE.dividedBy(2));
 
     assertThat(running.connection.openSession()).isCompleted();
