@@ -21,6 +21,9 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /**
  * A client's Unix socket in the crash directory, which listens for as long as the client's process
@@ -36,6 +39,8 @@ final class CrashSocket implements AutoCloseable {
 
   private static final int SEAL_BYTES = 8;
   private static final int NAME_LENGTH = TAG_LENGTH + 1 + 2 * SEAL_BYTES;
+
+  private static final Pattern NAME = Pattern.compile("[0-9a-f]{16}-[0-9a-f]{16}");
 
   /**
    * The JDK allows 106 bytes for the whole path of a socket, which also includes a slash and the
@@ -55,7 +60,10 @@ final class CrashSocket implements AutoCloseable {
 
   private final String tag = HexFormat.of().toHexDigits(new SecureRandom().nextLong());
   private final Path directory;
-  private final String scope;
+
+  /** What a seal covers besides its file: one text for each name of the store. */
+  private final List<String> scopes;
+
   private final ServerSocketChannel channel;
   private final Path file;
 
@@ -63,12 +71,12 @@ final class CrashSocket implements AutoCloseable {
    * Creates the socket, and the directory if it is missing.
    *
    * @param directory an absolute path
-   * @param store identifies the kind of store and the namespace. Sockets with another value are
-   *     ignored
+   * @param stores the texts that identify the kind of store and the namespace. The first seals this
+   *     socket, and sockets that are sealed with none of them are ignored
    * @throws IOException if the socket cannot be created, or if a refused connection would not prove
    *     a crash in this directory
    */
-  CrashSocket(Path directory, Kernel kernel, String store) throws IOException {
+  CrashSocket(Path directory, Kernel kernel, List<String> stores) throws IOException {
     prepare(directory);
     this.directory = directory;
     // A socket refuses connections between bind and listen, which other clients would take for a
@@ -78,8 +86,9 @@ final class CrashSocket implements AutoCloseable {
     try {
       channel.bind(UnixDomainSocketAddress.of(unsealed), BACKLOG);
       requireNoRefusalWithFullBacklog(unsealed);
-      scope = kernel.bootId() + " " + Files.getAttribute(unsealed, "unix:uid") + " " + store;
-      file = Files.move(unsealed, directory.resolve(sealedName(tag, unsealed, scope)));
+      String owner = kernel.bootId() + " " + Files.getAttribute(unsealed, "unix:uid");
+      scopes = stores.stream().map(store -> owner + " " + store).toList();
+      file = Files.move(unsealed, directory.resolve(sealedName(tag, unsealed, scopes.get(0))));
     } catch (IOException | RuntimeException e) {
       channel.close();
       Files.deleteIfExists(unsealed);
@@ -131,29 +140,47 @@ final class CrashSocket implements AutoCloseable {
     return isSealed(file);
   }
 
-  /** Returns the socket files of the clients whose processes are gone, by tag. */
-  Map<String, Path> findDead() throws IOException {
-    Map<String, Path> dead = new HashMap<>();
+  /**
+   * What the directory contains besides the sockets of live clients.
+   *
+   * @param dead the socket files of the clients whose processes are gone, by tag
+   * @param ignored the names of the sockets whose seal does not match
+   */
+  record Survey(Map<String, Path> dead, Set<String> ignored) {}
+
+  Survey survey() throws IOException {
+    Survey survey = new Survey(new HashMap<>(), new TreeSet<>());
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
       for (Path other : files) {
-        // The seal is checked again after the connection attempt, in case the file was replaced in
-        // between.
-        if (!other.equals(file) && isSealed(other) && refuses(other) && isSealed(other)) {
-          dead.put(other.getFileName().toString().substring(0, TAG_LENGTH), other);
+        String name = other.getFileName().toString();
+        if (other.equals(file) || !NAME.matcher(name).matches()) {
+          continue;
+        }
+        if (isSealed(other)) {
+          // The seal is checked again, in case the file was replaced before the connection attempt.
+          if (refuses(other) && isSealed(other)) {
+            survey.dead().put(name.substring(0, TAG_LENGTH), other);
+          }
+        } else if (Files.exists(other, NOFOLLOW_LINKS)) {
+          survey.ignored().add(name);
         }
       }
     } catch (NoSuchFileException e) {
       // The directory was deleted. That needs no handling here, because the caller notices it
       // through isVisible().
     }
-    return dead;
+    return survey;
   }
 
   private boolean isSealed(Path socket) {
     String name = socket.getFileName().toString();
     try {
-      return name.length() == NAME_LENGTH
-          && name.equals(sealedName(name.substring(0, TAG_LENGTH), socket, scope));
+      for (String scope : scopes) {
+        if (name.equals(sealedName(name.substring(0, TAG_LENGTH), socket, scope))) {
+          return true;
+        }
+      }
+      return false;
     } catch (IOException e) {
       // A file that has vanished or cannot be examined is not treated as a client's socket, so it
       // never counts as evidence of a crash.

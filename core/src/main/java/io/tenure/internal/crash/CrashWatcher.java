@@ -18,6 +18,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -50,6 +51,9 @@ public final class CrashWatcher {
   /** The socket files of the crashed clients that may still have entries, by tag. */
   private final Map<String, Path> crashed = new HashMap<>();
 
+  /** The sockets that the last poll has ignored, each of which has been warned about. */
+  private Set<String> ignored = Set.of();
+
   private boolean isConnected;
 
   private CrashWatcher(SessionContext context, Path directory, CrashSocket socket) {
@@ -67,9 +71,12 @@ public final class CrashWatcher {
    */
   public static Optional<CrashWatcher> open(SessionContext context, Path directory) {
     Path absolute = directory.toAbsolutePath();
-    String store = context.traits.store() + " " + context.names.generation();
+    List<String> stores =
+        StoreNames.of(context.traits.store()).stream()
+            .map(store -> store + " " + context.names.generation())
+            .toList();
     try {
-      CrashSocket socket = new CrashSocket(absolute, Kernel.read(Path.of("/proc")), store);
+      CrashSocket socket = new CrashSocket(absolute, Kernel.read(Path.of("/proc")), stores);
       return Optional.of(new CrashWatcher(context, absolute, socket));
     } catch (IOException | UnsupportedOperationException e) {
       // For a FileSystemException, include the exception's class, because its message is often only
@@ -132,7 +139,7 @@ public final class CrashWatcher {
     if (!socket.isVisible() && !isHiding) {
       warnOnce("its socket was deleted from the crash directory " + directory);
     }
-    crashed.putAll(socket.findDead());
+    lookForCrashes();
     if (!crashed.isEmpty()) {
       sweep.removeEntries(crashed.keySet());
       for (Map.Entry<String, Path> client : crashed.entrySet()) {
@@ -149,6 +156,25 @@ public final class CrashWatcher {
       sweep.connect();
       isConnected = true;
       log.info("connected to the store, and watching the crash directory {}", directory);
+    }
+  }
+
+  void lookForCrashes() throws IOException {
+    CrashSocket.Survey survey = socket.survey();
+    warnAboutIgnored(survey.ignored());
+    crashed.putAll(survey.dead());
+  }
+
+  private void warnAboutIgnored(Set<String> sockets) {
+    List<String> added = sockets.stream().filter(name -> !ignored.contains(name)).toList();
+    ignored = sockets;
+    if (!added.isEmpty()) {
+      log.warn(
+          "this client ignores the sockets {} in the crash directory {}, and will not release the"
+              + " locks of their processes: they belong to another kind of store, another namespace"
+              + " or another user, or they are copies or were left by an earlier boot",
+          abbreviate(added),
+          directory);
     }
   }
 

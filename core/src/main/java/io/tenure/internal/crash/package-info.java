@@ -10,7 +10,7 @@
  *
  * <p>A client's <i>tag</i> is a random number with which the name of its socket and the ids of all
  * its entries begin. The <i>seal</i> is the rest of the socket's name: a hash that ties the name to
- * one inode of one running {@code Kernel}.
+ * one inode of one running {@code Kernel}, and to a namespace and one of the {@code StoreNames}.
  *
  * <p>This package is internal to Tenure and may change with every release.
  */

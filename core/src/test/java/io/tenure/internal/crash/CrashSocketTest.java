@@ -1,5 +1,6 @@
 package io.tenure.internal.crash;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -11,8 +12,11 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -21,6 +25,8 @@ import org.junit.jupiter.api.extension.AnnotatedElementContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A socket counts as dead only if the kernel refuses it, and only if it is the original file. */
 @Tag("full") // It needs Linux.
@@ -54,7 +60,7 @@ class CrashSocketTest {
   }
 
   private CrashSocket open(String directory, Kernel kernel, String store) throws IOException {
-    CrashSocket socket = new CrashSocket(root.resolve(directory), kernel, store);
+    CrashSocket socket = new CrashSocket(root.resolve(directory), kernel, StoreNames.of(store));
     sockets.add(socket);
     return socket;
   }
@@ -88,7 +94,7 @@ class CrashSocketTest {
     CrashSocket owner = open("run");
     Path file = crash(owner, "run");
 
-    assertThat(open("run").findDead()).hasSize(1).containsEntry(owner.tag(), file);
+    assertThat(open("run").survey().dead()).hasSize(1).containsEntry(owner.tag(), file);
   }
 
   @Test
@@ -97,7 +103,7 @@ class CrashSocketTest {
     CrashSocket watcher = open("run");
 
     for (int i = 0; i < 100; i++) {
-      assertThat(watcher.findDead()).isEmpty();
+      assertThat(watcher.survey().dead()).isEmpty();
     }
   }
 
@@ -106,7 +112,7 @@ class CrashSocketTest {
     open("run");
     createCopy(root.resolve("copy").resolve(onlyFile("run").getFileName()));
 
-    assertThat(open("copy").findDead()).isEmpty();
+    assertThat(open("copy").survey().dead()).isEmpty();
   }
 
   @Test
@@ -117,7 +123,7 @@ class CrashSocketTest {
     Files.delete(file);
     createCopy(file);
 
-    assertThat(open("run").findDead()).isEmpty();
+    assertThat(open("run").survey().dead()).isEmpty();
     assertThat(owner.isVisible()).isFalse();
   }
 
@@ -125,9 +131,43 @@ class CrashSocketTest {
   void aSocketOfAnotherBootOrStoreIsIgnored() throws IOException {
     crash(open("run"), "run");
 
-    assertThat(open("run", new Kernel("another boot"), STORE).findDead()).isEmpty();
-    assertThat(open("run", KERNEL, "etcd other").findDead()).isEmpty();
-    assertThat(open("run").findDead()).hasSize(1);
+    assertThat(open("run", new Kernel("another boot"), STORE).survey().dead()).isEmpty();
+    assertThat(open("run", KERNEL, "etcd other").survey().dead()).isEmpty();
+    assertThat(open("run").survey().dead()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SQL database, MySQL, true",
+    "SQL database, MariaDB, true",
+    "SQL database, SQLite, true",
+    "SQL database, H2, true",
+    "MySQL, MariaDB, true",
+    "MySQL, SQLite, false",
+    "SQL database, Redis, false"
+  })
+  void clientsWatchEachOtherIfTheirNamesCanMeanOneStore(String one, String other, boolean watch)
+      throws IOException {
+    crash(open("one", KERNEL, one), "one");
+    crash(open("other", KERNEL, other), "other");
+
+    for (CrashSocket watcher : List.of(open("one", KERNEL, other), open("other", KERNEL, one))) {
+      assertThat(watcher.survey().dead()).hasSize(watch ? 1 : 0);
+      assertThat(watcher.survey().ignored()).hasSize(watch ? 0 : 1);
+    }
+  }
+
+  @Test
+  void theSealIsTheOneThatOlderClientsCompute() throws Exception {
+    String tag = open("run", KERNEL, "MariaDB").tag();
+    Path file = onlyFile("run");
+    Map<String, Object> inode = Files.readAttributes(file, "unix:dev,ino,uid");
+    String sealed =
+        "%1$s %2$s %3$s %4$s this boot %4$s MariaDB"
+            .formatted(tag, inode.get("dev"), inode.get("ino"), inode.get("uid"));
+    byte[] hash = MessageDigest.getInstance("SHA-256").digest(sealed.getBytes(UTF_8));
+
+    assertThat(file).hasFileName(tag + "-" + HexFormat.of().formatHex(hash, 0, 8));
   }
 
   @Test
@@ -138,11 +178,11 @@ class CrashSocketTest {
     Files.delete(live);
     Files.createSymbolicLink(live, dead);
     CrashSocket watcher = open("run");
-    assertThat(watcher.findDead()).isEmpty();
+    assertThat(watcher.survey().dead()).isEmpty();
 
     Files.delete(live);
     Files.move(dead, live);
-    assertThat(watcher.findDead()).isEmpty();
+    assertThat(watcher.survey().dead()).isEmpty();
   }
 
   @Test
@@ -152,20 +192,20 @@ class CrashSocketTest {
 
     owner.hide();
 
-    assertThat(open("moved").findDead()).isEmpty();
-    assertThat(owner.findDead()).isEmpty();
+    assertThat(open("moved").survey().dead()).isEmpty();
+    assertThat(owner.survey().dead()).isEmpty();
   }
 
   @Test
   void anInterruptedThreadDoesNotCloseTheSocket() throws IOException {
     Thread.currentThread().interrupt();
     try {
-      assertThat(open("run").findDead()).isEmpty();
+      assertThat(open("run").survey().dead()).isEmpty();
     } finally {
       assertThat(Thread.interrupted()).isTrue();
     }
 
-    assertThat(open("run").findDead()).isEmpty();
+    assertThat(open("run").survey().dead()).isEmpty();
   }
 
   @Test
@@ -175,7 +215,8 @@ class CrashSocketTest {
     Files.createFile(root.resolve("run/app.pid"));
     Files.createFile(root.resolve("run/0123456789abcdef-0123456789abcdef"));
 
-    assertThat(socket.findDead()).isEmpty();
+    assertThat(socket.survey().dead()).isEmpty();
+    assertThat(socket.survey().ignored()).containsExactly("0123456789abcdef-0123456789abcdef");
     socket.close();
     assertThat(Files.exists(file, NOFOLLOW_LINKS)).isFalse();
   }
@@ -192,7 +233,7 @@ class CrashSocketTest {
   void aPathMayHave72Bytes() throws IOException {
     String longest = "x".repeat(72 - root.toString().length() - 1);
     crash(open(longest), longest);
-    assertThat(open(longest).findDead()).hasSize(1);
+    assertThat(open(longest).survey().dead()).hasSize(1);
 
     assertThatIOException()
         .isThrownBy(() -> open(longest + "x"))
@@ -202,7 +243,7 @@ class CrashSocketTest {
   @Test
   void aFileSystemThatIsNotListedIsRejected() {
     assertThatIOException()
-        .isThrownBy(() -> new CrashSocket(Path.of("/proc"), KERNEL, STORE))
+        .isThrownBy(() -> new CrashSocket(Path.of("/proc"), KERNEL, List.of(STORE)))
         .withMessage(
             "its file system is proc, but only tmpfs, ext4, xfs, btrfs, zfs are supported");
   }
