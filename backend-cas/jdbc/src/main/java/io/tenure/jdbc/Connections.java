@@ -49,9 +49,13 @@ interface Connections {
         isRefused ? Outcome.REFUSED : Outcome.NOT_DONE, what + ": " + Causes.message(cause), cause);
   }
 
-  /** Returns whether the server rejects the password, the user or the database. */
+  /** Returns whether the server rejects the login until an administrator changes something. */
   static boolean isRefusedLogin(SQLException e) {
-    return "28000".equals(e.getSQLState()) || "42000".equals(e.getSQLState());
+    // Pools and drivers wrap the server's error, and some of them copy only its SQLState.
+    SQLException original =
+        e.getErrorCode() <= 0 && e.getCause() instanceof SQLException cause ? cause : e;
+    boolean isDenied = "28000".equals(e.getSQLState()) || "42000".equals(e.getSQLState());
+    return MySqlErrors.isRefusedLogin(original) || (isDenied && !MySqlErrors.isUserLimit(original));
   }
 
   static int millis(Duration timeout) {

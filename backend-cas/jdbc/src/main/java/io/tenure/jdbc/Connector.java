@@ -29,6 +29,7 @@ final class Connector {
       return open(urls.get(0), timeout);
     }
     List<String> reasons = new ArrayList<>();
+    SQLException refusal = null;
     int first = lastPrimary;
     for (int i = 0; i < urls.size(); i++) {
       int host = (first + i) % urls.size();
@@ -38,10 +39,13 @@ final class Connector {
         return connection;
       } catch (SQLException e) {
         if (Connections.isRefusedLogin(e)) {
-          throw e;
+          refusal = e;
         }
         reasons.add(urls.get(host) + ": " + Causes.message(e));
       }
+    }
+    if (refusal != null) {
+      throw refusal;
     }
     throw new SQLException("no host is a primary (" + String.join("; ", reasons) + ")");
   }

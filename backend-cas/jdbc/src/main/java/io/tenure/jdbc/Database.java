@@ -9,15 +9,16 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.WeakHashMap;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /**
  * Opens the drivers of one backend. It also holds the state that must survive when a client
  * replaces its driver, such as the chosen schema. Thread-safe.
  */
 final class Database implements CasDriver.Factory {
-  private final Function<Duration, Connections> connections;
+  private final BiFunction<Duration, IdleCheck, Connections> connections;
   private final SchemaChoice schema;
 
   /**
@@ -30,19 +31,28 @@ final class Database implements CasDriver.Factory {
 
   private volatile boolean hasOpened;
 
-  Database(Function<Duration, Connections> connections, SchemaChoice schema) {
+  Database(BiFunction<Duration, IdleCheck, Connections> connections, SchemaChoice schema) {
     this.connections = connections;
     this.schema = schema;
   }
 
   @Override
   public CasDriver open(ClientSpec client) throws SQLException {
-    Connections opened = connections.apply(client.requestTimeout());
+    IdleCheck idleCheck = new IdleCheck();
+    Connections opened = connections.apply(client.requestTimeout(), idleCheck);
     try {
       Dialect dialect = opened.use(connection -> prepare(connection, client));
+      dialect.idleTimeout().ifPresent(idleCheck::serverClosesAfter);
       hasOpened = true;
       return new JdbcDriver(opened, dialect);
-    } catch (SQLException | RuntimeException e) {
+    } catch (SQLException e) {
+      opened.close();
+      Optional<StoreException> filtered = Dialect.filtered(e);
+      if (filtered.isPresent() || MySqlErrors.isPermanent(e)) {
+        throw filtered.orElseGet(() -> Dialect.failure(Outcome.REFUSED, e));
+      }
+      throw e;
+    } catch (RuntimeException e) {
       opened.close();
       throw e;
     }

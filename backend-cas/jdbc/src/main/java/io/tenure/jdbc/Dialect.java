@@ -8,6 +8,7 @@ import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -84,6 +85,11 @@ interface Dialect {
     return Long.MAX_VALUE;
   }
 
+  /** Returns the time after which the database closes an idle connection, if it does that. */
+  default Optional<Duration> idleTimeout() {
+    return Optional.empty();
+  }
+
   /** Returns whether a statement was rolled back because another client's write came first. */
   boolean isConflict(SQLException e);
 
@@ -100,6 +106,23 @@ interface Dialect {
 
   static StoreException failure(Outcome outcome, SQLException e) {
     return new StoreException(outcome, Causes.message(e), e);
+  }
+
+  /**
+   * Returns a refusal if the filter "wall" of the pool Druid has kept a statement from the
+   * database. The filter's exception has neither a class nor a code of its own.
+   */
+  static Optional<StoreException> filtered(SQLException e) {
+    if (!String.valueOf(e.getMessage()).startsWith("sql injection violation")) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new StoreException(
+            Outcome.REFUSED,
+            "the filter 'wall' of the Druid pool rejects Tenure's statements: give Tenure the"
+                + " database's address instead of the DataSource, with JdbcBackend.connect or"
+                + " with tenure.store in Spring Boot",
+            e));
   }
 
   static StoreException tableIsGone(String table, SQLException e) {

@@ -10,7 +10,7 @@ import io.tenure.spi.StoreConnection;
 import io.tenure.spi.Traits;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -273,13 +273,13 @@ public final class JdbcBackend implements Backend {
       return new JdbcBackend(engine.build(), address == null ? "DataSource" : address.toString());
     }
 
-    private Function<Duration, Connections> connections() {
+    private BiFunction<Duration, IdleCheck, Connections> connections() {
       if (address == null) {
         DataSource pool = requireNonNull(source);
-        return timeout -> new PoolConnection(pool, timeout);
+        return (timeout, idleCheck) -> new PoolConnection(pool, timeout, idleCheck);
       }
       Connector connector = new Connector(address, login);
-      return timeout -> new OwnConnections(connector, timeout);
+      return (timeout, idleCheck) -> new OwnConnections(connector, timeout, idleCheck);
     }
   }
 }

@@ -228,7 +228,7 @@ final class JdbcDriver implements CasDriver {
               dialect.beforeStatement(connection);
               return work.on(connection);
             } catch (SQLException e) {
-              throw dialect.explain(connection, e);
+              throw Dialect.filtered(e).orElseGet(() -> dialect.explain(connection, e));
             }
           });
     } catch (StoreException e) {

@@ -1,5 +1,13 @@
 package io.tenure.jdbc;
 
+import static io.tenure.jdbc.MySqlErrors.DEADLOCK;
+import static io.tenure.jdbc.MySqlErrors.NO_SUCH_TABLE;
+import static io.tenure.jdbc.MySqlErrors.OUT_OF_RANGE;
+import static io.tenure.jdbc.MySqlErrors.READ_ONLY_MODE;
+import static io.tenure.jdbc.MySqlErrors.READ_ONLY_OPTION;
+import static io.tenure.jdbc.MySqlErrors.RECORD_CHANGED;
+import static io.tenure.jdbc.MySqlErrors.UNKNOWN_DATABASE;
+
 import io.tenure.cas.CasDriver.Server;
 import io.tenure.cas.CasDriver.Stored;
 import io.tenure.cas.CasDriver.Swap;
@@ -7,10 +15,10 @@ import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 
 /**
@@ -18,20 +26,6 @@ import java.util.SortedMap;
  * switch to another server without any error.
  */
 final class MySql implements Dialect {
-  // The error numbers that both servers use.
-  private static final int RECORD_CHANGED = 1020;
-  private static final int DATABASE_DENIED = 1044;
-  private static final int UNKNOWN_DATABASE = 1049;
-  private static final int TABLE_DENIED = 1142;
-  private static final int COLUMN_DENIED = 1143;
-  private static final int NO_SUCH_TABLE = 1146;
-  private static final int LOCK_WAIT_TIMEOUT = 1205;
-  private static final int DEADLOCK = 1213;
-  private static final int READ_ONLY_OPTION = 1290;
-  private static final int OUT_OF_RANGE = 1690;
-  private static final int READ_ONLY_TRANSACTION = 1792;
-  private static final int READ_ONLY_MODE = 1836;
-
   private final String table;
   private final AbandonedStatements abandoned;
   private final MySqlSetup setup;
@@ -72,9 +66,9 @@ final class MySql implements Dialect {
     try {
       dialect.requireTable(connection, schema);
     } catch (SQLException e) {
-      throw isDenied(e) || e.getErrorCode() == UNKNOWN_DATABASE
+      throw MySqlErrors.isDenied(e) || e.getErrorCode() == UNKNOWN_DATABASE
           ? Dialect.cannotCreate(createTable(dialect.table), e)
-          : dialect.explain(connection, e);
+          : Dialect.filtered(e).orElseGet(() -> dialect.explain(connection, e));
     }
     return dialect;
   }
@@ -215,26 +209,28 @@ final class MySql implements Dialect {
   }
 
   @Override
+  public Optional<Duration> idleTimeout() {
+    return setup.waitTimeout();
+  }
+
+  @Override
   public boolean isConflict(SQLException e) {
     return e.getErrorCode() == DEADLOCK || e.getErrorCode() == RECORD_CHANGED;
   }
 
-  private static boolean isDenied(SQLException e) {
-    return Set.of(DATABASE_DENIED, TABLE_DENIED, COLUMN_DENIED).contains(e.getErrorCode());
-  }
-
   @Override
   public StoreException explain(Connection connection, SQLException e) {
-    if (isDenied(e)) {
+    if (MySqlErrors.isPermanent(e)) {
       return Dialect.failure(Outcome.REFUSED, e);
+    }
+    if (MySqlErrors.isTemporaryRejection(e)) {
+      return Dialect.failure(Outcome.NOT_DONE, e);
     }
     return switch (e.getErrorCode()) {
       case OUT_OF_RANGE, READ_ONLY_OPTION, READ_ONLY_MODE ->
           explainServer(connection, e).orElseGet(() -> anotherServerAnswered(e));
       case NO_SUCH_TABLE, UNKNOWN_DATABASE ->
           explainServer(connection, e).orElseGet(() -> Dialect.tableIsGone(table, e));
-      case DEADLOCK, RECORD_CHANGED, LOCK_WAIT_TIMEOUT, READ_ONLY_TRANSACTION ->
-          Dialect.failure(Outcome.NOT_DONE, e);
       default -> {
         abandoned.suspect();
         yield Dialect.failure(Outcome.UNKNOWN, e);

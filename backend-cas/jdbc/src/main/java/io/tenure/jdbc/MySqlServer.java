@@ -23,9 +23,12 @@ record MySqlServer(
     Instant time) {
   /**
    * An SQL condition that is true on a read-only server. It checks innodb_read_only too, because
-   * the reader instances of Amazon Aurora do not set read_only.
+   * the reader instances of Amazon Aurora do not set read_only. It compares read_only as text,
+   * because that variable is a word such as OFF or NO_LOCK since MariaDB 12, and a number on other
+   * servers.
    */
-  private static final String READ_ONLY = "(@@global.read_only OR @@global.innodb_read_only)";
+  private static final String READ_ONLY =
+      "(CONCAT(@@global.read_only) NOT IN ('0', 'OFF') OR @@global.innodb_read_only)";
 
   /**
    * An SQL condition that is true if a crash cannot lose an acknowledged commit. If the binary log

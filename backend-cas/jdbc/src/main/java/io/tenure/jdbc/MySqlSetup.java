@@ -6,8 +6,10 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** Refuses the setups of MySQL and MariaDB in which locks would not be exclusive. */
 final class MySqlSetup {
@@ -20,7 +22,8 @@ final class MySqlSetup {
   static MySqlSetup read(Connection connection) throws SQLException {
     String query =
         "SHOW VARIABLES WHERE Variable_name IN ('version', 'max_allowed_packet', 'wsrep_on',"
-            + " 'log_bin', 'binlog_format', 'group_replication_single_primary_mode')";
+            + " 'log_bin', 'binlog_format', 'wait_timeout',"
+            + " 'group_replication_single_primary_mode')";
     Map<String, String> variables = new HashMap<>();
     try (Statement statement = connection.createStatement();
         ResultSet rows = statement.executeQuery(query)) {
@@ -41,6 +44,11 @@ final class MySqlSetup {
 
   long maxAllowedPacket() {
     return Long.parseLong(variables.getOrDefault("max_allowed_packet", "" + Long.MAX_VALUE));
+  }
+
+  Optional<Duration> waitTimeout() {
+    return Optional.ofNullable(variables.get("wait_timeout"))
+        .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)));
   }
 
   /** Checks the setup, and returns the server that receives the reads and the writes. */

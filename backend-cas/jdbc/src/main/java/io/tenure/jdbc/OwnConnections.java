@@ -14,12 +14,16 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 final class OwnConnections implements Connections {
   private final Connector connector;
   private final Duration timeout;
-  private final Deque<Connection> idle = new ConcurrentLinkedDeque<>();
+  private final IdleCheck idleCheck;
+  private final Deque<Idle> idle = new ConcurrentLinkedDeque<>();
   private volatile boolean closed;
 
-  OwnConnections(Connector connector, Duration timeout) {
+  private record Idle(Connection connection, long sinceNanos) {}
+
+  OwnConnections(Connector connector, Duration timeout, IdleCheck idleCheck) {
     this.connector = connector;
     this.timeout = timeout;
+    this.idleCheck = idleCheck;
   }
 
   @Override
@@ -32,7 +36,7 @@ final class OwnConnections implements Connections {
       return result;
     } finally {
       if (succeeded) {
-        idle.push(connection);
+        idle.push(new Idle(connection, System.nanoTime()));
       } else {
         Connections.closeQuietly(connection);
       }
@@ -48,17 +52,24 @@ final class OwnConnections implements Connections {
     if (closed) {
       throw new StoreException(Outcome.NOT_DONE, "the client is closed");
     }
-    Connection connection = idle.poll();
+    Idle last = idle.poll();
+    if (last != null) {
+      if (idleCheck.isUsable(last.connection(), last.sinceNanos())) {
+        return last.connection();
+      }
+      Connections.closeQuietly(last.connection());
+      closeIdle();
+    }
     try {
-      return connection != null ? connection : connector.open(timeout);
+      return connector.open(timeout);
     } catch (SQLException | RuntimeException e) {
       throw Connections.unavailable("cannot connect to the database", e);
     }
   }
 
   private void closeIdle() {
-    for (Connection connection = idle.poll(); connection != null; connection = idle.poll()) {
-      Connections.closeQuietly(connection);
+    for (Idle next = idle.poll(); next != null; next = idle.poll()) {
+      Connections.closeQuietly(next.connection());
     }
   }
 

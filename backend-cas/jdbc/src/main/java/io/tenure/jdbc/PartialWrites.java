@@ -51,11 +51,14 @@ final class PartialWrites {
     if (kept < MIN_KEPT_BYTES) {
       return Sql.of("?", (Object) next);
     }
-    return Sql.of(
-        "CONCAT(?, SUBSTRING(content, " + (HEAD_BYTES + 1) + ", ?), ?)",
-        Arrays.copyOf(next, HEAD_BYTES),
-        (long) kept,
-        Arrays.copyOfRange(next, HEAD_BYTES + kept, next.length));
+    Sql sql =
+        Sql.of(
+            "CONCAT(?, SUBSTRING(content, " + (HEAD_BYTES + 1) + ", ?)",
+            Arrays.copyOf(next, HEAD_BYTES),
+            (long) kept);
+    byte[] tail = Arrays.copyOfRange(next, HEAD_BYTES + kept, next.length);
+    // In MariaDB's mode EMPTY_STRING_IS_NULL, an empty tail would make the whole value NULL.
+    return tail.length == 0 ? sql.add(")") : sql.add(", ?)", (Object) tail);
   }
 
   private static int equalBytesAfterHead(byte[] first, byte[] second) {

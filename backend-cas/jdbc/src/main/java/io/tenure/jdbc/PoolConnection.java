@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class PoolConnection implements Connections {
   private static final long SPARE_WAIT_MILLIS = 250;
-  private static final int LOCK_WAIT_TIMEOUT = 1205;
 
   private final DataSource pool;
   private final Duration timeout;
+  private final IdleCheck idleCheck;
   private volatile OptionalLong waitsSinceNanos = OptionalLong.empty();
   private volatile boolean closed;
 
@@ -41,23 +41,24 @@ final class PoolConnection implements Connections {
   private final ReentrantLock lock = new ReentrantLock(true);
 
   private @Nullable Borrowed kept;
+  private long keptSinceNanos;
   private boolean mayKeep;
   private CompletableFuture<Boolean> spare = CompletableFuture.completedFuture(false);
   private long nextSpareCheckNanos = System.nanoTime();
   private final Backoff spareChecks =
       Backoff.withoutJitter(Duration.ofSeconds(1), Duration.ofMinutes(10));
 
-  PoolConnection(DataSource pool, Duration timeout) {
+  PoolConnection(DataSource pool, Duration timeout, IdleCheck idleCheck) {
     this.pool = pool;
     this.timeout = timeout;
+    this.idleCheck = idleCheck;
   }
 
   @Override
   public <T> T use(Work<T> work) throws SQLException {
     lockInTime();
     try {
-      Borrowed borrowed = kept == null ? borrow() : kept;
-      kept = null;
+      Borrowed borrowed = take();
       try {
         T result = work.on(borrowed.connection());
         mayKeep = mayKeep || hasSpare();
@@ -67,6 +68,7 @@ final class PoolConnection implements Connections {
         kept = mayKeep && isLockConflict(e) ? borrowed : null;
         throw e;
       } finally {
+        keptSinceNanos = System.nanoTime();
         if (kept == null) {
           borrowed.giveBack();
         }
@@ -82,7 +84,7 @@ final class PoolConnection implements Connections {
    * connection is sound, and the application might never give it back.
    */
   private static boolean isLockConflict(SQLException e) {
-    return "40001".equals(e.getSQLState()) || e.getErrorCode() == LOCK_WAIT_TIMEOUT;
+    return "40001".equals(e.getSQLState()) || e.getErrorCode() == MySqlErrors.LOCK_WAIT_TIMEOUT;
   }
 
   private void lockInTime() {
@@ -98,6 +100,18 @@ final class PoolConnection implements Connections {
       Thread.currentThread().interrupt();
       throw new StoreException(Outcome.NOT_DONE, "the client is closing", e);
     }
+  }
+
+  private Borrowed take() {
+    Borrowed last = kept;
+    kept = null;
+    if (last != null) {
+      if (idleCheck.isUsable(last.connection(), keptSinceNanos)) {
+        return last;
+      }
+      last.giveBack();
+    }
+    return borrow();
   }
 
   private Borrowed borrow() {
@@ -134,8 +148,9 @@ final class PoolConnection implements Connections {
   }
 
   private boolean lendsAnother() {
-    try {
-      pool.getConnection().close();
+    try (Connection another = pool.getConnection()) {
+      // A lazy proxy, such as Spring's, asks its pool only when the connection is used.
+      another.getMetaData();
       return true;
     } catch (SQLException | RuntimeException e) {
       return false;

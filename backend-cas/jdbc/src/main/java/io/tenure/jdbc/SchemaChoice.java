@@ -58,6 +58,13 @@ final class SchemaChoice {
     return requireNonNull(chosen.get());
   }
 
+  /** Logs the absolute path of SQLite's file, which takes the place of a schema. */
+  void inSqlite(String file) {
+    if (chosen.compareAndSet(null, file)) {
+      log.info("Tenure keeps its locks in the file {}", file);
+    }
+  }
+
   private static String databaseInUrl(Connection connection) throws SQLException {
     Matcher url = DATABASE_IN_URL.matcher(String.valueOf(connection.getMetaData().getURL()));
     if (!url.matches()) {

@@ -3,16 +3,11 @@ package io.tenure.jdbc;
 import io.tenure.cas.CasDriver.Stored;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
@@ -40,11 +35,11 @@ final class Sqlite implements Dialect {
   private static final int NOTADB = 26;
 
   private final Path file;
-  private final Optional<Object> fileKey;
+  private final SqliteFiles files;
 
-  private Sqlite(Path file) {
+  private Sqlite(Path file, SqliteFiles files) {
     this.file = file;
-    this.fileKey = keyOf(file);
+    this.files = files;
   }
 
   /**
@@ -82,8 +77,15 @@ final class Sqlite implements Dialect {
       if (file.isEmpty()) {
         throw new StoreException(Outcome.REFUSED, NEEDS_FILE);
       }
+      schema.inSqlite(file);
+      SqliteFiles files = new SqliteFiles(Path.of(file), ProcessFiles.OWN);
+      if (Sql.of("PRAGMA journal_mode").queryText(connection).equalsIgnoreCase("wal")) {
+        files.requireSharedSideFiles();
+      }
+      files.check(connection);
+      files.requireNoneDeleted();
       Sql.of(CREATE_TABLE).update(connection);
-      return new Sqlite(Path.of(file));
+      return new Sqlite(Path.of(file), files);
     } catch (SQLException e) {
       if (isRefusal(e)) {
         throw Dialect.cannotCreate(CREATE_TABLE, e);
@@ -113,31 +115,9 @@ final class Sqlite implements Dialect {
         .addEach(records.entrySet(), ",", record -> Dialect.row("(?,?,?)", record));
   }
 
-  /**
-   * Throws if the database file has been deleted or replaced. An open connection would keep using
-   * the old file while new clients use a new file, so their locks would not exclude each other.
-   */
   @Override
-  public void beforeStatement(Connection connection) {
-    if (!keyOf(file).equals(fileKey)) {
-      throw new StoreException(
-          Outcome.STORE_REGRESSED, "the file " + file + " was deleted or replaced");
-    }
-  }
-
-  /**
-   * Returns the file's identity in the file system, such as its inode, or empty if the file does
-   * not exist. The result is also empty on Windows, which has no file keys. That is harmless,
-   * because Windows does not allow an open file to be deleted.
-   */
-  private static Optional<Object> keyOf(Path file) {
-    try {
-      return Optional.ofNullable(Files.readAttributes(file, BasicFileAttributes.class).fileKey());
-    } catch (NoSuchFileException e) {
-      return Optional.empty();
-    } catch (IOException e) {
-      throw new StoreException(Outcome.NOT_DONE, "cannot examine " + file + ": " + e, e);
-    }
+  public void beforeStatement(Connection connection) throws SQLException {
+    files.check(connection);
   }
 
   @Override

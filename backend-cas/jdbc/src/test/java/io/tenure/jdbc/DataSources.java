@@ -5,6 +5,9 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import javax.sql.DataSource;
@@ -37,6 +40,42 @@ final class DataSources {
                       method.getName().equals("prepareStatement") ? (String) arguments[0] : "";
                   return forward(router.apply(sql), method, arguments);
                 }));
+  }
+
+  /** Changes a prepared statement, or rejects it. */
+  interface Filter {
+    String apply(String sql) throws SQLException;
+  }
+
+  /** Imitates a pool's filter on one connection. */
+  static DataSource filtering(Connection connection, Filter filter) {
+    return lending(
+        () ->
+            proxy(
+                Connection.class,
+                (self, method, arguments) -> {
+                  if (method.getName().equals("prepareStatement")) {
+                    arguments[0] = filter.apply((String) arguments[0]);
+                  }
+                  return forward(connection, method, arguments);
+                }));
+  }
+
+  /** Imitates Spring's lazy proxy, which borrows a connection only when it is first used. */
+  static DataSource lazy(DataSource pool) {
+    return proxy(
+        DataSource.class,
+        (source, getConnection, none) -> {
+          List<Connection> borrowed = new ArrayList<>();
+          return proxy(
+              Connection.class,
+              (self, method, arguments) -> {
+                if (borrowed.isEmpty() && !method.getName().equals("close")) {
+                  borrowed.add(pool.getConnection());
+                }
+                return borrowed.isEmpty() ? null : forward(borrowed.get(0), method, arguments);
+              });
+        });
   }
 
   private static <T> T proxy(Class<T> type, InvocationHandler handler) {

@@ -5,7 +5,7 @@ import static io.tenure.testkit.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.tenure.CoordinationClient;
@@ -14,8 +14,10 @@ import io.tenure.LossReason;
 import io.tenure.cas.CasDriver;
 import io.tenure.cas.CasDriver.Stored;
 import io.tenure.cas.CasDriver.Swap;
+import io.tenure.internal.testkit.CrashDirectory;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -31,9 +33,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,11 +107,11 @@ abstract class DriverContract {
     return Stream.of(keys).map(key -> found.getOrDefault(key, stored(0)).tag()).toList();
   }
 
-  static void assertFails(Outcome outcome, String reason, ThrowingCallable call) {
-    assertThatThrownBy(call)
-        .hasMessageContaining(reason)
-        .isInstanceOfSatisfying(
-            StoreException.class, e -> assertThat(e.outcome()).isEqualTo(outcome));
+  static StoreException assertFails(Outcome outcome, String reason, ThrowingCallable call) {
+    StoreException failure = catchThrowableOfType(StoreException.class, call);
+    assertThat(failure).hasMessageContaining(reason);
+    assertThat(failure.outcome()).as("the outcome of %s", failure).isEqualTo(outcome);
+    return failure;
   }
 
   @Test
@@ -205,10 +209,12 @@ abstract class DriverContract {
     assertThat(client.lock("x").acquire().token()).isGreaterThan(before.token());
   }
 
-  @Test
-  void theOnlyConnectionOfAPoolIsNotKept() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theOnlyConnectionOfAPoolIsNotKept(boolean isLazy) throws Exception {
     HikariDataSource pool = pool(1);
-    Lease lease = client(JdbcBackend.using(pool)).lock("x").acquire();
+    JdbcBackend backend = JdbcBackend.using(isLazy ? DataSources.lazy(pool) : pool);
+    Lease lease = client(backend).lock("x").acquire();
 
     try (Connection application = pool.getConnection()) {
       assertThat(application.isValid(0)).isTrue();
@@ -233,5 +239,43 @@ abstract class DriverContract {
 
     driver.close();
     assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isZero();
+  }
+
+  /** This imitates Druid, whose filter can reject the checks of the setup or later statements. */
+  @ParameterizedTest
+  @ValueSource(strings = {"CREATE TABLE", "UNION"})
+  void aPoolWhoseFilterRejectsAStatementIsRefused(String rejected) throws Exception {
+    DataSource pool =
+        DataSources.filtering(
+            closing(DriverManager.getConnection(url)),
+            sql -> {
+              if (sql.contains(rejected)) {
+                throw new SQLException("sql injection violation, dbType mysql: " + sql);
+              }
+              return sql;
+            });
+
+    assertFails(Outcome.REFUSED, "address", () -> tags(driver(JdbcBackend.using(pool)), "a"));
+  }
+
+  @Test
+  @Tag("full") // It needs Linux.
+  void aClientWithAnAddressNoticesTheCrashOfAClientWithADataSource() throws Exception {
+    CrashDirectory directory = closing(CrashDirectory.create());
+    Path link = directory.path().resolve("link");
+    Path socket;
+    try (CoordinationClient crashing = watching(directory, JdbcBackend.using(pool(2)))) {
+      socket = directory.files().get(0);
+      Files.createLink(link, socket);
+    }
+    Files.move(link, socket);
+
+    closing(watching(directory, JdbcBackend.connect(url)));
+
+    eventually(() -> assertThat(directory.files()).doesNotContain(socket));
+  }
+
+  private static CoordinationClient watching(CrashDirectory directory, JdbcBackend backend) {
+    return CoordinationClient.builder(backend).crashDirectory(directory.path()).build();
   }
 }

@@ -1,15 +1,24 @@
 package io.tenure.jdbc;
 
+import static io.tenure.internal.testkit.MySqlCommands.asRoot;
+import static io.tenure.testkit.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.cas.CasDriver;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.ServerSetup;
 import io.tenure.testkit.server.Servers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.mariadb.jdbc.MariaDbDataSource;
 
 @Tag("full")
 @NeedsStore("mariadb")
-class MariaDbTest extends ServerContract {
+class MariaDbTest extends AdministrationContract {
   @Override
   ServerSetup setup() {
     return Servers.mariadb();
@@ -21,5 +30,29 @@ class MariaDbTest extends ServerContract {
 
     assertFails(Outcome.REFUSED, "transactionReplay", () -> driver(JdbcBackend.connect(url)));
     assertFails(Outcome.REFUSED, "transactionReplay", () -> driver(JdbcBackend.using(pool(1))));
+  }
+
+  @Test
+  void aValueCanShrinkWhereEmptyStringsAreNull() throws Exception {
+    partialWritesStoreExactlyTheNewValue("sessionVariables=sql_mode='EMPTY_STRING_IS_NULL'");
+  }
+
+  @Test
+  void noRequestFailsOnAConnectionThatTheServerHasClosedAsIdle() throws Exception {
+    url = urlOfUserWith("ALL");
+    List<CasDriver> drivers = new ArrayList<>();
+    setGlobal("wait_timeout", "1");
+    for (JdbcBackend backend :
+        List.of(JdbcBackend.connect(url), JdbcBackend.using(new MariaDbDataSource(url)))) {
+      eventually(() -> drivers.add(driver(backend)));
+    }
+    // The next connections must not time out on a busy machine.
+    asRoot(server, "SET GLOBAL wait_timeout = DEFAULT");
+    String count = "SELECT COUNT(*) FROM information_schema.processlist WHERE user = '%s'";
+    eventually(() -> assertThat(asRoot(server, count.formatted(database))).isEqualTo("0"));
+
+    drivers.get(0).create(Map.of("a", stored(1)));
+
+    assertThat(tags(drivers.get(1), "a")).containsExactly(1L);
   }
 }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("release")
 @NeedsStore("mysql")
-class MySqlTest extends ServerContract {
+class MySqlTest extends AdministrationContract {
   @Override
   ServerSetup setup() {
     return Servers.mysql();

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 /** The client's connection stays its own while the application uses all others. */
 class PoolConnectionTest {
   @AutoClose private final HikariDataSource pool = new HikariDataSource();
-  @AutoClose private final PoolConnection client = new PoolConnection(pool, Duration.ofMinutes(1));
+
+  @AutoClose
+  private final PoolConnection client =
+      new PoolConnection(pool, Duration.ofMinutes(1), new IdleCheck());
 
   @BeforeEach
   void keepAConnection() {

@@ -46,8 +46,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What the driver must do in the surroundings of a single server of MariaDB or MySQL. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ServerContract extends DriverContract {
-  private StoreServer server;
-  private String database;
+  StoreServer server;
+
+  /** The name of this test's database, and of its user if it has one. */
+  String database;
+
   private int databases;
 
   abstract ServerSetup setup();
@@ -69,7 +72,7 @@ abstract class ServerContract extends DriverContract {
     return server.url().replace("/tenure?", "/" + database + "?");
   }
 
-  private String urlOfUserWith(String privileges) {
+  final String urlOfUserWith(String privileges) {
     asRoot(
         server,
         "CREATE USER " + database,
@@ -77,8 +80,8 @@ abstract class ServerContract extends DriverContract {
     return url.replace("user=root", "user=" + database);
   }
 
-  private void setGlobal(String variable, String value) {
-    String before = asRoot(server, "SELECT @@global." + variable + " + 0");
+  final void setGlobal(String variable, String value) {
+    String before = asRoot(server, "SELECT CONCAT(@@global." + variable + ")");
     closing(() -> asRoot(server, "SET GLOBAL " + variable + " = " + before));
     asRoot(server, "SET GLOBAL " + variable + " = " + value);
   }

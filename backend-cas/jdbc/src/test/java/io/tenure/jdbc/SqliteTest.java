@@ -15,10 +15,14 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @NeedsStore("sqlite")
 class SqliteTest extends DriverContract {
@@ -52,6 +56,44 @@ class SqliteTest extends DriverContract {
     assertThat(answer(before.lost())).isEqualTo(LossReason.STORE_REGRESSED);
     assertThat(client.lock("x").acquire().token()).isGreaterThan(before.token());
     assertThat(client(JdbcBackend.connect(url)).lock("x").tryAcquire()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-wal", "-shm"})
+  void theNextRequestNoticesThatASideFileWasDeleted(String suffix) throws Exception {
+    CasDriver driver = driver(JdbcBackend.connect(url));
+    driver.create(Map.of("a", stored(1)));
+
+    Files.delete(Path.of(file + suffix));
+
+    assertFails(Outcome.STORE_REGRESSED, suffix + " was deleted", () -> tags(driver, "a"));
+    assertThat(tags(driver(JdbcBackend.connect(url)), "a")).containsExactly(1L);
+  }
+
+  @Test
+  @Tag("full") // It needs Linux.
+  void noDriverOpensWhileItsProcessStillUsesADeletedSideFile() throws Exception {
+    CasDriver first = driver(JdbcBackend.connect(url));
+    Files.delete(Path.of(file + "-shm"));
+
+    assertFails(Outcome.NOT_DONE, "still uses it", () -> driver(JdbcBackend.connect(url)));
+
+    first.close();
+    assertThat(tags(driver(JdbcBackend.connect(url)), "a")).containsExactly(0L);
+  }
+
+  @Test
+  void sideFilesThatSqliteRemovesWithTheLastConnectionAreNoLoss() throws Exception {
+    CasDriver driver = driver(JdbcBackend.connect(url));
+    driver.create(Map.of("a", stored(1)));
+    // The link keeps the next file from getting the same inode.
+    Files.createLink(file.resolveSibling("link"), Path.of(file + "-wal"));
+    execute("CREATE TRIGGER t BEFORE DELETE ON tenure_record BEGIN SELECT RAISE(ABORT, 'no'); END");
+
+    assertFails(Outcome.UNKNOWN, "no", () -> driver.delete("a", 1));
+
+    assertThat(Path.of(file + "-wal")).doesNotExist();
+    assertThat(tags(driver, "a")).containsExactly(1L);
   }
 
   @Test

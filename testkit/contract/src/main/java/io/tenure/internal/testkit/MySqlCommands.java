@@ -45,6 +45,11 @@ public final class MySqlCommands {
     }
   }
 
+  /** Returns whether read_only is off. The variable is a word since MariaDB 12. */
+  public static boolean isWritable(String url, Duration timeout) throws IOException {
+    return run(url, timeout, "SELECT CONCAT(@@global.read_only) IN ('0', 'OFF')").equals("1");
+  }
+
   /**
    * Runs statements like {@link #run}, but as the server's administrator, and with a timeout that
    * is long enough for a busy machine.

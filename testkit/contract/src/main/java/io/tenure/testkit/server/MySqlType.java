@@ -15,6 +15,8 @@ import java.util.Set;
  * have no password, and {@code tenure} may use only that database.
  */
 record MySqlType(Store store) implements StoreType {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
   /**
    * The statements that create the database and the users. Each server runs them by itself, so they
    * are kept out of the binary log and are not replicated.
@@ -87,7 +89,7 @@ record MySqlType(Store store) implements StoreType {
 
   @Override
   public boolean isLeader(String statusAddress, Options options) throws IOException {
-    return ask(statusAddress, "SELECT NOT @@global.read_only").equals("1");
+    return MySqlCommands.isWritable(url(statusAddress, options), TIMEOUT);
   }
 
   @Override
@@ -101,6 +103,6 @@ record MySqlType(Store store) implements StoreType {
   }
 
   private String ask(String address, String question) throws IOException {
-    return MySqlCommands.run(url(address, Options.DEFAULTS), Duration.ofSeconds(5), question);
+    return MySqlCommands.run(url(address, Options.DEFAULTS), TIMEOUT, question);
   }
 }

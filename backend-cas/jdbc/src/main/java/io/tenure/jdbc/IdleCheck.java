@@ -1,0 +1,34 @@
+package io.tenure.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+
+/**
+ * Finds the connections that the server or a proxy has closed while they were idle, before a
+ * request fails on them. A connection that was used recently costs no round trip. Thread-safe.
+ */
+final class IdleCheck {
+  /** Proxies have idle timeouts of their own, which the server does not report. */
+  private static final Duration LONGEST_TRUST = Duration.ofMinutes(1);
+
+  private volatile long trustNanos = LONGEST_TRUST.toNanos();
+
+  /** Notes the time after which the server closes an idle connection. */
+  void serverClosesAfter(Duration idle) {
+    trustNanos = Math.min(LONGEST_TRUST.toNanos(), idle.toNanos() / 2);
+  }
+
+  boolean isUsable(Connection connection, long idleSinceNanos) {
+    if (System.nanoTime() - idleSinceNanos < trustNanos) {
+      return true;
+    }
+    try {
+      // A pool discards a connection whose statement has failed, but does not watch isValid.
+      Sql.of("SELECT 1").queryText(connection);
+      return true;
+    } catch (SQLException | RuntimeException e) {
+      return false;
+    }
+  }
+}

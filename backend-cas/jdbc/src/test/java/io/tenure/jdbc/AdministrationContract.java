@@ -1,0 +1,75 @@
+package io.tenure.jdbc;
+
+import static io.tenure.internal.testkit.MySqlCommands.asRoot;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.tenure.cas.CasDriver;
+import io.tenure.spi.StoreException.Outcome;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Adds the limits and settings with which an administrator can get in the driver's way. */
+abstract class AdministrationContract extends ServerContract {
+  @Test
+  void aUserAtItsConnectionLimitIsAnOutage() throws Exception {
+    url = urlOfUserWith("ALL");
+    alterUser("WITH MAX_USER_CONNECTIONS 1");
+    closing(DriverManager.getConnection(url));
+
+    assertFails(Outcome.NOT_DONE, "max_user_connections", () -> driver(JdbcBackend.connect(url)));
+    HikariDataSource pool = pool(1);
+    assertFails(Outcome.NOT_DONE, "max_user_connections", () -> driver(JdbcBackend.using(pool)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ACCOUNT LOCK, locked", "PASSWORD EXPIRE, password"})
+  void anAccountThatNeedsItsAdministratorIsRefused(String change, String reason) {
+    url = urlOfUserWith("ALL");
+    alterUser(change);
+
+    assertThat(refusal(JdbcBackend.connect(url))).containsIgnoringCase(reason);
+    assertThat(refusal(JdbcBackend.using(pool(1)))).containsIgnoringCase(reason);
+  }
+
+  private void alterUser(String change) {
+    asRoot(server, "ALTER USER " + database + " " + change);
+  }
+
+  private String refusal(JdbcBackend backend) {
+    return assertFails(Outcome.REFUSED, "", () -> driver(backend)).getMessage();
+  }
+
+  @Test
+  void aTableWithOtherColumnsIsRefused() throws Exception {
+    execute(JdbcBackend.tableSql().replace("content", "body"));
+    CasDriver driver = driver(JdbcBackend.connect(url));
+
+    assertFails(Outcome.REFUSED, "content", () -> tags(driver, "a"));
+  }
+
+  /** This imitates MariaDB 12, where the variable is a word. */
+  @Test
+  void readOnlyMayBeAWord() throws Exception {
+    Connection connection = closing(DriverManager.getConnection(url));
+    AtomicReference<String> word = new AtomicReference<>("'OFF'");
+    JdbcBackend backend =
+        JdbcBackend.using(
+            DataSources.filtering(
+                connection, sql -> sql.replace("@@global.read_only", word.get())));
+    CasDriver driver = driver(backend);
+    driver.create(Map.of("a", stored(1)));
+    assertThat(driver.swap(List.of(swap("a", 1, 2)))).isTrue();
+
+    for (String readOnly : List.of("'ON'", "'NO_LOCK'", "'NO_LOCK_NO_ADMIN'")) {
+      word.set(readOnly);
+      assertFails(Outcome.NOT_DONE, "is read-only", () -> tags(driver, "a"));
+    }
+  }
+}
