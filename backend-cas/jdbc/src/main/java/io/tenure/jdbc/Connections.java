@@ -8,6 +8,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** One client's source of connections. Implementations are thread-safe. */
 interface Connections {
@@ -26,6 +27,16 @@ interface Connections {
    * @throws StoreException with {@code NOT_DONE} or {@code REFUSED} if there is no connection
    */
   <T> T use(Work<T> work) throws SQLException;
+
+  /**
+   * Runs work on a new connection to the server that a new client would reach, and closes that
+   * connection. A failure does not affect the other connections.
+   *
+   * @return the work's result, or empty if Tenure does not know the address
+   */
+  default <T> Optional<T> useNew(Work<T> work) throws SQLException {
+    return Optional.empty();
+  }
 
   /** Returns the problems for the client's health. */
   default List<String> problems() {

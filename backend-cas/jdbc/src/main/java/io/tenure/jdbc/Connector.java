@@ -12,6 +12,9 @@ import java.util.function.Supplier;
 
 /** Opens connections to an address. Of several hosts, it picks the primary. Thread-safe. */
 final class Connector {
+  /** A former primary may be unreachable for days, and must not hold up every check. */
+  private static final Duration EARLIER_HOST_TIMEOUT = Duration.ofSeconds(1);
+
   private final JdbcAddress address;
   private final Optional<Login> login;
   private volatile int lastPrimary;
@@ -48,6 +51,20 @@ final class Connector {
       throw refusal;
     }
     throw new SQLException("no host is a primary (" + String.join("; ", reasons) + ")");
+  }
+
+  /** Unlike {@link #open}, prefers a writable host that is listed before the last primary. */
+  Connection openAsNewClient(Duration timeout) throws SQLException {
+    for (int host = 0; host < lastPrimary; host++) {
+      try {
+        Connection connection = openWritable(address.urls().get(host), EARLIER_HOST_TIMEOUT);
+        lastPrimary = host;
+        return connection;
+      } catch (SQLException e) {
+        // As expected, this host is still no primary.
+      }
+    }
+    return open(timeout);
   }
 
   private Connection openWritable(String url, Duration timeout) throws SQLException {

@@ -7,6 +7,7 @@ import io.tenure.jdbc.Connector.Login;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.StoreConnection;
+import io.tenure.spi.Ticker;
 import io.tenure.spi.Traits;
 import java.time.Duration;
 import java.util.Optional;
@@ -46,8 +47,9 @@ public final class JdbcBackend implements Backend {
   }
 
   /**
-   * Creates a backend with default settings. Each client opens up to two connections of its own.
-   * This method does no I/O.
+   * Creates a backend with default settings. Each client opens up to two connections of its own. On
+   * MySQL and MariaDB, it briefly opens a third every five seconds, to notice a new primary. This
+   * method does no I/O.
    *
    * @param url {@code jdbc:mysql://host/database}, {@code jdbc:mariadb://host/database}, {@code
    *     jdbc:sqlite:file} or {@code jdbc:h2:…}, with the driver's parameters if needed. The prefix
@@ -217,7 +219,9 @@ public final class JdbcBackend implements Backend {
 
     /**
      * Sets for how long the old primary may still accept writes after a replica was promoted. Two
-     * clients can hold a lock if the old primary accepts writes for longer.
+     * clients can hold a lock if the old primary accepts writes for longer. If nobody stops the old
+     * primary, this time must cover the JVM's DNS cache and five more seconds, and with a {@link
+     * DataSource} the lifetime of the pool's connections and 90 more seconds.
      *
      * @param timeout from zero to a day, which {@link #build} checks; 12 seconds by default
      * @return this builder
@@ -276,7 +280,8 @@ public final class JdbcBackend implements Backend {
     private BiFunction<Duration, IdleCheck, Connections> connections() {
       if (address == null) {
         DataSource pool = requireNonNull(source);
-        return (timeout, idleCheck) -> new PoolConnection(pool, timeout, idleCheck);
+        return (timeout, idleCheck) ->
+            new PoolConnection(pool, timeout, idleCheck, Ticker.system());
       }
       Connector connector = new Connector(address, login);
       return (timeout, idleCheck) -> new OwnConnections(connector, timeout, idleCheck);

@@ -56,6 +56,11 @@ final class JdbcDriver implements CasDriver {
   }
 
   @Override
+  public Optional<String> serverAtAddress() throws SQLException {
+    return dialect instanceof MySql ? connections.useNew(MySql::identifyPrimary) : Optional.empty();
+  }
+
+  @Override
   public Map<String, Stored> read(Map<String, Long> knownTags) throws SQLException {
     if (knownTags.isEmpty()) {
       return Map.of();

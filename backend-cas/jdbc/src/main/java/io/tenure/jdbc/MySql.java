@@ -191,6 +191,18 @@ final class MySql implements Dialect {
     return new Server(identity, server.time());
   }
 
+  /**
+   * Returns the identity of any server, which may even be the other product. A read-only server is
+   * an error and not a new primary, because it grants nothing.
+   */
+  static String identifyPrimary(Connection connection) throws SQLException {
+    MySqlServer server = MySqlServer.ask(connection, MySqlSetup.read(connection).isMariaDb(), "");
+    if (server.isReadOnly()) {
+      throw readOnly(Outcome.NOT_DONE, server);
+    }
+    return server.identity();
+  }
+
   private static StoreException readOnly(Outcome outcome, MySqlServer server) {
     return new StoreException(
         outcome,

@@ -6,6 +6,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
 /**
@@ -29,6 +30,7 @@ final class OwnConnections implements Connections {
   @Override
   public <T> T use(Work<T> work) throws SQLException {
     Connection connection = take();
+    long startNanos = System.nanoTime();
     boolean succeeded = false;
     try {
       T result = work.on(connection);
@@ -36,7 +38,7 @@ final class OwnConnections implements Connections {
       return result;
     } finally {
       if (succeeded) {
-        idle.push(new Idle(connection, System.nanoTime()));
+        idle.push(new Idle(connection, startNanos));
       } else {
         Connections.closeQuietly(connection);
       }
@@ -45,6 +47,13 @@ final class OwnConnections implements Connections {
       if (!succeeded || closed) {
         closeIdle();
       }
+    }
+  }
+
+  @Override
+  public <T> Optional<T> useNew(Work<T> work) throws SQLException {
+    try (Connection connection = connector.openAsNewClient(timeout)) {
+      return Optional.of(work.on(connection));
     }
   }
 

@@ -5,10 +5,12 @@ import io.tenure.spi.ClientLog;
 import io.tenure.spi.DaemonThread;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
+import io.tenure.spi.Ticker;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -24,13 +26,19 @@ import org.jspecify.annotations.Nullable;
  * keeps a connection only after the pool has lent a second connection at the same time, and
  * otherwise borrows a connection for each request. That is checked only once, because a busy pool
  * would fail the check just when the client needs to keep its connection.
+ *
+ * <p>A pool cannot retire a connection that is in use, so the kept connection could stay on a
+ * replaced primary for ever. The client therefore exchanges it from time to time, and gives it back
+ * only when it has the next one.
  */
 final class PoolConnection implements Connections {
   private static final long SPARE_WAIT_MILLIS = 250;
+  private static final long EXCHANGE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final DataSource pool;
   private final Duration timeout;
   private final IdleCheck idleCheck;
+  private final Ticker ticker;
   private volatile OptionalLong waitsSinceNanos = OptionalLong.empty();
   private volatile boolean closed;
 
@@ -41,17 +49,21 @@ final class PoolConnection implements Connections {
   private final ReentrantLock lock = new ReentrantLock(true);
 
   private @Nullable Borrowed kept;
-  private long keptSinceNanos;
+  private long lastUseNanos;
+  private long lastExchangeNanos;
+  private CompletableFuture<?> exchange = CompletableFuture.completedFuture(true);
   private boolean mayKeep;
   private CompletableFuture<Boolean> spare = CompletableFuture.completedFuture(false);
   private long nextSpareCheckNanos = System.nanoTime();
   private final Backoff spareChecks =
       Backoff.withoutJitter(Duration.ofSeconds(1), Duration.ofMinutes(10));
 
-  PoolConnection(DataSource pool, Duration timeout, IdleCheck idleCheck) {
+  PoolConnection(DataSource pool, Duration timeout, IdleCheck idleCheck, Ticker ticker) {
     this.pool = pool;
     this.timeout = timeout;
     this.idleCheck = idleCheck;
+    this.ticker = ticker;
+    this.lastExchangeNanos = ticker.read();
   }
 
   @Override
@@ -59,16 +71,17 @@ final class PoolConnection implements Connections {
     lockInTime();
     try {
       Borrowed borrowed = take();
+      lastUseNanos = System.nanoTime();
       try {
         T result = work.on(borrowed.connection());
         mayKeep = mayKeep || hasSpare();
         kept = mayKeep ? borrowed : null;
+        startExchangeIfDue();
         return result;
       } catch (SQLException e) {
         kept = mayKeep && isLockConflict(e) ? borrowed : null;
         throw e;
       } finally {
-        keptSinceNanos = System.nanoTime();
         if (kept == null) {
           borrowed.giveBack();
         }
@@ -88,17 +101,25 @@ final class PoolConnection implements Connections {
   }
 
   private void lockInTime() {
+    if (tryLock(timeout.toNanos())) {
+      return;
+    }
+    if (Thread.currentThread().isInterrupted()) {
+      throw new StoreException(Outcome.NOT_DONE, "the client is closing");
+    }
+    throw new StoreException(
+        Outcome.NOT_DONE,
+        waitsSinceNanos.isPresent()
+            ? "the DataSource has no free connection"
+            : "the database has not answered the previous request");
+  }
+
+  private boolean tryLock(long nanos) {
     try {
-      if (!lock.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
-        throw new StoreException(
-            Outcome.NOT_DONE,
-            waitsSinceNanos.isPresent()
-                ? "the DataSource has no free connection"
-                : "the database has not answered the previous request");
-      }
+      return lock.tryLock(nanos, TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new StoreException(Outcome.NOT_DONE, "the client is closing", e);
+      return false;
     }
   }
 
@@ -106,7 +127,7 @@ final class PoolConnection implements Connections {
     Borrowed last = kept;
     kept = null;
     if (last != null) {
-      if (idleCheck.isUsable(last.connection(), keptSinceNanos)) {
+      if (idleCheck.isUsable(last.connection(), lastUseNanos)) {
         return last;
       }
       last.giveBack();
@@ -120,7 +141,7 @@ final class PoolConnection implements Connections {
     }
     waitsSinceNanos = OptionalLong.of(System.nanoTime());
     try {
-      return Borrowed.from(pool, timeout);
+      return Borrowed.of(pool.getConnection(), timeout);
     } catch (SQLException | RuntimeException e) {
       throw Connections.unavailable("the DataSource gave no connection", e);
     } finally {
@@ -136,9 +157,7 @@ final class PoolConnection implements Connections {
     if (!spare.isDone() || System.nanoTime() - nextSpareCheckNanos < 0) {
       return false;
     }
-    spare =
-        CompletableFuture.supplyAsync(
-            this::lendsAnother, task -> DaemonThread.of("tenure-jdbc-pool-check", task).start());
+    spare = CompletableFuture.supplyAsync(this::lendsAnother, PoolConnection::inBackground);
     boolean hasSpare =
         spare.copy().completeOnTimeout(false, SPARE_WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
     if (!hasSpare) {
@@ -147,13 +166,56 @@ final class PoolConnection implements Connections {
     return hasSpare;
   }
 
+  private static void inBackground(Runnable task) {
+    DaemonThread.of("tenure-jdbc-pool-check", task).start();
+  }
+
   private boolean lendsAnother() {
-    try (Connection another = pool.getConnection()) {
+    Optional<Connection> another = borrowAnother();
+    another.ifPresent(Connections::closeQuietly);
+    return another.isPresent();
+  }
+
+  private Optional<Connection> borrowAnother() {
+    Connection another = null;
+    try {
+      another = pool.getConnection();
       // A lazy proxy, such as Spring's, asks its pool only when the connection is used.
       another.getMetaData();
-      return true;
+      return Optional.of(another);
     } catch (SQLException | RuntimeException e) {
-      return false;
+      Optional.ofNullable(another).ifPresent(Connections::closeQuietly);
+      return Optional.empty();
+    }
+  }
+
+  private void startExchangeIfDue() {
+    if (kept != null && exchange.isDone() && ticker.read() - lastExchangeNanos >= EXCHANGE_NANOS) {
+      lastExchangeNanos = ticker.read();
+      exchange =
+          CompletableFuture.runAsync(
+              () -> borrowAnother().ifPresent(this::keepInstead), PoolConnection::inBackground);
+    }
+  }
+
+  private void keepInstead(Connection next) {
+    // The wait is short, because the request that has the lock may need this very connection.
+    if (!tryLock(TimeUnit.MILLISECONDS.toNanos(SPARE_WAIT_MILLIS))) {
+      Connections.closeQuietly(next);
+      return;
+    }
+    try {
+      if (kept != null) {
+        kept.giveBack();
+        kept = null;
+      }
+      kept = Borrowed.of(next, timeout);
+      lastUseNanos = System.nanoTime();
+    } catch (SQLException | RuntimeException e) {
+      ClientLog.of(JdbcBackend.class).debug("the pool has lent a broken connection", e);
+    } finally {
+      lock.unlock();
+      giveBackIfClosed();
     }
   }
 
@@ -186,53 +248,6 @@ final class PoolConnection implements Connections {
         }
       } finally {
         lock.unlock();
-      }
-    }
-  }
-
-  /**
-   * A borrowed connection with its original settings. They are restored before the connection is
-   * returned, because not every pool does that itself.
-   */
-  private record Borrowed(
-      Connection connection, boolean autoCommit, boolean readsUncommitted, int networkMillis) {
-    static Borrowed from(DataSource pool, Duration timeout) throws SQLException {
-      Connection connection = pool.getConnection();
-      try {
-        int networkMillis = connection.getNetworkTimeout();
-        connection.setNetworkTimeout(Runnable::run, Connections.millis(timeout));
-        Borrowed borrowed =
-            new Borrowed(
-                connection,
-                connection.getAutoCommit(),
-                connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED,
-                networkMillis);
-        if (!borrowed.autoCommit) {
-          connection.setAutoCommit(true);
-        }
-        if (borrowed.readsUncommitted) {
-          connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-        }
-        return borrowed;
-      } catch (SQLException | RuntimeException e) {
-        Connections.closeQuietly(connection);
-        throw e;
-      }
-    }
-
-    void giveBack() {
-      try {
-        if (readsUncommitted) {
-          connection.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);
-        }
-        if (!autoCommit) {
-          connection.setAutoCommit(false);
-        }
-        connection.setNetworkTimeout(Runnable::run, networkMillis);
-      } catch (SQLException | RuntimeException e) {
-        ClientLog.of(JdbcBackend.class).debug("a broken connection goes back to the pool", e);
-      } finally {
-        Connections.closeQuietly(connection);
       }
     }
   }

@@ -2,6 +2,7 @@ package io.tenure.jdbc;
 
 import static io.tenure.internal.testkit.MySqlCommands.asRoot;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.tenure.cas.CasDriver;
@@ -26,6 +27,18 @@ abstract class AdministrationContract extends ServerContract {
     assertFails(Outcome.NOT_DONE, "max_user_connections", () -> driver(JdbcBackend.connect(url)));
     HikariDataSource pool = pool(1);
     assertFails(Outcome.NOT_DONE, "max_user_connections", () -> driver(JdbcBackend.using(pool)));
+  }
+
+  @Test
+  void theAddressIsCheckedOnANewConnectionWhoseFailureDoesNoHarm() throws Exception {
+    CasDriver driver = driver(JdbcBackend.connect(urlOfUserWith("ALL")));
+    assertThat(driver.serverAtAddress()).contains(driver.server().id());
+
+    alterUser("ACCOUNT LOCK");
+
+    assertThatThrownBy(driver::serverAtAddress).hasMessageContaining("locked");
+    assertThat(tags(driver, "a")).containsExactly(0L);
+    assertThat(driver(JdbcBackend.using(pool(1))).serverAtAddress()).isEmpty();
   }
 
   @ParameterizedTest

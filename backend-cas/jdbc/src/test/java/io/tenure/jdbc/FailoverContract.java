@@ -5,6 +5,7 @@ import static io.tenure.jdbc.DriverContract.assertFails;
 import static io.tenure.jdbc.DriverContract.stored;
 import static io.tenure.jdbc.DriverContract.swap;
 import static io.tenure.jdbc.DriverContract.tags;
+import static io.tenure.testkit.Eventually.answer;
 import static io.tenure.testkit.Eventually.failure;
 import static io.tenure.testkit.Eventually.throughout;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +13,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.LossReason;
 import io.tenure.cas.CasDriver;
 import io.tenure.internal.testkit.MySqlCommands;
 import io.tenure.spi.StoreException;
@@ -100,6 +102,21 @@ abstract class FailoverContract {
     assertThat(replicated.isHeld()).isFalse();
     assertThat(onBothHosts.lock("replicated").acquire().token()).isGreaterThan(replicated.token());
     servers.rejoin();
+  }
+
+  @Test
+  void aHolderLeavesAnOldPrimaryThatStillAcceptsWrites() throws Exception {
+    MySqlPair servers = closing(MySqlPair.start(store));
+    String hosts = servers.replica().address() + "," + servers.primary().address();
+    CoordinationClient client = client(hosts);
+    Lease before = client.lock("x").acquire();
+    servers.awaitReplication();
+
+    servers.promote();
+
+    assertThat(answer(before.lost())).isEqualTo(LossReason.STORE_REGRESSED);
+    assertThat(client.lock("x").acquire().token()).isGreaterThan(before.token());
+    assertThat(client(servers.primary().address()).lock("x").tryAcquire()).isEmpty();
   }
 
   @Test

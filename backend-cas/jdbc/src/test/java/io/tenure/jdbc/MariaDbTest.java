@@ -9,6 +9,8 @@ import io.tenure.spi.StoreException.Outcome;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.ServerSetup;
 import io.tenure.testkit.server.Servers;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,7 @@ class MariaDbTest extends AdministrationContract {
 
   @Test
   void noRequestFailsOnAConnectionThatTheServerHasClosedAsIdle() throws Exception {
+    Connection root = closing(DriverManager.getConnection(url));
     url = urlOfUserWith("ALL");
     List<CasDriver> drivers = new ArrayList<>();
     setGlobal("wait_timeout", "1");
@@ -47,7 +50,7 @@ class MariaDbTest extends AdministrationContract {
       eventually(() -> drivers.add(driver(backend)));
     }
     // The next connections must not time out on a busy machine.
-    asRoot(server, "SET GLOBAL wait_timeout = DEFAULT");
+    Sql.of("SET GLOBAL wait_timeout = DEFAULT").update(root);
     String count = "SELECT COUNT(*) FROM information_schema.processlist WHERE user = '%s'";
     eventually(() -> assertThat(asRoot(server, count.formatted(database))).isEqualTo("0"));
 

@@ -8,17 +8,19 @@ import com.zaxxer.hikari.HikariDataSource;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The client's connection stays its own while the application uses all others. */
 class PoolConnectionTest {
+  private final AtomicLong nanos = new AtomicLong();
   @AutoClose private final HikariDataSource pool = new HikariDataSource();
 
   @AutoClose
   private final PoolConnection client =
-      new PoolConnection(pool, Duration.ofMinutes(1), new IdleCheck());
+      new PoolConnection(pool, Duration.ofMinutes(1), new IdleCheck(), nanos::get);
 
   @BeforeEach
   void keepAConnection() {
@@ -47,6 +49,24 @@ class PoolConnectionTest {
     failWith(new SQLException("Deadlock found", "40001", 1213));
 
     assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isOne();
+  }
+
+  @Test
+  void theConnectionIsExchangedAfterAMinuteOnceThePoolHasAnother() throws SQLException {
+    Connection first = client.use(connection -> connection);
+    try (Connection application = pool.getConnection()) {
+      nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+      client.use(Connection::getAutoCommit);
+      eventually(
+          () -> assertThat(pool.getHikariPoolMXBean().getThreadsAwaitingConnection()).isOne());
+      assertThat(client.<Connection>use(connection -> connection)).isSameAs(first);
+    }
+
+    eventually(
+        () -> {
+          assertThat(first.isClosed()).isTrue();
+          assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isOne();
+        });
   }
 
   @Test

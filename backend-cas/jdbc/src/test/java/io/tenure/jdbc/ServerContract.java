@@ -316,6 +316,7 @@ abstract class ServerContract extends DriverContract {
     assertFails(Outcome.NOT_DONE, "is read-only", () -> driver(running));
     assertFails(Outcome.NOT_DONE, "is read-only", () -> tags(driver, "missing"));
     assertFails(Outcome.NOT_DONE, "is read-only", () -> driver.swap(List.of(swap("a", 1, 2))));
+    assertFails(Outcome.NOT_DONE, "is read-only", driver::serverAtAddress);
     setGlobal("read_only", "OFF");
     assertThat(tags(driver, "a")).containsExactly(1L);
   }
