@@ -6,6 +6,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
@@ -80,6 +81,11 @@ final class OwnConnections implements Connections {
     for (Idle next = idle.poll(); next != null; next = idle.poll()) {
       Connections.closeQuietly(next.connection());
     }
+  }
+
+  @Override
+  public List<String> problems() {
+    return connector.problems();
   }
 
   @Override
