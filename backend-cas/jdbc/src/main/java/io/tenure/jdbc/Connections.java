@@ -8,6 +8,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** One client's source of connections. Implementations are thread-safe. */
 interface Connections {
@@ -26,6 +27,16 @@ interface Connections {
    * @throws StoreException with {@code NOT_DONE} or {@code REFUSED} if there is no connection
    */
   <T> T use(Work<T> work) throws SQLException;
+
+  /**
+   * Runs work on a new connection to the server that a new client would reach, and closes that
+   * connection. A failure does not affect the other connections.
+   *
+   * @return the work's result, or empty if Tenure does not know the address
+   */
+  default <T> Optional<T> useNew(Work<T> work) throws SQLException {
+    return Optional.empty();
+  }
 
   /** Returns the problems for the client's health. */
   default List<String> problems() {
@@ -49,9 +60,13 @@ interface Connections {
         isRefused ? Outcome.REFUSED : Outcome.NOT_DONE, what + ": " + Causes.message(cause), cause);
   }
 
-  /** Returns whether the server rejects the password, the user or the database. */
+  /** Returns whether the server rejects the login until an administrator changes something. */
   static boolean isRefusedLogin(SQLException e) {
-    return "28000".equals(e.getSQLState()) || "42000".equals(e.getSQLState());
+    // Pools and drivers wrap the server's error, and some of them copy only its SQLState.
+    SQLException original =
+        e.getErrorCode() <= 0 && e.getCause() instanceof SQLException cause ? cause : e;
+    boolean isDenied = "28000".equals(e.getSQLState()) || "42000".equals(e.getSQLState());
+    return MySqlErrors.isRefusedLogin(original) || (isDenied && !MySqlErrors.isUserLimit(original));
   }
 
   static int millis(Duration timeout) {

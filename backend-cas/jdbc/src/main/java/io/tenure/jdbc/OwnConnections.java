@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
 /**
@@ -15,17 +16,22 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 final class OwnConnections implements Connections {
   private final Connector connector;
   private final Duration timeout;
-  private final Deque<Connection> idle = new ConcurrentLinkedDeque<>();
+  private final IdleCheck idleCheck;
+  private final Deque<Idle> idle = new ConcurrentLinkedDeque<>();
   private volatile boolean closed;
 
-  OwnConnections(Connector connector, Duration timeout) {
+  private record Idle(Connection connection, long sinceNanos) {}
+
+  OwnConnections(Connector connector, Duration timeout, IdleCheck idleCheck) {
     this.connector = connector;
     this.timeout = timeout;
+    this.idleCheck = idleCheck;
   }
 
   @Override
   public <T> T use(Work<T> work) throws SQLException {
     Connection connection = take();
+    long startNanos = System.nanoTime();
     boolean succeeded = false;
     try {
       T result = work.on(connection);
@@ -33,7 +39,7 @@ final class OwnConnections implements Connections {
       return result;
     } finally {
       if (succeeded) {
-        idle.push(connection);
+        idle.push(new Idle(connection, startNanos));
       } else {
         Connections.closeQuietly(connection);
       }
@@ -45,21 +51,35 @@ final class OwnConnections implements Connections {
     }
   }
 
+  @Override
+  public <T> Optional<T> useNew(Work<T> work) throws SQLException {
+    try (Connection connection = connector.openAsNewClient(timeout)) {
+      return Optional.of(work.on(connection));
+    }
+  }
+
   private Connection take() {
     if (closed) {
       throw new StoreException(Outcome.NOT_DONE, "the client is closed");
     }
-    Connection connection = idle.poll();
+    Idle last = idle.poll();
+    if (last != null) {
+      if (idleCheck.isUsable(last.connection(), last.sinceNanos())) {
+        return last.connection();
+      }
+      Connections.closeQuietly(last.connection());
+      closeIdle();
+    }
     try {
-      return connection != null ? connection : connector.open(timeout);
+      return connector.open(timeout);
     } catch (SQLException | RuntimeException e) {
       throw Connections.unavailable("cannot connect to the database", e);
     }
   }
 
   private void closeIdle() {
-    for (Connection connection = idle.poll(); connection != null; connection = idle.poll()) {
-      Connections.closeQuietly(connection);
+    for (Idle next = idle.poll(); next != null; next = idle.poll()) {
+      Connections.closeQuietly(next.connection());
     }
   }
 
