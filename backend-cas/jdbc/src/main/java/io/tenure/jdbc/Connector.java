@@ -17,17 +17,22 @@ final class Connector {
 
   private final JdbcAddress address;
   private final Optional<Login> login;
+  private final boolean createsFile;
   private volatile int lastPrimary;
 
   record Login(String user, Supplier<char[]> password) {}
 
-  Connector(JdbcAddress address, Optional<Login> login) {
+  Connector(JdbcAddress address, Optional<Login> login, boolean createsFile) {
     this.address = address;
     this.login = login;
+    this.createsFile = createsFile;
   }
 
   Connection open(Duration timeout) throws SQLException {
     List<String> urls = address.urls();
+    if (address.product() == Product.SQLITE && !createsFile) {
+      return Sqlite.openExisting(address, timeout);
+    }
     if (urls.size() == 1) {
       return open(urls.get(0), timeout);
     }

@@ -20,6 +20,7 @@ import java.util.function.BiFunction;
 final class Database implements CasDriver.Factory {
   private final BiFunction<Duration, IdleCheck, Connections> connections;
   private final SchemaChoice schema;
+  private final boolean createsTable;
 
   /**
    * For each client, the tracker of its failed statements that may still be running on the server.
@@ -31,9 +32,13 @@ final class Database implements CasDriver.Factory {
 
   private volatile boolean hasOpened;
 
-  Database(BiFunction<Duration, IdleCheck, Connections> connections, SchemaChoice schema) {
+  Database(
+      BiFunction<Duration, IdleCheck, Connections> connections,
+      SchemaChoice schema,
+      boolean createsTable) {
     this.connections = connections;
     this.schema = schema;
+    this.createsTable = createsTable;
   }
 
   @Override
@@ -62,6 +67,9 @@ final class Database implements CasDriver.Factory {
   private Dialect prepare(Connection connection, ClientSpec client) throws SQLException {
     String name = connection.getMetaData().getDatabaseProductName();
     Product product = Product.named(name).orElseThrow(() -> unsupported(name));
+    if (!createsTable) {
+      ExistingStore.requireTable(connection, product, schema);
+    }
     return switch (product) {
       case MYSQL, MARIADB ->
           MySql.prepare(

@@ -40,10 +40,12 @@ import org.jspecify.annotations.Nullable;
 public final class JdbcBackend implements Backend {
   private final CasBackend engine;
   private final String description;
+  private final boolean createsTable;
 
-  private JdbcBackend(CasBackend engine, String description) {
+  private JdbcBackend(CasBackend engine, String description, boolean createsTable) {
     this.engine = engine;
     this.description = description;
+    this.createsTable = createsTable;
   }
 
   /**
@@ -123,7 +125,7 @@ public final class JdbcBackend implements Backend {
 
   @Override
   public StoreConnection open(ClientSpec spec) {
-    return engine.open(spec);
+    return createsTable ? engine.open(spec) : new ExistingStore(engine.open(spec));
   }
 
   @Override
@@ -142,6 +144,7 @@ public final class JdbcBackend implements Backend {
     private boolean hasFailovers;
     private boolean allowsTwoHolders;
     private boolean waitsOutQuarantine;
+    private boolean createsTable = true;
 
     private Builder(@Nullable JdbcAddress address, @Nullable DataSource source) {
       this.address = address;
@@ -257,6 +260,11 @@ public final class JdbcBackend implements Backend {
       return this;
     }
 
+    /** See {@link io.tenure.spi.StoreAccess#mayCreateTables}. */
+    void createsTable(boolean isAllowed) {
+      createsTable = isAllowed;
+    }
+
     /**
      * Creates the backend. This method does no I/O.
      *
@@ -264,7 +272,7 @@ public final class JdbcBackend implements Backend {
      * @throws IllegalArgumentException if a duration is out of range
      */
     public JdbcBackend build() {
-      Database database = new Database(connections(), new SchemaChoice(schema));
+      Database database = new Database(connections(), new SchemaChoice(schema), createsTable);
       CasBackend.Builder engine =
           CasBackend.builder(
               address == null ? "SQL database" : address.product().title(), database);
@@ -274,7 +282,8 @@ public final class JdbcBackend implements Backend {
       if (waitsOutQuarantine) {
         engine.waitOutQuarantine();
       }
-      return new JdbcBackend(engine.build(), address == null ? "DataSource" : address.toString());
+      return new JdbcBackend(
+          engine.build(), address == null ? "DataSource" : address.toString(), createsTable);
     }
 
     private BiFunction<Duration, IdleCheck, Connections> connections() {
@@ -283,7 +292,7 @@ public final class JdbcBackend implements Backend {
         return (timeout, idleCheck) ->
             new PoolConnection(pool, timeout, idleCheck, Ticker.system());
       }
-      Connector connector = new Connector(address, login);
+      Connector connector = new Connector(address, login, createsTable);
       return (timeout, idleCheck) -> new OwnConnections(connector, timeout, idleCheck);
     }
   }

@@ -40,6 +40,7 @@ public class MySqlStoreProvider implements StoreProvider {
     JdbcBackend.Builder builder = JdbcBackend.builder(parsed);
     // Tenure's Spring Boot integration passes the schema's name in double quotes, so remove them.
     access.root().ifPresent(root -> builder.schema(root.replaceFirst("^\"(.*)\"$", "$1")));
+    builder.createsTable(access.mayCreateTables());
     return builder.build();
   }
 

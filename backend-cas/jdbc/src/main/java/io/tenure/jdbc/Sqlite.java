@@ -8,6 +8,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Properties;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +26,9 @@ final class Sqlite implements Dialect {
       "CREATE TABLE IF NOT EXISTS "
           + NAME
           + " (name TEXT NOT NULL PRIMARY KEY, tag INTEGER NOT NULL, content BLOB NOT NULL)";
+
+  /** SQLite's flag for opening a file, without the flag that creates it. */
+  private static final String OPEN_READWRITE = "2";
 
   // SQLite's primary result codes.
   private static final int PERM = 3;
@@ -64,6 +68,24 @@ final class Sqlite implements Dialect {
         }
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
       }
+    }
+  }
+
+  /**
+   * Opens a file without creating it. The journal mode stays as it is, because the file may belong
+   * to another program.
+   */
+  static Connection openExisting(JdbcAddress address, Duration timeout) throws SQLException {
+    Properties properties = address.properties();
+    properties.setProperty("open_mode", OPEN_READWRITE);
+    properties.setProperty("busy_timeout", Integer.toString(Connections.millis(timeout)));
+    try {
+      return address.driver().connect(address.urls().get(0), properties);
+    } catch (SQLException e) {
+      if (code(e) == CANTOPEN) {
+        throw new SQLException(address + " names no file that can be opened", e);
+      }
+      throw e;
     }
   }
 

@@ -31,6 +31,7 @@ public final class SqliteStoreProvider implements StoreProvider {
     }
     JdbcBackend.Builder builder = JdbcBackend.builder("sqlite:" + address);
     access.root().ifPresent(builder::schema);
+    builder.createsTable(access.mayCreateTables());
     return builder.build();
   }
 }
