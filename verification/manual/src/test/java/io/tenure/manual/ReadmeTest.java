@@ -47,7 +47,8 @@ final class ReadmeTest {
     "docs/guides/kubernetes.md,"
         + " integrations/kubernetes/src/test/java/io/tenure/kubernetes/ReportsReplica.java",
     "docs/guides/fencing-writes.md,"
-        + " examples/spring-reports/src/test/java/io/tenure/examples/writes/FencedWrites.java",
+        + " examples/spring-reports/src/test/java/io/tenure/examples/writes/FencedWrites.java"
+        + " backend-cas/redis/src/test/java/io/tenure/redis/FencingRecipeTest.java",
     "docs/guides/metrics.md,"
         + " integrations/micrometer/src/test/java/io/tenure/micrometer/MetricsGuideTest.java",
     "docs/guides/migration.md,"
