@@ -22,6 +22,7 @@ final class FirstProgramTest {
   static final String DECLARATION = "public class Worker {";
 
   private static final String TICK = "wrote a tick with token ";
+  private static final String WAITING = "waiting, because ";
 
   @TempDir Path directory;
 
@@ -37,6 +38,9 @@ final class FirstProgramTest {
         ChildProgram third = start()) {
       List<ChildProgram> running = new ArrayList<>(List.of(first, second, third));
       ChildProgram killed = removeLeader(running);
+      Eventually.eventually(
+          Eventually.BOUND.multipliedBy(2),
+          () -> assertThat(running).allMatch(standby -> standby.output().contains(WAITING)));
       killed.handle().destroyForcibly();
       ChildProgram stopped = removeLeader(running);
       stopped.handle().destroy();

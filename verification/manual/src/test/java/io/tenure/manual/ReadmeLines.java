@@ -7,27 +7,18 @@ import io.tenure.LeaderLatch;
 import io.tenure.LeadershipListener;
 import io.tenure.Lease;
 import io.tenure.LossReason;
-import io.tenure.Schedule;
 import io.tenure.SingletonTask;
 import io.tenure.Subscription;
 import io.tenure.zookeeper.ZooKeeperBackend;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The code of the README and of some guides, in a class that is compiled; {@link ReadmeTest}
- * compares the two. It is never run: the {@code …Example} classes are.
+ * The code of some guides, in a class that is compiled; {@link ReadmeTest} compares the two. It is
+ * never run: the {@code …Example} classes are.
  */
 @SuppressWarnings({"try", "unused"})
 abstract class ReadmeLines {
-  void schedule(CoordinationClient client) {
-    SingletonTask.schedule(
-        client.leaderLatch("reports"),
-        Schedule.every(Duration.ofHours(1)),
-        (lease, due) -> rebuildReports(due));
-  }
-
   void task() throws InterruptedException {
     try (var client =
             CoordinationClient.create(ZooKeeperBackend.connect("zk-1:2181,zk-2:2181,zk-3:2181"));
@@ -75,8 +66,6 @@ abstract class ReadmeLines {
   void observe(CoordinationClient client) {
     Subscription s = client.election("reports").observe(leader -> log(leader));
   }
-
-  abstract void rebuildReports(Instant due);
 
   abstract void startConsumer(FencingToken token);
 

@@ -1,5 +1,6 @@
 package io.tenure.manual;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -14,10 +15,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class ReadmeTest {
   private static final Pattern JAVA_BLOCK = Pattern.compile("(?s)```java\n(.*?)```");
+  private static final Path BANK_TESTS = Path.of("../../examples/spring-bank/src/test");
 
   @ParameterizedTest
   @CsvSource({
-    "README.md, manual/ReadmeLines",
+    "README.md, started/ReadmeJob",
+    "docs/getting-started.md, started/Application started/Reports started/ReportsTest",
     "docs/guides/one-active-replica.md, manual/ReadmeLines main/FittestLeaderExample",
     "docs/guides/locks.md, manual/ReadmeLines main/LockExample main/SharedLockExample"
         + " integrations/spring-boot/src/test/java/io/tenure/spring/ReactorIdiomTest.java",
@@ -70,10 +73,26 @@ final class ReadmeTest {
     assertCompiled(Path.of("../..", document), withoutLayout(compiled.toString()), sources);
   }
 
-  /** Finds a class of this package ("manual/Name"), of the examples, or of the examples' tests. */
+  @ParameterizedTest
+  @CsvSource({"properties, application.properties", "sql, schema.sql"})
+  void theGettingStartedPageShowsTheFilesThatAreTested(String language, String file)
+      throws IOException {
+    String tested = Files.readString(BANK_TESTS.resolve("resources/getting-started/" + file));
+    // What follows the first paragraph only adapts the application to the bank's class path.
+    String shown = tested.split("\n\n", 2)[0].strip();
+    assertThat(Path.of("../../docs/getting-started.md"))
+        .content(UTF_8)
+        .contains("```" + language + "\n" + shown + "\n```");
+  }
+
+  /**
+   * Finds a class of this package ("manual/Name"), of the getting-started application, of the
+   * examples, or of the examples' tests.
+   */
   private static Path source(String place, String file) {
     return switch (place) {
       case "manual" -> Path.of("src/test/java/io/tenure/manual", file);
+      case "started" -> BANK_TESTS.resolve("java/com/example").resolve(file);
       default -> Path.of("../../examples/src", place, "java/io/tenure/examples", file);
     };
   }
