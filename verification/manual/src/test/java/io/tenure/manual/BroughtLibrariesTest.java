@@ -31,9 +31,7 @@ final class BroughtLibrariesTest {
 
   /** A store's client needs these, and the guide to Spring Boot says what they change. */
   private static final List<String> WITH_DOCUMENTED_EFFECT =
-      List.of(
-          "commons-logging|gson|netty-.*|protobuf-java",
-          "jackson-(annotations|databind)"); // Vert.x brings these to a build on JDK 21 or newer.
+      List.of("commons-logging|gson|netty-.*|protobuf-java");
 
   /** An application that adds the integration for one of these has it already. */
   private static final List<String> INTEGRATED =
