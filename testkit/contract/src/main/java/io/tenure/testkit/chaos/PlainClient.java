@@ -76,7 +76,7 @@ interface PlainClient extends AutoCloseable {
    */
   private static void update(String url) throws IOException {
     Duration timeout = Duration.ofMillis(TIMEOUT_MILLIS);
-    if (!MySqlCommands.run(url, timeout, "SELECT NOT @@global.read_only").equals("1")) {
+    if (!MySqlCommands.isWritable(url, timeout)) {
       throw new IOException(url + " is read-only");
     }
     MySqlCommands.run(url, timeout, "UPDATE probe SET writes = writes + 1");
