@@ -13,6 +13,7 @@ import java.util.Optional;
 /** Looks for settings of the primary under which locks would not be exclusive. Thread-safe. */
 final class ServerCheck {
   private static final String REPLICATION = "replication";
+  private static final String EVICTION = "eviction";
 
   /**
    * How much longer than {@code min-replicas-max-lag} a primary without replicas may keep accepting
@@ -41,12 +42,15 @@ final class ServerCheck {
     // Only the "allkeys" eviction policies are refused. The "volatile" policies evict only keys
     // with an expiry, and Tenure's keys have none.
     if (info.evictionPolicy().startsWith("allkeys")) {
-      throw new StoreException(
-          Outcome.REFUSED,
+      String problem =
           ("Redis at %s has the maxmemory-policy %s, which can evict the keys of held locks: set it"
                   + " to noeviction or to a volatile-* policy")
-              .formatted(connection.server(), info.evictionPolicy()));
+              .formatted(connection.server(), info.evictionPolicy());
+      // A holder makes no call that could fail, so only the warning reaches it.
+      warnings.report(EVICTION, problem);
+      throw new StoreException(Outcome.REFUSED, problem);
     }
+    warnings.clear(EVICTION);
     oldPrimaryTimeout
         .flatMap(timeout -> replicationProblem(timeout, info, connection, deadline))
         .ifPresentOrElse(

@@ -243,9 +243,11 @@ class RedisDriverTest {
   void anEvictionPolicyIsRefusedIfItCanDropKeysWithoutAnExpiry() {
     run(server, "CONFIG", "SET", "maxmemory-policy", "allkeys-lru");
     assertFails(Outcome.REFUSED, driver::server).hasMessageContaining("allkeys-lru");
+    assertThat(driver.problems()).singleElement().asString().contains("allkeys-lru");
 
     run(server, "CONFIG", "SET", "maxmemory-policy", "volatile-lru");
     assertThat(driver.server().id()).isNotEmpty();
+    assertThat(driver.problems()).isEmpty();
   }
 
   @Test
