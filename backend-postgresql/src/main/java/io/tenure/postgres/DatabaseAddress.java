@@ -28,8 +28,9 @@ import java.util.stream.Stream;
  */
 record DatabaseAddress(
     String hosts, String database, Optional<String> formerDatabase, Properties properties) {
-  /** The parameters that are Tenure's and not the driver's. */
-  private static final List<String> SETTINGS = List.of("schema", "pollMillis");
+  /** Tenure's own parameters, and those without which the driver would not protect the login. */
+  private static final List<String> SETTINGS =
+      List.of("schema", "pollMillis", "sslmode", "sslrootcert");
 
   private static final List<String> SSL_MODES =
       List.of("disable", "allow", "prefer", "require", "verify-ca", "verify-full");

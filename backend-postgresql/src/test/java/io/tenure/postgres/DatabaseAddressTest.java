@@ -147,7 +147,9 @@ class DatabaseAddressTest {
     "sslcrl=a.crl, sslcrl does not protect",
     "sslmode=require&sslrootcert=ca.pem, add sslmode=verify-full",
     "port=6432, port is ignored",
-    "shema=locks, is not a setting of Tenure: did you mean schema?",
+    "shema=locks, is unknown: did you mean schema?",
+    "sslMode=verify-full, did you mean sslmode?",
+    "ssl-mode=verify-full, did you mean sslmode?",
     "Schema=locks, did you mean schema?",
     "poll_millis=100, did you mean pollMillis?"
   })

@@ -9,6 +9,7 @@ import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The parsed arguments of one invocation of the CLI.
@@ -48,6 +49,9 @@ record Arguments(
     Optional<Path> directory,
     Store store) {
   private static final String LOCK = "lock/";
+  private static final Pattern ADDRESS_WITH_PASSWORD =
+      Pattern.compile(
+          "(?is)(jdbc:)?(postgres(ql)?|mysql|mariadb|rediss?)://([^/?]*:[^/?]*@|.*password=).*");
 
   /**
    * Parses a command line.
@@ -96,6 +100,10 @@ record Arguments(
             .filter(typed -> !typed.isEmpty())
             .orElseThrow(
                 () -> new IllegalArgumentException("give a name: tenure " + action + " NAME"));
+    if (ADDRESS_WITH_PASSWORD.matcher(word).matches()) {
+      throw new IllegalArgumentException(
+          "the name looks like an address with a password: put the address into TENURE_STORE");
+    }
     return action.isForJob() || word.startsWith(LOCK) || word.startsWith("election/")
         ? word
         : LOCK + word;

@@ -12,8 +12,21 @@ import java.util.function.Consumer;
 
 /** The commands that control a job. */
 record JobOperations(Jobs jobs, Arguments arguments, Consumer<String> progress) {
+  @SuppressWarnings("UnusedException") // The cause would print the same sentence again.
   Answer run() throws InterruptedException {
     String name = arguments.name();
+    try {
+      return run(name);
+    } catch (IllegalStateException e) {
+      // The cause is often a mistyped namespace or store, which Jobs cannot name.
+      if (("there is no job '" + name + "'").equals(e.getMessage())) {
+        throw new IllegalStateException(e.getMessage() + " in " + arguments.store().place());
+      }
+      throw e;
+    }
+  }
+
+  private Answer run(String name) throws InterruptedException {
     return switch (arguments.action()) {
       case JOB_RUN -> runNow(name);
       case JOB_PAUSE -> {

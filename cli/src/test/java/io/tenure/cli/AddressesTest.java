@@ -49,6 +49,8 @@ class AddressesTest {
           """
           a:2379                         | TENURE_STORE 'a:2379' must begin with consul://
           mongo://a                      | TENURE_STORE 'mongo://a' must begin with consul://
+          postgre://me:canary@a/b        | TENURE_STORE 'postgre://…@a/b' must begin with
+          "redis://:canary@a"            | TENURE_STORE '"redis://…@a"' must begin with
           etcd://a:99999                 | TENURE_STORE 'etcd://a:99999': the servers must be
           zookeeper://a?tick=2           | TENURE_STORE 'zookeeper://a…': after the servers
           etcd://a#canary                | TENURE_STORE 'etcd://a…': the servers must be

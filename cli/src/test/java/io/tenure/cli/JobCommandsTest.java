@@ -102,6 +102,7 @@ class JobCommandsTest {
     String place = "namespace 'other' of TENURE_STORE '" + store + "'";
 
     assertThat(tenure("status --namespace other").out()).contains("There are no jobs", place);
+    assertThat(tenure("job pause x --namespace other").err()).contains("no job 'x'", place);
     for (String words : new String[] {"list", "job list", "show x"}) {
       CommandResult ran = tenure(words + " --namespace other");
       assertThat(ran.code()).isEqualTo(TenureCommand.DONE);

@@ -114,7 +114,11 @@ public final class StoreAddress {
     StoreAddress parsed = new StoreAddress(setting, text);
     if (CREDENTIALS.matcher(text).matches()
         && parsed.provider().filter(StoreProvider::hasLoginInAddress).isEmpty()) {
-      throw containsCredentials(setting, remedy);
+      boolean isTypo =
+          text.contains("://")
+              && parsed.provider().isEmpty()
+              && Artifacts.ofScheme(parsed.scheme).isEmpty();
+      throw isTypo ? parsed.unknown(any -> true) : containsCredentials(setting, remedy);
     }
     return parsed;
   }

@@ -110,6 +110,9 @@ final class JdbcAddress {
             List.of(query.isEmpty() ? url : url + "?" + query),
             url);
     address.warnAboutNearMisses(values.keySet());
+    if (!file.startsWith("file:")) {
+      values.keySet().forEach(address::warnIfPartOfFileName);
+    }
     values.keySet().removeIf(name -> !isSetting(name));
     address.settings.putAll(values);
     return address;
@@ -208,6 +211,17 @@ final class JdbcAddress {
         .filter(name -> !isSetting(name))
         .flatMap(name -> Spelling.nearMiss(name, SETTINGS).stream())
         .forEach(warnings::report);
+  }
+
+  /** SQLite's driver appends the parameters that it does not know to a plain path. */
+  private void warnIfPartOfFileName(String name) {
+    if (!isSetting(name) && !driverKnows(name.strip().toLowerCase(Locale.ROOT))) {
+      warnings.report(
+          ("SQLite's driver does not know the parameter '%s' and makes it a part of the file's name,"
+                  + " so this client does not exclude the clients of %s: stop all clients with this"
+                  + " address before you correct it")
+              .formatted(Printable.line(name), shown));
+    }
   }
 
   /** Returns the mistakes in the address, for the client's health. */

@@ -102,7 +102,7 @@ class JdbcAddressTest {
   @CsvSource({
     "mariadb://db/app?old-primary-timeout=60s, 'old-primary-timeout', oldPrimaryTimeout",
     "mysql://db/app?oldPrimaryTimout=60s, oldPrimaryTimout, oldPrimaryTimeout",
-    "sqlite:tenure.db?max_ttl=60s, max_ttl, maxTtl"
+    "sqlite:file:tenure.db?max_ttl=60s, max_ttl, maxTtl"
   })
   void aNearMissOfASettingIsAProblem(String address, String written, String meant) {
     assertThat(JdbcAddress.parse(address).problems())
@@ -121,6 +121,20 @@ class JdbcAddressTest {
 
     assertThat(all).contains("&");
     assertThat(JdbcAddress.parse(address + "?maxttl=1m&" + all).problems()).isEmpty();
+  }
+
+  @Test
+  void aParameterThatChangesSqlitesFileIsAProblem(@TempDir Path directory)
+      throws InterruptedException {
+    String address = "sqlite:" + directory.resolve("t.db") + "?BUSY_TIMEOUT=9000&busy_timout=1";
+    try (CoordinationClient client = CoordinationClient.create(Backend.connect(address))) {
+      client.lock("a").acquire().close();
+
+      assertThat(directory.resolve("t.db?busy_timout=1")).exists();
+      assertThat(client.health().problems())
+          .singleElement(STRING)
+          .contains("'busy_timout'", "part of the file's name");
+    }
   }
 
   @Test

@@ -14,11 +14,11 @@ public final class Spelling {
   private Spelling() {}
 
   /**
-   * Returns a warning if an address's parameter looks like one of Tenure's own. A JDBC driver
-   * ignores parameters that it does not know, so nothing else would report the mistake.
+   * Returns a warning if an address's parameter looks like one that matters for safety. A JDBC
+   * driver ignores parameters that it does not know, so nothing else would report the mistake.
    *
-   * @param parameter a name that Tenure passes on to the driver
-   * @param settings the names of Tenure's own parameters
+   * @param parameter a name that is not among the settings
+   * @param settings the parameters that must not be ignored
    */
   public static Optional<String> nearMiss(String parameter, Collection<String> settings) {
     String written = letters(parameter);
@@ -27,7 +27,7 @@ public final class Spelling {
         .filter(setting -> distance(written, letters(setting)) <= MAX_TYPOS)
         .map(
             setting ->
-                "the address's parameter '%s' is not a setting of Tenure: did you mean %s?"
+                "the address's parameter '%s' is unknown: did you mean %s?"
                     .formatted(Printable.line(parameter), setting));
   }
 
