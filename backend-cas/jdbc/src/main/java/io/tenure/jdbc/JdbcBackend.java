@@ -222,9 +222,9 @@ public final class JdbcBackend implements Backend {
 
     /**
      * Sets for how long the old primary may still accept writes after a replica was promoted. Two
-     * clients can hold a lock if the old primary accepts writes for longer. If nobody stops the old
-     * primary, this time must cover the JVM's DNS cache and five more seconds, and with a {@link
-     * DataSource} the lifetime of the pool's connections and 90 more seconds.
+     * clients can hold a lock if the old primary accepts writes for longer. If nothing stops the
+     * old primary, this time must cover the JVM's DNS cache and five more seconds, and with a
+     * {@link DataSource} the lifetime of the pool's connections and 90 more seconds.
      *
      * @param timeout from zero to a day, which {@link #build} checks; 12 seconds by default
      * @return this builder

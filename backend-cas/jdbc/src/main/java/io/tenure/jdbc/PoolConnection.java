@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * would fail the check just when the client needs to keep its connection.
  *
  * <p>A pool cannot retire a connection that is in use, so the kept connection could stay on a
- * replaced primary for ever. The client therefore exchanges it from time to time, and gives it back
+ * replaced primary forever. The client therefore exchanges it from time to time, and gives it back
  * only when it has the next one.
  */
 final class PoolConnection implements Connections {

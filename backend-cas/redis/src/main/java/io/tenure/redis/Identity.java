@@ -7,7 +7,7 @@ package io.tenure.redis;
  * replica connects, although no write is lost then.
  *
  * <p>The identity is stored, so its formula must never change. Clients with different formulas
- * would take each other's identity for a failover, and pause for ever.
+ * would take each other's identity for a failover, and pause forever.
  */
 final class Identity {
   /** The identity of every server whose scripts cannot read the two fields. */

@@ -93,7 +93,7 @@ public final class SpringFencingGuard implements BeanFactoryAware {
     Row row = new Row(transaction.dataSource(), table, resource);
     if (SuspendedClaims.contains(row)) {
       throw new IllegalStateException(
-          "a suspended transaction of this thread has locked the guard's row for '%s', so this transaction would wait for ever: join that transaction instead of using REQUIRES_NEW, or run this one before or after it"
+          "a suspended transaction of this thread has locked the guard's row for '%s', so this transaction would wait forever: join that transaction instead of using REQUIRES_NEW, or run this one before or after it"
               .formatted(Printable.line(resource)));
     }
     transaction.execute(
