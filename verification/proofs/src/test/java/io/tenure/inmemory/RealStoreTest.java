@@ -11,6 +11,7 @@ import io.tenure.spi.Entry;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.QueueView;
+import io.tenure.spi.Scheduler;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreSession;
 import io.tenure.testkit.WatchedEntry;
@@ -28,6 +29,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -36,11 +38,15 @@ class RealStoreTest {
   private static final QueueName QUEUE = new QueueName("test/lock/real");
   private static final long BOUND_SECONDS = 30;
 
-  private final InMemoryStore store = InMemoryStore.create();
+  private InMemoryStore store = InMemoryStore.create();
 
   @Test
   void anAbandonedSessionEndsOnTheStoresOwnThreadWhichThenEndsToo() throws Exception {
-    StoreSession abandoned = session("a", Duration.ofMillis(50));
+    // The clock stands still until the watch exists, or the session could end during a request.
+    AtomicLong nanos = new AtomicLong();
+    store = InMemoryStore.create(nanos::get, Scheduler.create("tenure-memory-store"));
+    Duration ttl = Duration.ofMillis(50);
+    StoreSession abandoned = session("a", ttl);
     Entry own = get(abandoned.enqueue(QUEUE, entry())).self();
     CountDownLatch departed = new CountDownLatch(1);
     StoreSession waiting = session("b", Duration.ofHours(1));
@@ -52,6 +58,8 @@ class RealStoreTest {
               deliveredOn.add(Thread.currentThread());
               departed.countDown();
             });
+
+    nanos.set(ttl.toNanos());
 
     assertThat(departed.await(BOUND_SECONDS, SECONDS)).isTrue();
     Thread timer = deliveredOn.get(0);
