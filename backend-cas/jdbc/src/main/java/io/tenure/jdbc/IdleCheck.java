@@ -10,17 +10,17 @@ import java.time.Duration;
  */
 final class IdleCheck {
   /** Proxies have idle timeouts of their own, which the server does not report. */
-  private static final Duration LONGEST_TRUST = Duration.ofMinutes(1);
+  private static final Duration MAX_UNCHECKED_IDLE = Duration.ofMinutes(1);
 
-  private volatile long trustNanos = LONGEST_TRUST.toNanos();
+  private volatile long checkAfterNanos = MAX_UNCHECKED_IDLE.toNanos();
 
   /** Notes the time after which the server closes an idle connection. */
   void serverClosesAfter(Duration idle) {
-    trustNanos = Math.min(LONGEST_TRUST.toNanos(), idle.toNanos() / 2);
+    checkAfterNanos = Math.min(MAX_UNCHECKED_IDLE.toNanos(), idle.toNanos() / 2);
   }
 
   boolean isUsable(Connection connection, long idleSinceNanos) {
-    if (System.nanoTime() - idleSinceNanos < trustNanos) {
+    if (System.nanoTime() - idleSinceNanos < checkAfterNanos) {
       return true;
     }
     try {

@@ -26,12 +26,12 @@ class CrashWatcherTest {
     PrintStream before = System.err;
     ByteArrayOutputStream logged = new ByteArrayOutputStream();
     System.setErr(new PrintStream(logged, true, UTF_8));
-    try (CrashSocket stranger = new CrashSocket(directory, new Kernel("boot"), List.of("other"))) {
+    try (CrashSocket foreign = new CrashSocket(directory, new Kernel("boot"), List.of("other"))) {
       watcher.lookForCrashes();
       watcher.lookForCrashes();
 
       ClientLog.flush(TimeUnit.SECONDS.toNanos(30));
-      assertThat(logged.toString(UTF_8)).containsOnlyOnce("ignores the sockets [" + stranger.tag());
+      assertThat(logged.toString(UTF_8)).containsOnlyOnce("ignores the sockets [" + foreign.tag());
     } finally {
       System.setErr(before);
       watcher.close();
