@@ -844,7 +844,7 @@
 
     <!--
       mvn -Prelease,docs verify builds the files that a release publishes in addition to the jars. bom/pom.xml signs the
-      files, and docs/releasing.md has the steps.
+      files, and docs/internals/releasing.md has the steps.
     -->
     <profile>
       <id>release</id>
@@ -884,7 +884,7 @@
 
     <!--
       mvn -Pmutation -pl core,fencing process-test-classes runs mutation tests on the classes that safety depends on.
-      docs/mutants.md says which mutants may survive, and why.
+      docs/internals/mutants.md says which mutants may survive, and why.
     -->
     <profile>
       <id>mutation</id>
@@ -938,7 +938,7 @@
     </profile>
 
     <!--
-      mvn -Psimulation -pl verification/proofs -am package runs the long simulation of docs/simulation.md. The tests are
+      mvn -Psimulation -pl verification/proofs -am package runs the long simulation of docs/internals/simulation.md. The tests are
       compiled, but do not run.
     -->
     <profile>

@@ -162,7 +162,7 @@
       </properties>
     </profile>
 
-    <!-- mvn -q -Psimulation -pl verification/proofs -am package: the long run of docs/simulation.md, not the tests. -->
+    <!-- mvn -q -Psimulation -pl verification/proofs -am package: the long run of docs/internals/simulation.md, not the tests. -->
     <profile>
       <id>simulation</id>
       <properties>

@@ -32,7 +32,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * The samples of {@code docs/concepts/fencing.md}: the lines between the markers are identical
+ * The samples of {@code docs/guides/fencing.md}: the lines between the markers are identical
  * there.
  */
 class FencingSamplesTest {
@@ -175,7 +175,7 @@ class FencingSamplesTest {
   }
 
   private static String document() throws IOException {
-    return Files.readString(Path.of("../docs/concepts/fencing.md"));
+    return Files.readString(Path.of("../docs/guides/fencing.md"));
   }
 
   private static List<String> samples(String text, String begin, String end) {

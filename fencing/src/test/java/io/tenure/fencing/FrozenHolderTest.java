@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A process that freezes within its transaction keeps the guard's row locked. PostgreSQL can end
- * such transactions, as docs/guides/fencing-writes.md advises.
+ * such transactions, as docs/guides/fencing.md advises.
  */
 @Tag("full")
 class FrozenHolderTest {

@@ -19,7 +19,7 @@ import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 
-/** Runs the Lua script of docs/guides/fencing-writes.md, as the page prints it. */
+/** Runs the Lua script of docs/guides/fencing.md, as the page prints it. */
 @NeedsStore("redis")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FencingRecipeTest {
@@ -27,7 +27,7 @@ class FencingRecipeTest {
   @AutoClose private final StoreServer server;
 
   FencingRecipeTest() throws IOException {
-    String page = Files.readString(Path.of("../../docs/guides/fencing-writes.md"));
+    String page = Files.readString(Path.of("../../docs/guides/fencing.md"));
     script = page.split("```lua\n", 2)[1].split("```", 2)[0];
     server = Drivers.volatileServer().start();
   }

@@ -31,7 +31,7 @@ class FiguresPageTest {
   @Test
   void thePageOfThisProjectHasMarkers() throws IOException {
     Path page = directory.resolve("page.md");
-    Files.copy(Path.of("..", "docs", "performance.md"), page);
+    Files.copy(Path.of("..", "docs", "measurements.md"), page);
     FiguresPage.update(page, "| new |");
     assertThat(page).content().contains("\n| new |\n");
   }

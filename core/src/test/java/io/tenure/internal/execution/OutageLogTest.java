@@ -37,7 +37,7 @@ class OutageLogTest {
 
   private static final Duration TTL = Duration.ofSeconds(1);
 
-  private static final Path REFERENCE = Path.of("..", "docs", "reference.md");
+  private static final Path REFERENCE = Path.of("..", "docs", "reference", "README.md");
   private static final Pattern ROW =
       Pattern.compile("(?m)^\\| (`[A-Z]\\w+`(?:, `\\w+`)*) \\| (?:([A-Z]+) )?\\| ");
   private static final Pattern NAME = Pattern.compile("`(\\w+)`");

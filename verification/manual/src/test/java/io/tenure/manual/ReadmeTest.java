@@ -21,15 +21,15 @@ final class ReadmeTest {
   @CsvSource({
     "README.md, started/ReadmeJob",
     "docs/getting-started.md, started/Application started/Reports started/ReportsTest",
-    "docs/guides/one-active-replica.md, manual/ReadmeLines main/FittestLeaderExample",
+    "docs/guides/elections.md, manual/ReadmeLines main/FittestLeaderExample",
     "docs/guides/locks.md, manual/ReadmeLines main/LockExample main/SharedLockExample"
         + " integrations/spring-boot/src/test/java/io/tenure/spring/ReactorIdiomTest.java",
     "docs/guides/scheduled-jobs.md, main/ScheduledJobExample",
     "docs/guides/frameworks.md,"
         + " examples/frameworks/quarkus/src/main/java/com/example/Reports.java"
         + " examples/frameworks/micronaut/src/main/java/com/example/Reports.java",
-    "docs/guides/shards.md, main/ShardsExample",
-    "docs/concepts/how-it-works.md, main/SeveralCellsExample",
+    "docs/guides/elections.md, main/ShardsExample",
+    "docs/concepts.md, main/SeveralCellsExample",
     "docs/backends/etcd.md, manual/StorePageLines",
     "docs/backends/zookeeper.md, manual/StorePageLines",
     "docs/backends/consul.md, manual/StorePageLines",
@@ -41,15 +41,15 @@ final class ReadmeTest {
     "docs/backends/redis.md, backend-cas/redis/src/test/java/io/tenure/redis/PageLines.java",
     "docs/backends/kubernetes.md,"
         + " backend-kubernetes/src/test/java/io/tenure/kubernetes/backend/PageLines.java",
-    "docs/backends/your-own-store.md,"
+    "docs/internals/your-own-store.md,"
         + " verification/proofs/src/test/java/io/tenure/cas/MapDriver.java"
         + " verification/proofs/src/test/java/io/tenure/cas/MapStoreProvider.java"
         + " verification/proofs/src/test/java/io/tenure/cas/MapContractTest.java",
-    "docs/simulation.md, manual/StorePageLines",
-    "docs/testing-your-code.md, test/SimulatedTaskTest test/FrozenProcessTest",
+    "docs/internals/simulation.md, manual/StorePageLines",
+    "docs/guides/testing.md, test/SimulatedTaskTest test/FrozenProcessTest",
     "docs/guides/kubernetes.md,"
         + " integrations/kubernetes/src/test/java/io/tenure/kubernetes/ReportsReplica.java",
-    "docs/guides/fencing-writes.md,"
+    "docs/guides/fencing.md,"
         + " examples/spring-reports/src/test/java/io/tenure/examples/writes/FencedWrites.java"
         + " backend-cas/redis/src/test/java/io/tenure/redis/FencingRecipeTest.java",
     "docs/guides/metrics.md,"
