@@ -75,10 +75,10 @@ public interface DistributedLock {
   Lease acquire() throws InterruptedException;
 
   /**
-   * Tries to acquire the lock once, without waiting for other holders. Does I/O. On PostgreSQL and
-   * Kubernetes, the store does not expire sessions, and a waiting client has to end the session of
-   * a dead holder. If the holder seems to be dead, this method therefore waits for about one TTL to
-   * find out.
+   * Tries to acquire the lock once, without waiting for other holders. Does I/O. On the SQL
+   * databases, Redis and Kubernetes, the store does not expire sessions, and a waiting client has
+   * to end the session of a dead holder. If the holder seems to be dead, this method therefore
+   * waits for about one TTL to find out.
    *
    * @return the lease, or empty if another holder or waiter is ahead in the queue
    * @throws InterruptedException if the thread is interrupted; nothing is held and no entry is left

@@ -14,8 +14,8 @@ public enum LossReason {
   SESSION_LOST,
   /**
    * The store lost part of its history or was replaced, so new tokens may be smaller than earlier
-   * tokens. The log has details. An operator has to raise the generation; see the store's page in
-   * the documentation.
+   * tokens. The log has details. The store's page in the manual says whether an operator has to
+   * raise the generation.
    */
   STORE_REGRESSED,
   /**

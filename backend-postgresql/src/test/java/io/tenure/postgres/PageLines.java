@@ -18,12 +18,11 @@ final class PageLines {
 
   static List<Backend> connect(DataSource dataSource, Vault secrets) {
     PostgresBackend backend = PostgresBackend.using(dataSource);
-    Backend connected = PostgresBackend.connect("postgresql://db.example:5432/app");
     Backend built =
         PostgresBackend.builder("jdbc:postgresql://db-1,db-2/app?sslmode=verify-full")
             .user("tenure", () -> secrets.current("postgresql"))
             .build();
-    return List.of(backend, connected, built);
+    return List.of(backend, built);
   }
 
   static void require(CoordinationClient client, PostgresBackend backend, DataSource dataSource)

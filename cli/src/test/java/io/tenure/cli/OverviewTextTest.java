@@ -91,7 +91,7 @@ class OverviewTextTest {
             List.of(new Overview.Queue("router", List.of(candidate("billing-3", 8812)), 2)),
             List.of(new Overview.Queue("accounts/42", List.of(candidate("billing-1", 8840)), 1)));
 
-    assertThat(Files.readString(Path.of("../docs/guides/operations.md")))
+    assertThat(Files.readString(Path.of("../docs/guides/cli.md")))
         .contains(String.join("\n", lines(overview)));
   }
 
@@ -213,7 +213,7 @@ class OverviewTextTest {
         new JobText(new OverviewText(NOW, Terminal.NONE))
             .lines(job, List.of(replica("billing-2", 2), replica("billing-1", 6)));
 
-    assertThat(Files.readString(Path.of("../docs/guides/operations.md")))
+    assertThat(Files.readString(Path.of("../docs/guides/cli.md")))
         .contains(String.join("\n", lines));
   }
 

@@ -4,7 +4,6 @@ import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.fencing.JdbcFencingGuard;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -22,17 +21,13 @@ final class PageLines {
     // the application's connection pool
     JdbcBackend pooled = JdbcBackend.using(dataSource);
 
-    // connections of its own
-    JdbcBackend own =
-        JdbcBackend.connect("jdbc:mysql://db.example:3306/app?sslMode=VERIFY_IDENTITY");
-
     // with settings; of several hosts, the host that is not read-only is used
     JdbcBackend built =
         JdbcBackend.builder("jdbc:mariadb://db-1,db-2/app?sslMode=verify-full")
             .user("tenure", () -> secrets.current("mariadb"))
             .maxTtl(Duration.ofMinutes(1))
             .build();
-    return List.of(pooled, own, built);
+    return List.of(pooled, built);
   }
 
   static void fence(DataSource dataSource, JdbcFencingGuard guard, Lease lease)
@@ -46,16 +41,9 @@ final class PageLines {
     }
   }
 
-  static void sqlite(JdbcFencingGuard guard, Lease lease) throws SQLException {
+  static void sqlite() {
     CoordinationClient client =
         CoordinationClient.create(JdbcBackend.connect("jdbc:sqlite:tenure.db"));
-    try (Connection data = DriverManager.getConnection("jdbc:sqlite:accounts.db")) {
-      guard.createTable(data);
-      data.setAutoCommit(false);
-      guard.admit(data, "accounts", lease.token());
-      debit(data);
-      data.commit();
-    }
     client.close();
   }
 

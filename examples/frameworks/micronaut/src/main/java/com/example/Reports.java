@@ -8,7 +8,7 @@ import io.micronaut.runtime.Micronaut;
 import io.tenure.CoordinationClient;
 import io.tenure.Schedule;
 import io.tenure.SingletonTask;
-import io.tenure.etcd.EtcdBackend;
+import io.tenure.spi.Backend;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 
@@ -17,8 +17,8 @@ import java.time.Duration;
 public class Reports {
   @Singleton
   @Bean(preDestroy = "close")
-  CoordinationClient client(@Value("${etcd.url}") String url) {
-    return CoordinationClient.create(EtcdBackend.connect(url));
+  CoordinationClient client(@Value("${tenure.store}") String address) {
+    return CoordinationClient.create(Backend.connect(address));
   }
 
   @Context

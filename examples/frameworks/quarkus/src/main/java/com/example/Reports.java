@@ -4,7 +4,7 @@ import io.quarkus.runtime.StartupEvent;
 import io.tenure.CoordinationClient;
 import io.tenure.Schedule;
 import io.tenure.SingletonTask;
-import io.tenure.etcd.EtcdBackend;
+import io.tenure.spi.Backend;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Disposes;
 import jakarta.enterprise.inject.Produces;
@@ -17,8 +17,8 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 class Reports {
   @Produces
   @Singleton
-  CoordinationClient client(@ConfigProperty(name = "etcd.url") String url) {
-    return CoordinationClient.create(EtcdBackend.connect(url));
+  CoordinationClient client(@ConfigProperty(name = "tenure.store") String address) {
+    return CoordinationClient.create(Backend.connect(address));
   }
 
   void close(@Disposes CoordinationClient client) {

@@ -30,6 +30,7 @@ final class FrameworkSamples {
         new ProcessBuilder(command)
             .directory(Path.of("../../examples/frameworks", project, "target").toFile());
     builder.environment().put("ETCD_URL", etcd.url());
+    builder.environment().put("TENURE_STORE", "etcd://" + etcd.address());
     return ChildProgram.start(builder);
   }
 

@@ -9,7 +9,7 @@ import io.tenure.Lease;
 import io.tenure.LossReason;
 import io.tenure.SingletonTask;
 import io.tenure.Subscription;
-import io.tenure.zookeeper.ZooKeeperBackend;
+import io.tenure.spi.Backend;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -20,8 +20,7 @@ import java.util.Optional;
 @SuppressWarnings({"try", "unused"})
 abstract class ReadmeLines {
   void task() throws InterruptedException {
-    try (var client =
-            CoordinationClient.create(ZooKeeperBackend.connect("zk-1:2181,zk-2:2181,zk-3:2181"));
+    try (var client = CoordinationClient.create(Backend.connect(System.getenv("TENURE_STORE")));
         var latch = client.leaderLatch("reports").start();
         var task =
             SingletonTask.start(

@@ -21,14 +21,13 @@ final class ReadmeTest {
   @CsvSource({
     "README.md, started/ReadmeJob",
     "docs/getting-started.md, started/Application started/Reports started/ReportsTest",
-    "docs/guides/elections.md, manual/ReadmeLines main/FittestLeaderExample",
+    "docs/guides/elections.md, manual/ReadmeLines main/FittestLeaderExample main/ShardsExample",
     "docs/guides/locks.md, manual/ReadmeLines main/LockExample main/SharedLockExample"
         + " integrations/spring-boot/src/test/java/io/tenure/spring/ReactorIdiomTest.java",
     "docs/guides/scheduled-jobs.md, main/ScheduledJobExample",
     "docs/guides/frameworks.md,"
         + " examples/frameworks/quarkus/src/main/java/com/example/Reports.java"
         + " examples/frameworks/micronaut/src/main/java/com/example/Reports.java",
-    "docs/guides/elections.md, main/ShardsExample",
     "docs/concepts.md, main/SeveralCellsExample",
     "docs/backends/etcd.md, manual/StorePageLines",
     "docs/backends/zookeeper.md, manual/StorePageLines",
@@ -39,6 +38,7 @@ final class ReadmeTest {
     "docs/backends/mysql.md, backend-cas/jdbc/src/test/java/io/tenure/jdbc/PageLines.java",
     "docs/backends/sqlite.md, backend-cas/jdbc/src/test/java/io/tenure/jdbc/PageLines.java",
     "docs/backends/redis.md, backend-cas/redis/src/test/java/io/tenure/redis/PageLines.java",
+    "docs/backends/quarantine.md, backend-cas/redis/src/test/java/io/tenure/redis/PageLines.java",
     "docs/backends/kubernetes.md,"
         + " backend-kubernetes/src/test/java/io/tenure/kubernetes/backend/PageLines.java",
     "docs/internals/your-own-store.md,"
@@ -46,12 +46,13 @@ final class ReadmeTest {
         + " verification/proofs/src/test/java/io/tenure/cas/MapStoreProvider.java"
         + " verification/proofs/src/test/java/io/tenure/cas/MapContractTest.java",
     "docs/internals/simulation.md, manual/StorePageLines",
-    "docs/guides/testing.md, test/SimulatedTaskTest test/FrozenProcessTest",
+    "docs/guides/testing.md, test/NightlyJobTest test/SimulatedTaskTest test/FrozenProcessTest",
     "docs/guides/kubernetes.md,"
         + " integrations/kubernetes/src/test/java/io/tenure/kubernetes/ReportsReplica.java",
     "docs/guides/fencing.md,"
         + " examples/spring-reports/src/test/java/io/tenure/examples/writes/FencedWrites.java"
-        + " backend-cas/redis/src/test/java/io/tenure/redis/FencingRecipeTest.java",
+        + " backend-cas/redis/src/test/java/io/tenure/redis/FencingRecipeTest.java"
+        + " fencing/src/test/java/io/tenure/fencing/FencingSamplesTest.java",
     "docs/guides/metrics.md,"
         + " integrations/micrometer/src/test/java/io/tenure/micrometer/MetricsGuideTest.java",
     "docs/guides/migration.md,"
@@ -59,9 +60,7 @@ final class ReadmeTest {
     "docs/guides/spring-boot.md,"
         + " integrations/spring-boot/src/test/java/io/tenure/spring/NightlyReports.java"
         + " integrations/spring-boot/src/test/java/io/tenure/internal/spring/job/OrderListener.java"
-        + " examples/spring-reports/src/main/java/io/tenure/examples/reports/NightlyReports.java"
         + " examples/spring-bank/src/main/java/io/tenure/examples/bank/Accounts.java"
-        + " examples/spring-bank/src/test/java/io/tenure/examples/bank/BankTest.java"
   })
   void everyLineOfJavaInADocumentIsCompiled(String document, String sources) throws IOException {
     StringBuilder compiled = new StringBuilder();

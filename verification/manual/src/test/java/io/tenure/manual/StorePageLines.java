@@ -2,7 +2,6 @@ package io.tenure.manual;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.etcd.jetcd.Client;
 import io.tenure.CoordinationClient;
 import io.tenure.consul.ConsulBackend;
 import io.tenure.etcd.EtcdBackend;
@@ -27,8 +26,6 @@ import org.apache.zookeeper.ZooDefs;
 @SuppressWarnings("unused")
 final class StorePageLines {
   private interface Vault {
-    String read(String name);
-
     String current(String name);
   }
 
@@ -45,17 +42,10 @@ final class StorePageLines {
             .namespace("team-a/")
             .root("tenure")
             .build();
-    var jetcd =
-        Client.builder()
-            .endpoints("http://etcd-1:2379")
-            .interceptor(EtcdBackend.interceptor())
-            .build();
-    Backend own = EtcdBackend.using(jetcd);
-    return List.of(connected, built, own);
+    return List.of(connected, built);
   }
 
-  static List<Backend> zooKeeper(CuratorFramework framework, Vault vault) {
-    Backend connected = ZooKeeperBackend.connect("zk-1:2181,zk-2:2181,zk-3:2181");
+  static List<Backend> zooKeeper(CuratorFramework framework) {
     Backend built =
         ZooKeeperBackend.builder("zk-1:2181,zk-2:2181,zk-3:2181/apps")
             .root("/tenure")
@@ -63,17 +53,11 @@ final class StorePageLines {
             .authorization("digest", "billing:secret".getBytes(UTF_8))
             .acl(ZooDefs.Ids.CREATOR_ALL_ACL)
             .build();
-    Backend supplied =
-        ZooKeeperBackend.builder("zk-1:2181,zk-2:2181,zk-3:2181")
-            .authorization("digest", () -> ("billing:" + vault.read("zookeeper")).getBytes(UTF_8))
-            .acl(ZooDefs.Ids.CREATOR_ALL_ACL)
-            .build();
     Backend own = ZooKeeperBackend.using(framework);
-    return List.of(connected, built, supplied, own);
+    return List.of(built, own);
   }
 
   static List<Backend> consul(SSLContext sslContext, Vault secrets) {
-    Backend connected = ConsulBackend.connect("http://127.0.0.1:8500");
     Backend several =
         ConsulBackend.connect("http://10.0.0.1:8500,http://10.0.0.2:8500,http://10.0.0.3:8500");
     Backend built =
@@ -82,7 +66,7 @@ final class StorePageLines {
             .token(() -> secrets.current("consul"))
             .tls(sslContext)
             .build();
-    return List.of(connected, several, built);
+    return List.of(several, built);
   }
 
   static void memory() {

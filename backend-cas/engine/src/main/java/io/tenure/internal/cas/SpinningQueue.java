@@ -7,9 +7,9 @@ import java.util.concurrent.LinkedBlockingQueue;
  * The work queue of one thread, which busy-waits briefly for the next task while tasks arrive in
  * quick succession. Waking a parked thread takes about a fifth of a round trip to a nearby Redis.
  *
- * <p>The thread spins only if its previous wait was short, so an idle or lightly used client does
- * not spin. It does not yield either, because on a busy machine each yield would cost a whole time
- * slice. Any thread may add tasks, but only one thread may take them.
+ * <p>The thread spins only if its previous wait was short, so an idle client does not spin. It does
+ * not yield either, because on a busy machine each yield would cost a whole time slice. Any thread
+ * may add tasks, but only one thread may take them.
  */
 @SuppressWarnings("serial") // The queue is never serialized.
 final class SpinningQueue extends LinkedBlockingQueue<Runnable> {

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 /**
- * Measures and prints the figures for {@code docs/backends/kubernetes.md}. A run uses one API
- * server, and takes a quarter of an hour.
+ * Measures and prints the figures for {@code docs/measurements.md}. A run uses one API server, and
+ * takes a quarter of an hour.
  */
 public final class ElectorComparison {
   private static final int HANDOVERS = 15;
