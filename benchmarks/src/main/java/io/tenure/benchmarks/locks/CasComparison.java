@@ -2,8 +2,6 @@ package io.tenure.benchmarks.locks;
 
 import io.tenure.benchmarks.locks.ComparedStore.Library;
 import io.tenure.benchmarks.locks.DatabaseLock.Client;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -25,8 +23,6 @@ import java.util.stream.Stream;
  */
 public final class CasComparison {
   static final int THREADS = 16;
-
-  private static final Path CHART = Path.of("target", "throughput.svg");
 
   private enum Column {
     ONE_THREAD("1 thread", 1, 0),
@@ -105,12 +101,11 @@ public final class CasComparison {
   /** Prints the tables, and writes the chart to {@code target/throughput.svg}. */
   public static void main(String... args) throws Exception {
     Options options = Options.parse(args);
-    ThroughputChart chart = new ThroughputChart();
+    ThroughputChart chart = new ThroughputChart(options.newNames());
     for (String store : options.stores()) {
       System.out.println(table(store, options, chart));
     }
-    Files.createDirectories(CHART.toAbsolutePath().getParent());
-    System.out.println("Chart: " + Files.writeString(CHART, chart.draw()).toAbsolutePath());
+    System.out.println("Chart: " + chart.write());
   }
 
   /** Measures one store, and adds its throughput to the chart. */
@@ -142,7 +137,7 @@ public final class CasComparison {
       all.forEach(Entrant::close);
     }
     String server = store.server().description();
-    addToChart(server.replaceFirst(" .*", ""), all, tenure);
+    addToChart(server.replaceFirst(" .*", ""), peers, tenure);
     return format(server, all, tenure, peers);
   }
 
@@ -175,11 +170,11 @@ public final class CasComparison {
         : Turns.handOverMillis(threads, entrant.client, entrant.waiter, column.waitMillis);
   }
 
-  private void addToChart(String store, List<Entrant> all, Entrant tenure) {
-    for (Column column : List.of(Column.ONE_THREAD, Column.MANY_THREADS)) {
-      for (Entrant entrant : all) {
-        chart.add(
-            store + ", " + column.title, entrant.title, entrant.median(column), entrant == tenure);
+  private void addToChart(String store, List<Entrant> peers, Entrant tenure) {
+    for (Entrant peer : peers) {
+      for (Column column : List.of(Column.ONE_THREAD, Column.MANY_THREADS)) {
+        double[] ratios = Turns.ratios(tenure.rounds(column), peer.rounds(column));
+        chart.add(store, peer.title, column.title, Turns.median(ratios));
       }
     }
   }

@@ -3,6 +3,7 @@ package io.tenure.benchmarks.locks;
 import com.zaxxer.hikari.HikariDataSource;
 import io.tenure.benchmarks.locks.DatabaseLock.Client;
 import io.tenure.jdbc.JdbcBackend;
+import io.tenure.postgres.PostgresBackend;
 import io.tenure.redis.RedisBackend;
 import io.tenure.spi.Backend;
 import io.tenure.testkit.server.Servers;
@@ -12,7 +13,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import javax.sql.DataSource;
 import org.redisson.Redisson;
 import org.redisson.api.RLock;
 import org.redisson.api.RedissonClient;
@@ -20,9 +23,9 @@ import org.redisson.config.Config;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * A running server with the libraries that {@link CasComparison} measures on it. Tenure's
- * quarantine, the time in which it grants no lock because the store may have lost writes, is turned
- * off, because here it would only delay the first request.
+ * A running server with the libraries that take turns on it. Tenure's quarantine, the time in which
+ * it grants no lock because the store may have lost writes, is turned off, because here it would
+ * only delay the first request.
  *
  * @param peers the libraries that Tenure is compared with
  * @param closePool closes the connections that the libraries share
@@ -45,9 +48,10 @@ record ComparedStore(StoreServer server, Library tenure, List<Library> peers, Ru
     return switch (name) {
       case "redis" -> redis(roundTrip);
       case "mariadb" -> mariaDb(roundTrip);
+      case "postgresql" -> postgres(roundTrip);
       default ->
           throw new IllegalArgumentException(
-              "--stores must name redis, mariadb or both, but names '" + name + "'");
+              "--stores may name redis, mariadb and postgresql, but names '" + name + "'");
     };
   }
 
@@ -102,24 +106,34 @@ record ComparedStore(StoreServer server, Library tenure, List<Library> peers, Ru
     };
   }
 
-  /**
-   * Starts MariaDB, which syncs each commit to disk. Tenure and ShedLock use the same connection
-   * pool.
-   */
+  /** Starts MariaDB, which syncs each commit to disk. */
   private static ComparedStore mariaDb(Duration roundTrip) {
-    StoreServer server = Servers.mariadb().start();
+    return database(
+        Servers.mariadb().start(),
+        roundTrip,
+        """
+        CREATE TABLE shedlock (name VARCHAR(64) PRIMARY KEY, locked_by VARCHAR(255),
+          locked_at DATETIME(3), lock_until DATETIME(3))""",
+        pool -> JdbcBackend.builder(pool).allowTwoHoldersAfterDataLoss().build());
+  }
+
+  /** Starts PostgreSQL, which syncs each commit to disk. */
+  private static ComparedStore postgres(Duration roundTrip) {
+    return database(
+        Servers.postgresql().start(), roundTrip, DatabaseLock.TABLES, PostgresBackend::using);
+  }
+
+  /** Gives Tenure and ShedLock the same connection pool. */
+  private static ComparedStore database(
+      StoreServer server, Duration roundTrip, String tables, Function<DataSource, Backend> tenure) {
     HikariDataSource pool = new HikariDataSource();
     SlowLink link = new SlowLink(server, roundTrip);
     pool.setJdbcUrl(link.url());
     // The pool has a connection for each benchmark thread, and two for each of Tenure's three
     // clients.
     pool.setMaximumPoolSize(CasComparison.THREADS + 6);
-    new JdbcTemplate(pool)
-        .execute(
-            """
-            CREATE TABLE shedlock (name VARCHAR(64) PRIMARY KEY, locked_by VARCHAR(255),
-              locked_at DATETIME(3), lock_until DATETIME(3))""");
-    Backend backend = JdbcBackend.builder(pool).allowTwoHoldersAfterDataLoss().build();
+    new JdbcTemplate(pool).execute(tables);
+    Backend backend = tenure.apply(pool);
     return new ComparedStore(
         server,
         new Library("Tenure", () -> DatabaseLock.tenure(backend)),

@@ -75,12 +75,17 @@ enum DatabaseLock {
   final Function<HikariDataSource, Client> client;
 
   /** The thread-safe client of one replica. */
-  interface Client extends AutoCloseable {
+  interface Client extends Locker {
     /**
      * Waits for the lock and acquires it. Closing the result releases the lock, which must happen
      * on the same thread.
      */
     AutoCloseable acquire(String name) throws Exception;
+
+    @Override
+    default void cycle(String name) throws Exception {
+      acquire(name).close();
+    }
 
     @Override
     default void close() {}

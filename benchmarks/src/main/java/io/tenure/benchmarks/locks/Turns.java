@@ -21,7 +21,7 @@ final class Turns {
    * new name each time if {@code newNames} is set.
    */
   static double perSecond(
-      ExecutorService threads, Client client, int count, double seconds, boolean newNames)
+      ExecutorService threads, Locker locker, int count, double seconds, boolean newNames)
       throws Exception {
     long begun = System.nanoTime();
     List<Future<Integer>> running = new ArrayList<>();
@@ -32,7 +32,7 @@ final class Turns {
               () -> {
                 int cycles = 0;
                 do {
-                  client.acquire(newNames ? "orders-" + NEXT_NAME.incrementAndGet() : name).close();
+                  locker.cycle(newNames ? "orders-" + NEXT_NAME.incrementAndGet() : name);
                   cycles++;
                 } while (System.nanoTime() - begun < seconds * 1e9);
                 return cycles;
@@ -71,11 +71,15 @@ final class Turns {
    * Divides each round's figure by the other library's figure from the same round, which cancels
    * out changes in the machine's speed between rounds.
    *
-   * @return the median of the ratios, and their quartiles
+   * @return the ratios in ascending order
    */
+  static double[] ratios(double[] own, double[] other) {
+    return IntStream.range(0, own.length).mapToDouble(i -> own[i] / other[i]).sorted().toArray();
+  }
+
+  /** Formats the median and the quartiles of the {@link #ratios}. */
   static String ratio(double[] own, double[] other) {
-    double[] ratios =
-        IntStream.range(0, own.length).mapToDouble(i -> own[i] / other[i]).sorted().toArray();
+    double[] ratios = ratios(own, other);
     return String.format(
         Locale.ROOT,
         "%.2f (%.2f to %.2f)",

@@ -29,13 +29,13 @@ class CasComparisonTest {
             "--locks=20",
             "--names=new",
             "--round-trip-ms=1");
-    ThroughputChart chart = new ThroughputChart();
+    ThroughputChart chart = new ThroughputChart(true);
 
     String table = CasComparison.table(store, options, chart);
 
     for (String library : libraries) {
       assertThat(table).containsPattern("\\| " + library + "( \\| [0-9,]+){2}( \\| [0-9.]+ ms){3}");
-      assertThat(chart.draw()).contains(">" + library + "</text>");
     }
+    assertThat(chart.draw()).contains(">against " + libraries[0] + "</text>");
   }
 }
