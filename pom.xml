@@ -39,19 +39,12 @@
     <module>backend-cas/redis</module>
     <module>backend-cas/jdbc</module>
     <module>integrations/micrometer</module>
-    <module>verification/proofs</module>
     <module>integrations/servlet</module>
     <module>integrations/grpc</module>
     <module>integrations/spring-boot</module>
     <module>cli</module>
     <module>integrations/shedlock</module>
     <module>integrations/cron</module>
-    <module>examples</module>
-    <module>verification/drills</module>
-    <module>examples/spring-reports</module>
-    <module>examples/spring-bank</module>
-    <module>benchmarks</module>
-    <module>verification/manual</module>
   </modules>
 
   <properties>
@@ -76,6 +69,7 @@
     <postgres-client.version>42.7.13</postgres-client.version>
     <protobuf.version>3.25.9</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <sqlite.version>3.55.0.0</sqlite.version>
     <zookeeper.version>3.9.5</zookeeper.version>
 
@@ -581,6 +575,7 @@
             <failOnWarnings>true</failOnWarnings>
             <notimestamp>true</notimestamp>
             <quiet>true</quiet>
+            <excludePackageNames>io.tenure.internal:io.tenure.internal.*:io.tenure.inmemory.model</excludePackageNames>
           </configuration>
         </plugin>
         <plugin>
@@ -646,6 +641,55 @@
           </execution>
         </executions>
       </plugin>
+      <!-- mvn -Dlight package javadoc:aggregate: the Javadoc of all libraries as one site, in target/reports/apidocs. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <inherited>false</inherited>
+        <configuration>
+          <doctitle>Tenure ${project.version}</doctitle>
+          <windowtitle>Tenure ${project.version}</windowtitle>
+          <overview>docs/javadoc-overview.html</overview>
+          <!-- Only some artifacts have a module-info, so the site is arranged by packages. -->
+          <legacyMode>true</legacyMode>
+          <skippedModules>tenure-cli</skippedModules>
+          <groups>
+            <group>
+              <title>Locks, elections and jobs</title>
+              <packages>io.tenure:io.tenure.fencing:io.tenure.cron</packages>
+            </group>
+            <group>
+              <title>Stores</title>
+              <packages>io.tenure.consul:io.tenure.etcd:io.tenure.inmemory:io.tenure.jdbc:io.tenure.kubernetes.backend:io.tenure.postgres:io.tenure.redis:io.tenure.zookeeper</packages>
+            </group>
+            <group>
+              <title>Integrations</title>
+              <packages>io.tenure.grpc:io.tenure.kubernetes:io.tenure.micrometer:io.tenure.servlet:io.tenure.shedlock:io.tenure.spring</packages>
+            </group>
+            <group>
+              <title>Testing your code</title>
+              <packages>io.tenure.testkit.sim</packages>
+            </group>
+            <group>
+              <title>Writing a backend</title>
+              <packages>io.tenure.cas:io.tenure.spi:io.tenure.testkit*</packages>
+            </group>
+          </groups>
+          <!-- The starter also has classes for Spring Boot 3. -->
+          <additionalDependencies>
+            <additionalDependency>
+              <groupId>org.springframework.boot</groupId>
+              <artifactId>spring-boot-actuator</artifactId>
+              <version>${spring-boot-3.version}</version>
+            </additionalDependency>
+            <additionalDependency>
+              <groupId>org.springframework.boot</groupId>
+              <artifactId>spring-boot-actuator-autoconfigure</artifactId>
+              <version>${spring-boot-3.version}</version>
+            </additionalDependency>
+          </additionalDependencies>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -674,6 +718,79 @@
   </build>
 
   <profiles>
+    <!--
+      mvn -Dlight install: the published artifacts with their sources, and the CLI. It leaves out the tests, the linters
+      and the other modules. Each published module keeps its tests' dependencies in a profile named "tests", so that they
+      are not downloaded.
+    -->
+    <profile>
+      <id>light</id>
+      <activation>
+        <property>
+          <name>light</name>
+        </property>
+      </activation>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+      <build>
+        <plugins>
+          <!-- Maven downloads a plugin even if it is skipped, but not if it has no phase. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>declared-is-used</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>sources</id>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- The modules that are not published. Every build has them unless it sets -Dlight. -->
+    <profile>
+      <id>unpublished</id>
+      <activation>
+        <property>
+          <name>!light</name>
+        </property>
+      </activation>
+      <modules>
+        <module>verification/proofs</module>
+        <module>examples</module>
+        <module>verification/drills</module>
+        <module>examples/spring-reports</module>
+        <module>examples/spring-bank</module>
+        <module>benchmarks</module>
+        <module>verification/manual</module>
+      </modules>
+    </profile>
+
     <!-- mvn -Pfull verify: the tests on the newest version of each store, except for those of -Pproofs and .ci/release. -->
     <profile>
       <id>full</id>
@@ -734,6 +851,9 @@
       <id>static-analysis</id>
       <activation>
         <jdk>[21,)</jdk>
+        <property>
+          <name>!light</name>
+        </property>
       </activation>
       <properties>
         <!--
