@@ -5,13 +5,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Prints, at the end of a build, the versions of the stores that the build's tests used. Each
- * module has recorded its versions in a file.
+ * Prints, at the end of a build, the versions of the stores that the build's tests used, and the
+ * stores that they did not use. Each module has recorded its versions in a file.
  */
 public final class StoresTested {
   /**
@@ -19,6 +20,10 @@ public final class StoresTested {
    * module two directories below the root, such as {@code integrations/grpc}.
    */
   private static final int MAX_DEPTH = 4;
+
+  private static final List<String> SERVERS =
+      List.of(
+          "PostgreSQL", "MySQL", "MariaDB", "Redis", "Kubernetes", "etcd", "ZooKeeper", "Consul");
 
   private StoresTested() {}
 
@@ -31,7 +36,18 @@ public final class StoresTested {
     if (!stores.isEmpty()) {
       System.out.println("The tests used:");
       stores.forEach(store -> System.out.println("  " + store));
+      List<String> untested = untested(stores);
+      if (!untested.isEmpty()) {
+        System.out.printf(
+            "The backends for these stores were not tested on a server: %s. CONTRIBUTING.md says which commands test them.%n",
+            String.join(", ", untested));
+      }
     }
+  }
+
+  /** Returns the stores that have a backend, but are not among the servers that the tests used. */
+  static List<String> untested(Set<String> used) {
+    return SERVERS.stream().filter(it -> used.stream().noneMatch(u -> u.startsWith(it))).toList();
   }
 
   /**
@@ -52,7 +68,8 @@ public final class StoresTested {
     SortedSet<String> stores = new TreeSet<>();
     for (Path record : records) {
       for (String line : Files.readAllLines(record)) {
-        String list = line.replaceAll("^stores tested: (none)?|; left out on purpose.*", "");
+        String list =
+            line.replaceAll("^stores tested: (none)?|; left out on purpose.*|^not tested: .*", "");
         if (!list.isBlank()) {
           stores.addAll(List.of(list.split(", ")));
         }

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,7 +25,16 @@ final class StoresTestedTest {
     write("backend-consul", START.minusSeconds(1), "stores tested: Consul 1.8.7");
 
     assertThat(StoresTested.since(START, root))
-        .containsExactly("etcd 3.7.4 (built with Go)", "memory", "not tested: Kubernetes");
+        .containsExactly("etcd 3.7.4 (built with Go)", "memory");
+  }
+
+  @Test
+  void aStoreWhoseServerNoTestUsedIsNamedAsUntested() {
+    Set<String> used =
+        Set.of("etcd 3.7.4", "ZooKeeper 3.9.5", "Consul 1.8.7", "PostgreSQL 19.0", "memory");
+
+    assertThat(StoresTested.untested(used))
+        .containsExactly("MySQL", "MariaDB", "Redis", "Kubernetes");
   }
 
   private void write(String module, Instant time, String text) throws IOException {
