@@ -121,20 +121,23 @@
     -->
     <surefire.compiler>-XX:TieredStopAtLevel=1</surefire.compiler>
 
+    <!-- The phase in which some modules repeat their tests on older versions of Spring Boot and Micrometer. -->
+    <older-libraries.phase>none</older-libraries.phase>
+
     <!-- The phase in which the availability measurement or the chaos test runs. -->
     <drills.phase>none</drills.phase>
 
     <!--
-      The dependency check is off by default, because reading every class of every library takes as long as compiling
-      all modules.
+      Only -Pfull checks the dependencies, because reading every class of every library takes as long as compiling all
+      modules.
     -->
     <dependencies.unchecked>true</dependencies.unchecked>
 
     <!--
-      Tests with the tag "full" run with -Pfull, and tests with the tag "release" run in .ci/release. In tests.elsewhere,
-      a backend's module names the tests that the quick suite runs only on the in-memory store.
+      Tests with the tag "full" run with -Pfull, and tests with the tag "release" run in .ci/release. Of the tests that
+      need a store, the quick suite runs only a sample.
     -->
-    <tests.elsewhere/>
+    <tests.elsewhere>store &amp; !every-store</tests.elsewhere>
     <tests.excluded>full,release,${tests.elsewhere}</tests.excluded>
   </properties>
 
@@ -700,6 +703,7 @@
               <goal>analyze-only</goal>
             </goals>
             <configuration>
+              <skip>${dependencies.unchecked}</skip>
               <failOnWarning>true</failOnWarning>
               <!-- The code seldom refers to drivers, loggers and other libraries that are loaded at run time. -->
               <ignoreNonCompile>true</ignoreNonCompile>
@@ -798,6 +802,7 @@
         <tests.excluded>release,simulation,consul-api &amp; core &amp; !every-store</tests.excluded>
         <dependencies.unchecked>false</dependencies.unchecked>
         <servers.version>newest</servers.version>
+        <older-libraries.phase>test</older-libraries.phase>
       </properties>
     </profile>
 
@@ -840,6 +845,7 @@
       <properties>
         <!-- No test has this tag. The list must not be empty, because modules combine it with other tags. -->
         <tests.excluded>none</tests.excluded>
+        <older-libraries.phase>test</older-libraries.phase>
       </properties>
     </profile>
 

@@ -17,7 +17,6 @@
 
   <properties>
     <module.name>io.tenure.postgres</module.name>
-    <tests.elsewhere>core &amp; !every-store</tests.elsewhere>
     <surefire.forks>2</surefire.forks>
   </properties>
 

@@ -20,7 +20,6 @@
     <surefire.forks>2</surefire.forks>
     <!-- ZooKeeperContractTest takes longest, so it should begin early. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>
-    <tests.elsewhere>core &amp; !every-store</tests.elsewhere>
   </properties>
 
   <dependencies>

@@ -18,7 +18,6 @@
 
   <properties>
     <module.name>io.tenure.jdbc</module.name>
-    <tests.elsewhere>core &amp; !every-store</tests.elsewhere>
   </properties>
 
   <!-- The application provides the JDBC driver. -->

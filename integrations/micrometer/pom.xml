@@ -54,6 +54,7 @@
         <executions>
           <execution>
             <id>oldest-micrometer</id>
+            <phase>${older-libraries.phase}</phase>
             <goals>
               <goal>test</goal>
             </goals>

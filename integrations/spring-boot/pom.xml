@@ -251,6 +251,7 @@
         <executions>
           <execution>
             <id>spring-boot-3</id>
+            <phase>${older-libraries.phase}</phase>
             <goals>
               <goal>test</goal>
             </goals>

@@ -24,6 +24,8 @@
     <maven.install.skip>true</maven.install.skip>
     <module.name>io.tenure.proofs</module.name>
     <surefire.forks>2</surefire.forks>
+    <!-- The quick suite runs the whole contract on the memory store, but no long simulation. -->
+    <tests.elsewhere>simulation</tests.elsewhere>
     <!-- The schedules that SimulationTest runs; -Pproofs runs more. -->
     <tenure.sim.total>5000</tenure.sim.total>
   </properties>

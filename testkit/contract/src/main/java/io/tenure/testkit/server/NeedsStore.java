@@ -6,6 +6,7 @@ import java.lang.annotation.Inherited;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
@@ -13,11 +14,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * stores (see {@link Stores#isSelected}), and they fail if a store is not available. The only
  * exception is the Kubernetes API server, which may be missing in a run that builds no servers. The
  * summary at the end of the run then says so.
+ *
+ * <p>The tests get the JUnit tag {@code store}.
  */
 @Documented
 @ExtendWith(StoreCondition.class)
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)
+@Tag("store")
 @Target({ElementType.TYPE, ElementType.METHOD})
 public @interface NeedsStore {
   /**
