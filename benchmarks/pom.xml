@@ -304,7 +304,7 @@
       <id>performance</id>
       <properties>
         <performance.main>LockComparison</performance.main>
-        <performance.args>--stores=etcd,zookeeper,consul --uses=100000 --locks=10000 --page=../docs/measurements.md</performance.args>
+        <performance.args>--stores=etcd,zookeeper,consul --uses=100000 --locks=10000</performance.args>
       </properties>
       <build>
         <plugins>

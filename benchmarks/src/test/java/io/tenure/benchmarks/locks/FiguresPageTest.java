@@ -27,12 +27,4 @@ class FiguresPageTest {
     Path page = Files.writeString(directory.resolve("page.md"), "nothing\n");
     assertThatIllegalArgumentException().isThrownBy(() -> FiguresPage.update(page, "new"));
   }
-
-  @Test
-  void thePageOfThisProjectHasMarkers() throws IOException {
-    Path page = directory.resolve("page.md");
-    Files.copy(Path.of("..", "docs", "measurements.md"), page);
-    FiguresPage.update(page, "| new |");
-    assertThat(page).content().contains("\n| new |\n");
-  }
 }

@@ -41,6 +41,6 @@ class ThroughputComparisonTest {
     assertThat(rows.lines())
         .hasSize(2)
         .allMatch(row -> row.matches(".* \\| (1|16) \\| " + peer + "( \\| [0-9,]+){2} \\| .*"));
-    assertThat(chart.draw()).contains(">against " + peer + "</text>");
+    assertThat(chart.draw()).contains(">against " + peer.split(" ")[0] + "</text>");
   }
 }
