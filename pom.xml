@@ -736,6 +736,8 @@
       </activation>
       <properties>
         <maven.test.skip>true</maven.test.skip>
+        <!-- The jar plugin uses this version. Any other version would download a second copy of a 7 MB library. -->
+        <plexus-archiver.version>4.12.0</plexus-archiver.version>
       </properties>
       <build>
         <plugins>
@@ -753,6 +755,13 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-dependency-plugin</artifactId>
+            <dependencies>
+              <dependency>
+                <groupId>org.codehaus.plexus</groupId>
+                <artifactId>plexus-archiver</artifactId>
+                <version>${plexus-archiver.version}</version>
+              </dependency>
+            </dependencies>
             <executions>
               <execution>
                 <id>declared-is-used</id>
@@ -763,6 +772,13 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
+            <dependencies>
+              <dependency>
+                <groupId>org.codehaus.plexus</groupId>
+                <artifactId>plexus-archiver</artifactId>
+                <version>${plexus-archiver.version}</version>
+              </dependency>
+            </dependencies>
             <executions>
               <execution>
                 <id>sources</id>
