@@ -572,7 +572,6 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-javadoc-plugin</artifactId>
-          <version>3.12.0</version>
           <configuration>
             <doclint>all,-missing</doclint>
             <failOnWarnings>true</failOnWarnings>
@@ -644,7 +643,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- mvn -Dlight package javadoc:aggregate: the Javadoc of all libraries as one site, in target/reports/apidocs. -->
+      <!-- mvn -Dlight javadoc:aggregate: the Javadoc of all libraries as one site, in target/reports/apidocs. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
@@ -655,10 +654,14 @@
           <overview>docs/javadoc-overview.html</overview>
           <!-- Only some artifacts have a module-info, so the site is arranged by packages. -->
           <legacyMode>true</legacyMode>
+          <additionalOptions>
+            <!-- Javadoc would read the first module-info on the source path. The jars have the classes that it needs. -->
+            <additionalOption>-sourcepath ''</additionalOption>
+          </additionalOptions>
           <skippedModules>tenure-cli</skippedModules>
           <groups>
             <group>
-              <title>Locks, elections and jobs</title>
+              <title>The API</title>
               <packages>io.tenure:io.tenure.fencing:io.tenure.cron</packages>
             </group>
             <group>
