@@ -44,7 +44,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Compares {@code docs/reference/README.md} with the code; {@code EventsTest} does so with the events. */
+/**
+ * Compares {@code docs/reference/README.md} with the code; {@code EventsTest} does so with the
+ * events.
+ */
 final class ReferenceTest {
   private static final Path PAGE = Path.of("../..", "docs", "reference", "README.md");
   private static final Pattern NAME = Pattern.compile("`(\\w+)`");

@@ -50,7 +50,8 @@ import org.junit.jupiter.api.TestMethodOrder;
  * ends.
  *
  * <p>A subclass names a file with keys that {@link SampleData} once wrote, and the contract loads
- * that file into a real store. {@code docs/internals/stored-layout.md} explains how to record a new file.
+ * that file into a real store. {@code docs/internals/stored-layout.md} explains how to record a new
+ * file.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
