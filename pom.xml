@@ -132,6 +132,7 @@
       modules.
     -->
     <dependencies.unchecked>true</dependencies.unchecked>
+    <mdep.analyze.skip>${dependencies.unchecked}</mdep.analyze.skip>
 
     <!--
       Tests with the tag "full" run with -Pfull, and tests with the tag "release" run in .ci/release. Of the tests that
@@ -706,7 +707,6 @@
               <goal>analyze-only</goal>
             </goals>
             <configuration>
-              <skip>${dependencies.unchecked}</skip>
               <failOnWarning>true</failOnWarning>
               <!-- The code seldom refers to drivers, loggers and other libraries that are loaded at run time. -->
               <ignoreNonCompile>true</ignoreNonCompile>
