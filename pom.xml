@@ -656,7 +656,7 @@
           <!-- Only some artifacts have a module-info, so the site is arranged by packages. -->
           <legacyMode>true</legacyMode>
           <additionalOptions>
-            <!-- Javadoc would read the first module-info on the source path. The jars have the classes that it needs. -->
+            <!-- Javadoc would read the first module-info on the source path. The class path has all that it needs. -->
             <additionalOption>-sourcepath ''</additionalOption>
           </additionalOptions>
           <skippedModules>tenure-cli</skippedModules>
