@@ -128,3 +128,18 @@ tests:
           - exp_labels: {job: billing, event: TaskStuck}
             exp_annotations:
               summary: A task has reported TaskStuck.
+  - name: one lost lease raises no alert, but a second one does
+    interval: 17s
+    input_series:
+      - series: 'tenure_losses_total{job="billing",reason="EXPIRED"}'
+        values: 0x80 1x20 2x20
+    alert_rule_test:
+      - eval_time: 26m
+        alertname: TenureLeasesLost
+        exp_alerts: []
+      - eval_time: 32m
+        alertname: TenureLeasesLost
+        exp_alerts:
+          - exp_labels: {job: billing, reason: EXPIRED}
+            exp_annotations:
+              summary: The client keeps losing leases, with the reason EXPIRED.

@@ -36,7 +36,8 @@ groups:
         expr: increase(tenure_problems_total{event=~"TaskFailed|TaskStuck|RunInterrupted|RunsMissed"}[5m]) > 0
         annotations:
           summary: A task has reported {{ $labels.event }}.
+      # Prometheus extrapolates an increase, so a single loss can count as slightly more than 1.
       - alert: TenureLeasesLost
-        expr: increase(tenure_losses_total{reason!="CLIENT_CLOSED"}[15m]) > 1
+        expr: increase(tenure_losses_total{reason!="CLIENT_CLOSED"}[15m]) >= 2
         annotations:
           summary: The client keeps losing leases, with the reason {{ $labels.reason }}.
