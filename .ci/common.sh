@@ -11,10 +11,18 @@ readonly cache=$HOME/.cache/tenure
 
 total_passed=0 total_failed=0 total_skipped=0
 step_times=()
+keep_going=false failures=()
 
 die() {
   echo "$0: $*" >&2
   exit 1
+}
+
+# Reports a failed check. With keep_going, the script continues, and print_summary ends it with an error.
+fail() {
+  $keep_going || die "$@"
+  echo "$0: $*" >&2
+  failures+=("${stage:-}: $*")
 }
 
 check_tools() {
@@ -54,7 +62,7 @@ provide_mysql() {
 require_databases() {
   local database
   for database in "$@"; do
-    grep -qF "$database " backend-cas/jdbc/target/stores-tested.txt || die "$database was not tested."
+    grep -qF "$database " backend-cas/jdbc/target/stores-tested.txt || fail "$database was not tested."
   done
 }
 
@@ -65,29 +73,6 @@ with_valkey() {
     micromamba create -q -y -p "$home" -c conda-forge "valkey-server=$packaged_valkey" ||
     die "valkey-server $packaged_valkey could not be installed; put micromamba on the PATH."
   PATH=$home/bin:$PATH "$@"
-}
-
-# Injects faults into a store for ten minutes. The program's exit code is the result.
-run_chaos() {
-  local start=$SECONDS title="ten minutes of chaos on $1"
-  echo "== $title"
-  mvn -B -ntp -q -Pchaos -pl verification/drills -am package -Dchaos.args="--stores $1 --duration 600s" ||
-    die "the chaos test failed on $1."
-  step_times+=("$(minutes $((SECONDS - start)))  $title")
-}
-
-# Tests the Prometheus alert rules. If promtool is not on the PATH, it is unpacked from Debian's package, which
-# installs no service.
-test_alert_rules() {
-  local home=$cache/tools/prometheus promtool
-  echo "== the alert rules"
-  promtool=$(command -v promtool) || promtool=$home/usr/bin/promtool
-  if [[ ! -x $promtool ]]; then
-    mkdir -p "$home"
-    (cd "$home" && apt-get download -qq prometheus && dpkg -x prometheus_*.deb .) ||
-      die "promtool could not be downloaded; put it on the PATH."
-  fi
-  "$promtool" test rules docs/guides/alerts-test.yml || die "a test of the alert rules failed."
 }
 
 find_newer_jdk() {
@@ -144,10 +129,10 @@ step() {
   ((total_passed += passed, total_failed += failed, total_skipped += skipped)) || true
   step_times+=("$(minutes $((SECONDS - start)))  $title")
   echo "$passed passed, $failed failed, $skipped skipped"
-  ((status == 0)) || die "'$*' failed with status $status."
-  ((passed > 0)) || die "'$*' ran no test."
+  ((status == 0)) || fail "'$*' failed with status $status."
+  ((passed > 0)) || fail "'$*' ran no test."
   ((skipped == 0)) || [[ $* == *-Dstores=* ]] ||
-    die "$skipped tests were skipped; a test that cannot run must fail."
+    fail "$skipped tests were skipped; a test that cannot run must fail."
 }
 
 minutes() {
@@ -165,7 +150,7 @@ module_of() {
 # Fails unless the module of a store has tested the given version.
 require_tested() {
   grep -qiF "$1 $2 (" "$(module_of "$1")/target/stores-tested.txt" ||
-    die "$1 $2 was not tested, although $versions lists it."
+    fail "$1 $2 was not tested, although $versions lists it."
 }
 
 # Prints a line "STORE OLDEST ... NEWEST" for each store.
@@ -183,14 +168,21 @@ models_record() {
 }
 
 check_models() {
+  local failed_before=${#failures[@]}
   step "the TLA+ models" \
     mvn -B -ntp -pl verification/proofs -am verify -Dtest=SpecificationTest -Dsurefire.failIfNoSpecifiedTests=false
-  mkdir -p "$cache/models"
-  touch "$(models_record)"
+  if ((${#failures[@]} == failed_before)); then
+    mkdir -p "$cache/models"
+    touch "$(models_record)"
+  fi
 }
 
 print_summary() {
   echo "== summary"
   printf '%s\n' "${step_times[@]}" "$(minutes "$SECONDS")  in total"
   echo "$total_passed passed, $total_failed failed, $total_skipped skipped"
+  if ((${#failures[@]} > 0)); then
+    printf 'FAILED %s\n' "${failures[@]}"
+    exit 1
+  fi
 }

@@ -159,7 +159,6 @@
     <profile>
       <id>proofs</id>
       <properties>
-        <surefire.forks>1</surefire.forks>
         <tenure.sim.total>20000</tenure.sim.total>
       </properties>
     </profile>
