@@ -44,7 +44,7 @@ final class CasDefects {
                   "long number = storeMicros++;",
                   "long number = 1;")
               .inSchedules(
-                  "LATCH",
+                  "LOCK",
                   "CAS_FAILOVER",
                   Set.of(),
                   "tokens grow",
