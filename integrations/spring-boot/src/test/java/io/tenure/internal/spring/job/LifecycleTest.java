@@ -25,6 +25,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.EventListener;
+import org.springframework.context.support.DefaultLifecycleProcessor;
 
 /** When work begins and ends in the life of an application. */
 class LifecycleTest {
@@ -88,6 +91,40 @@ class LifecycleTest {
       }
       assertThat(LOG).containsExactly("work stopped", "pool closed");
     }
+  }
+
+  /** Its run goes on for a while after the application has begun to close. */
+  static class LongJob {
+    final CountDownLatch started = new CountDownLatch(1);
+    private final CountDownLatch closing = new CountDownLatch(1);
+
+    /** Spring closes this pool before the client, whose closing would also wait for the run. */
+    @Bean
+    Pool pool(CoordinationClient client) {
+      return new Pool();
+    }
+
+    @EventListener(ContextClosedEvent.class)
+    void onClosing() {
+      closing.countDown();
+    }
+
+    @LeaderScheduled(name = "long", fixedDelay = "1d", drainWithin = "1h")
+    void run() throws InterruptedException {
+      started.countDown();
+      closing.await();
+      Thread.sleep(500);
+      LOG.add("run finished");
+    }
+  }
+
+  @Test
+  void springsTimeoutForAShutdownPhaseDoesNotShortenTheDrain() throws InterruptedException {
+    try (ConfigurableApplicationContext context = start(LongJob.class)) {
+      context.getBean(DefaultLifecycleProcessor.class).setTimeoutPerShutdownPhase(1);
+      context.getBean(LongJob.class).started.await();
+    }
+    assertThat(LOG).containsExactly("run finished", "pool closed");
   }
 
   static class Job {
