@@ -141,12 +141,15 @@ enum DatabaseLock {
   }
 
   static Client shedLock(DataSource pool) {
-    LockProvider provider =
+    return shedLock(
         new JdbcTemplateLockProvider(
             JdbcTemplateLockProvider.Configuration.builder()
                 .withJdbcTemplate(new JdbcTemplate(pool))
                 .usingDbTime()
-                .build());
+                .build()));
+  }
+
+  static Client shedLock(LockProvider provider) {
     // Use a very long lockAtMostFor, because ShedLock does not renew a lock, and some locks must
     // stay held for the whole benchmark run.
     Duration atMost = Duration.ofDays(1);

@@ -43,7 +43,7 @@ final class LockImplementations {
 
   private LockImplementations() {}
 
-  private static LockImplementation tenure(Backend backend) {
+  static LockImplementation tenure(Backend backend) {
     return new LockImplementation(LockImplementation.TENURE, () -> new TenureLocker(backend));
   }
 

@@ -1,6 +1,7 @@
 package io.tenure.benchmarks.locks;
 
 import io.tenure.benchmarks.locks.ComparedStore.Library;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
@@ -8,30 +9,36 @@ import java.util.List;
  * Tenure and the lock that people commonly use on a store, with that store's running server.
  *
  * @param store the server's name and version
+ * @param label the short name of the peer in the chart
  * @param stop stops the server
  */
-record Rivals(String store, LockImplementation tenure, LockImplementation peer, Runnable stop)
+record Rivals(
+    String store, LockImplementation tenure, LockImplementation peer, String label, Runnable stop)
     implements AutoCloseable {
   private static final List<String> STORES =
-      List.of("postgresql", "mariadb", "redis", "etcd", "zookeeper", "consul");
+      List.of(
+          "postgresql", "mariadb", "redis", "etcd", "zookeeper", "consul", "kubernetes", "sqlite");
 
-  static Rivals start(String store, Duration roundTrip) {
+  static Rivals start(String store, Duration roundTrip) throws IOException {
+    if (List.of("postgresql", "mariadb", "redis").contains(store)) {
+      return of(ComparedStore.start(store, roundTrip));
+    }
+    if (STORES.contains(store) && !roundTrip.isZero()) {
+      throw new IllegalArgumentException(
+          "--round-trip-ms works for postgresql, mariadb and redis, but not for " + store);
+    }
     return switch (store) {
-      case "postgresql", "mariadb", "redis" -> of(ComparedStore.start(store, roundTrip));
-      case "etcd", "zookeeper", "consul" -> {
-        if (!roundTrip.isZero()) {
-          throw new IllegalArgumentException(
-              "--round-trip-ms works for postgresql, mariadb and redis, but not for " + store);
-        }
-        yield of(BenchmarkStore.start(store));
-      }
+      case "etcd", "zookeeper", "consul" -> of(BenchmarkStore.start(store));
+      case "kubernetes" -> KubernetesRivals.start();
+      case "sqlite" -> SqliteRivals.start();
       default -> throw new IllegalArgumentException("the stores are " + STORES + ", not " + store);
     };
   }
 
   private static Rivals of(ComparedStore store) {
+    LockImplementation peer = of(store.peers().get(0));
     return new Rivals(
-        store.server().description(), of(store.tenure()), of(store.peers().get(0)), store::close);
+        store.server().description(), of(store.tenure()), peer, library(peer), store::close);
   }
 
   private static LockImplementation of(Library library) {
@@ -41,7 +48,12 @@ record Rivals(String store, LockImplementation tenure, LockImplementation peer, 
   private static Rivals of(BenchmarkStore store) {
     LockImplementation peer =
         store.implementations().stream().filter(it -> !it.isLimit()).findFirst().orElseThrow();
-    return new Rivals(store.store(), store.tenure(), peer, store::close);
+    return new Rivals(store.store(), store.tenure(), peer, library(peer), store::close);
+  }
+
+  /** Returns the library's name without the lock's class, as in "Redisson" for "Redisson RLock". */
+  private static String library(LockImplementation lock) {
+    return lock.name().replaceFirst(" .*", "");
   }
 
   @Override

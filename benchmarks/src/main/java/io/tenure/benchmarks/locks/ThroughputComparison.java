@@ -77,8 +77,8 @@ public final class ThroughputComparison {
 
   private String report(Rivals rivals, int count, double[] own, double[] other) {
     chart.add(
-        firstWord(rivals.store()),
-        firstWord(rivals.peer().name()),
+        rivals.store().replaceFirst(" .*", ""),
+        rivals.label(),
         count == 1 ? "1 thread" : count + " threads",
         Turns.median(Turns.ratios(own, other)));
     return String.format(
@@ -90,9 +90,5 @@ public final class ThroughputComparison {
         Turns.median(other),
         Turns.median(own),
         Turns.ratio(own, other));
-  }
-
-  private static String firstWord(String text) {
-    return text.replaceFirst(" .*", "");
   }
 }

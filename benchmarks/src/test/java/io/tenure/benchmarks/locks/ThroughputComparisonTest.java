@@ -11,14 +11,28 @@ class ThroughputComparisonTest {
   @Tag("release")
   @NeedsStore("postgresql")
   void postgresIsComparedWithShedLock() throws Exception {
-    assertMeasured("postgresql", "ShedLock");
+    assertMeasured("postgresql", "ShedLock", "ShedLock");
   }
 
   @Test
   @Tag("release")
   @NeedsStore("etcd")
   void etcdIsComparedWithJetcdAndNotWithTheBaseline() throws Exception {
-    assertMeasured("etcd", "jetcd Lock");
+    assertMeasured("etcd", "jetcd Lock", "jetcd");
+  }
+
+  @Test
+  @Tag("release")
+  @NeedsStore("kubernetes")
+  void kubernetesIsComparedWithPlainLeases() throws Exception {
+    assertMeasured("kubernetes", "plain Leases", "plain Leases");
+  }
+
+  @Test
+  @Tag("release")
+  @NeedsStore("sqlite")
+  void sqliteIsComparedWithShedLock() throws Exception {
+    assertMeasured("sqlite", "ShedLock", "ShedLock");
   }
 
   @Test
@@ -32,7 +46,7 @@ class ThroughputComparisonTest {
         .contains(">2.00</text>", "width='430.0' height='16' fill='#0072b2'");
   }
 
-  private static void assertMeasured(String store, String peer) throws Exception {
+  private static void assertMeasured(String store, String peer, String label) throws Exception {
     Options options = Options.parse("--warm-up=0", "--seconds=0", "--rounds=1", "--names=new");
     ThroughputChart chart = new ThroughputChart(true);
 
@@ -41,6 +55,6 @@ class ThroughputComparisonTest {
     assertThat(rows.lines())
         .hasSize(2)
         .allMatch(row -> row.matches(".* \\| (1|16) \\| " + peer + "( \\| [0-9,]+){2} \\| .*"));
-    assertThat(chart.draw()).contains(">against " + peer.split(" ")[0] + "</text>");
+    assertThat(chart.draw()).contains(">against " + label + "</text>");
   }
 }
