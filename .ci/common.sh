@@ -4,6 +4,7 @@
 readonly test_command=(mvn -B -ntp -T 2C verify)
 readonly newer_jdk=25
 readonly packaged_kubernetes=1.34.3
+readonly packaged_minio=2025.01.20.14.49.07
 readonly packaged_mysql=9.6.0
 readonly packaged_valkey=9.1.0
 readonly versions=testkit/contract/src/main/resources/io/tenure/testkit/server/versions.properties
@@ -56,6 +57,15 @@ provide_mysql() {
   mkdir -p "$home/server"
   ln -sf ../bin/mysqld "$home/server/mysqld"
   PATH=$home/server:$PATH
+}
+
+# Puts conda-forge's MinIO on the PATH, for the test of the recipe for S3.
+provide_minio() {
+  local home=$cache/tools/minio-$packaged_minio
+  [[ -x $home/bin/minio ]] ||
+    micromamba create -q -y -p "$home" -c conda-forge "minio-server=$packaged_minio" ||
+    die "minio-server $packaged_minio could not be installed; put micromamba on the PATH."
+  PATH=$PATH:$home/bin
 }
 
 # Fails unless the JDBC backend was tested on each of the given databases.

@@ -52,6 +52,7 @@ final class ReadmeTest {
     "docs/guides/fencing.md,"
         + " examples/spring-reports/src/test/java/io/tenure/examples/writes/FencedWrites.java"
         + " backend-cas/redis/src/test/java/io/tenure/redis/FencingRecipeTest.java"
+        + " examples/s3/src/test/java/io/tenure/examples/s3/FencedObjectTest.java"
         + " fencing/src/test/java/io/tenure/fencing/FencingSamplesTest.java",
     "docs/guides/metrics.md,"
         + " integrations/micrometer/src/test/java/io/tenure/micrometer/MetricsGuideTest.java",

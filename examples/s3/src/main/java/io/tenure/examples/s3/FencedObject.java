@@ -1,0 +1,103 @@
+package io.tenure.examples.s3;
+
+import io.tenure.FencingToken;
+import io.tenure.fencing.StaleTokenException;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import software.amazon.awssdk.core.ResponseBytes;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/**
+ * A small text in S3 that a former holder of an exclusive lock cannot overwrite.
+ *
+ * <p>The object's first line is the greatest token so far, and the text follows it. The token is
+ * part of the content because the ETag, which is all that S3 compares, ignores the metadata.
+ *
+ * <p>Any thread may call the methods, which block until S3 has answered. Deleting the object ends
+ * the protection. Writes with the same token are not ordered, and a write that has thrown an
+ * exception may still have been applied before the next holder's first write.
+ */
+public final class FencedObject {
+  private static final int CONFLICT = 409;
+  private static final int PRECONDITION_FAILED = 412;
+  private static final int MAX_ATTEMPTS = 100;
+
+  private record Version(FencingToken token, String text, String etag) {}
+
+  private final S3Client s3;
+  private final String bucket;
+  private final String key;
+
+  /** Names an object, which either does not exist yet or was written by this class. */
+  public FencedObject(S3Client s3, String bucket, String key) {
+    this.s3 = s3;
+    this.bucket = bucket;
+    this.key = key;
+  }
+
+  /** Returns the text, which is empty until the first write. */
+  public String read() {
+    return get().map(Version::text).orElse("");
+  }
+
+  /**
+   * Shuts out all former holders, and leaves the text unchanged.
+   *
+   * @throws StaleTokenException if the object has a newer token
+   */
+  public void seal(FencingToken token) {
+    replace(token, text -> text);
+  }
+
+  /**
+   * Replaces the text.
+   *
+   * @throws StaleTokenException if the object has a newer token
+   */
+  public void write(FencingToken token, String text) {
+    replace(token, old -> text);
+  }
+
+  private void replace(FencingToken token, UnaryOperator<String> change) {
+    for (int attempt = 1; ; attempt++) {
+      Optional<Version> stored = get();
+      if (stored.isPresent() && stored.get().token().isNewerThan(token)) {
+        throw new StaleTokenException(key, token, stored.get().token());
+      }
+      String text = change.apply(stored.map(Version::text).orElse(""));
+      PutObjectRequest.Builder put = PutObjectRequest.builder().bucket(bucket).key(key);
+      stored.ifPresentOrElse(it -> put.ifMatch(it.etag()), () -> put.ifNoneMatch("*"));
+      try {
+        s3.putObject(put.build(), RequestBody.fromString(token + "\n" + text));
+        return;
+      } catch (S3Exception e) {
+        // The write that came first may be a former holder's, so only its token can decide.
+        boolean overtaken = e.statusCode() == PRECONDITION_FAILED || e.statusCode() == CONFLICT;
+        if (!overtaken || attempt == MAX_ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private Optional<Version> get() {
+    ResponseBytes<GetObjectResponse> object;
+    try {
+      object = s3.getObjectAsBytes(request -> request.bucket(bucket).key(key));
+    } catch (NoSuchKeyException e) {
+      return Optional.empty();
+    }
+    String[] parts = object.asUtf8String().split("\n", 2);
+    if (parts.length < 2 || !parts[0].matches("[0-9]+")) {
+      throw new IllegalStateException(
+          "the first line of " + bucket + "/" + key + " is not a fencing token; use a new key");
+    }
+    FencingToken token = FencingToken.of(Long.parseLong(parts[0]));
+    return Optional.of(new Version(token, parts[1], object.response().eTag()));
+  }
+}
