@@ -82,6 +82,9 @@
               <ignoredUsedUndeclaredDependencies combine.children="append">
                 <dependency>software.amazon.awssdk:*</dependency>
               </ignoredUsedUndeclaredDependencies>
+              <ignoredNonTestScopedDependencies combine.children="append">
+                <dependency>software.amazon.awssdk:*</dependency>
+              </ignoredNonTestScopedDependencies>
             </configuration>
           </execution>
         </executions>
