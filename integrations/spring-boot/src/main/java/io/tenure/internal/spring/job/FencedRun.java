@@ -1,18 +1,15 @@
 package io.tenure.internal.spring.job;
 
-import static java.util.Objects.requireNonNull;
-
 import io.tenure.Lease;
 import io.tenure.internal.spring.Fencing;
 import io.tenure.spring.LeaderScheduled;
 import java.lang.reflect.Method;
-import java.lang.reflect.UndeclaredThrowableException;
 import java.util.Map;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.support.TransactionTemplate;
-import org.springframework.util.ReflectionUtils;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
 
 /**
  * Runs a {@linkplain LeaderScheduled#fenced() fenced} job in a guarded transaction. The class is
@@ -37,19 +34,20 @@ final class FencedRun {
 
   static void run(BeanFactory beans, Fencing fencing, Lease lease, Body body) throws Throwable {
     Runnable guard = fencing.guard(Map.of(lease.name(), lease));
+    PlatformTransactionManager manager = beans.getBean(PlatformTransactionManager.class);
+    TransactionStatus transaction = manager.getTransaction(TransactionDefinition.withDefaults());
     try {
-      new TransactionTemplate(beans.getBean(PlatformTransactionManager.class))
-          .executeWithoutResult(
-              status -> {
-                guard.run();
-                try {
-                  body.run();
-                } catch (Throwable e) {
-                  ReflectionUtils.rethrowRuntimeException(e);
-                }
-              });
-    } catch (UndeclaredThrowableException e) {
-      throw requireNonNull(e.getCause());
+      guard.run();
+      body.run();
+    } catch (Throwable failure) {
+      try {
+        manager.rollback(transaction);
+      } catch (RuntimeException e) {
+        // The job's record keeps one exception, and only the first says why the connection ended.
+        failure.addSuppressed(e);
+      }
+      throw failure;
     }
+    manager.commit(transaction);
   }
 }

@@ -182,9 +182,15 @@ final class LockTransactions {
     Object result;
     try {
       result = body.run();
-    } catch (Throwable e) {
-      manager.rollback(transaction);
-      throw e;
+    } catch (Throwable failure) {
+      try {
+        manager.rollback(transaction);
+      } catch (RuntimeException e) {
+        // As with @Transactional, the caller gets the failure of the rollback.
+        e.addSuppressed(failure);
+        throw e;
+      }
+      throw failure;
     }
     manager.commit(transaction);
     return result;
