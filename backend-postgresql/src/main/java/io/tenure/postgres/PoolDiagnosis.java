@@ -114,7 +114,8 @@ final class PoolDiagnosis {
       return Optional.of(Failures.of(latest.exception(), false));
     }
     boolean neverAnswers = keepsWaitingFor(TIMEOUTS_WITHOUT_ANSWER * timeoutNanos);
-    return Optional.of(
-        new NoConnectionException(EXHAUSTED, latest != null || neverAnswers, timeout));
+    String message =
+        latest == null ? EXHAUSTED + "; otherwise the pool cannot reach the database" : EXHAUSTED;
+    return Optional.of(new NoConnectionException(message, latest != null || neverAnswers, timeout));
   }
 }

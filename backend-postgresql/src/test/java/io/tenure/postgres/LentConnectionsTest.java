@@ -264,6 +264,7 @@ class LentConnectionsTest extends WithDatabase {
         () ->
             assertThat(failure(store.openSession()))
                 .hasMessageContaining("acquire the lock before the transaction begins")
+                .hasMessageContaining("otherwise the pool cannot reach the database")
                 .isInstanceOfSatisfying(
                     StoreException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.REFUSED)));
     none.addAll(connections(url));
