@@ -3,7 +3,10 @@ package io.tenure.examples.s3;
 import io.tenure.FencingToken;
 import io.tenure.fencing.StaleTokenException;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import software.amazon.awssdk.core.ResponseBytes;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -15,17 +18,20 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 /**
  * A small text in S3 that a former holder of an exclusive lock cannot overwrite.
  *
- * <p>The object's first line is the greatest token so far, and the text follows it. The token is
+ * <p>The object's first line has the greatest token so far, and the text follows it. The token is
  * part of the content because the ETag, which is all that S3 compares, ignores the metadata.
  *
  * <p>Any thread may call the methods, which block until S3 has answered. Deleting the object ends
- * the protection. Writes with the same token are not ordered, and a write that has thrown an
- * exception may still have been applied before the next holder's first write.
+ * the protection. Concurrent calls with the same token are not ordered, and a write that has thrown
+ * an exception may still have been applied. A call that other writes overtake 100 times throws the
+ * last {@link S3Exception}.
  */
 public final class FencedObject {
   private static final int CONFLICT = 409;
   private static final int PRECONDITION_FAILED = 412;
   private static final int MAX_ATTEMPTS = 100;
+  private static final Pattern CONTENT =
+      Pattern.compile("token=([0-9]+) write=\\S+\n(.*)", Pattern.DOTALL);
 
   private record Version(FencingToken token, String text, String etag) {}
 
@@ -70,10 +76,12 @@ public final class FencedObject {
         throw new StaleTokenException(key, token, stored.get().token());
       }
       String text = change.apply(stored.map(Version::text).orElse(""));
+      // Without the random id, an earlier ETag could come back and admit a delayed copy of a PUT.
+      String content = "token=" + token + " write=" + UUID.randomUUID() + "\n" + text;
       PutObjectRequest.Builder put = PutObjectRequest.builder().bucket(bucket).key(key);
       stored.ifPresentOrElse(it -> put.ifMatch(it.etag()), () -> put.ifNoneMatch("*"));
       try {
-        s3.putObject(put.build(), RequestBody.fromString(token + "\n" + text));
+        s3.putObject(put.build(), RequestBody.fromString(content));
         return;
       } catch (S3Exception e) {
         // The write that came first may be a former holder's, so only its token can decide.
@@ -92,12 +100,12 @@ public final class FencedObject {
     } catch (NoSuchKeyException e) {
       return Optional.empty();
     }
-    String[] parts = object.asUtf8String().split("\n", 2);
-    if (parts.length < 2 || !parts[0].matches("[0-9]+")) {
+    Matcher content = CONTENT.matcher(object.asUtf8String());
+    if (!content.matches()) {
       throw new IllegalStateException(
           "the first line of " + bucket + "/" + key + " is not a fencing token; use a new key");
     }
-    FencingToken token = FencingToken.of(Long.parseLong(parts[0]));
-    return Optional.of(new Version(token, parts[1], object.response().eTag()));
+    FencingToken token = FencingToken.of(Long.parseLong(content.group(1)));
+    return Optional.of(new Version(token, content.group(2), object.response().eTag()));
   }
 }

@@ -22,6 +22,7 @@ import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 
 @Tag("release")
 class FencedObjectTest {
@@ -95,12 +96,25 @@ class FencedObjectTest {
   }
 
   @Test
+  void aDelayedCopyOfAPutFailsAlthoughTheEarlierTextIsBack() {
+    object.write(CURRENT, "idle");
+    String etag = s3.headObject(request -> request.bucket(BUCKET).key(key)).eTag();
+    object.write(CURRENT, "running");
+    RequestBody copy = RequestBody.fromString(content());
+    object.write(CURRENT, "idle");
+
+    assertThatThrownBy(() -> s3.putObject(put().ifMatch(etag).build(), copy))
+        .isInstanceOfSatisfying(S3Exception.class, e -> assertThat(e.statusCode()).isEqualTo(412));
+    assertThat(object.read()).isEqualTo("idle");
+  }
+
+  @Test
   void anObjectWithoutATokenIsLeftAlone() {
-    s3.putObject(put().build(), RequestBody.fromString("name\nvalue"));
+    s3.putObject(put().build(), RequestBody.fromString("3\n"));
 
     assertThatThrownBy(() -> object.write(CURRENT, "new"))
         .hasMessageContaining(key + " is not a fencing token");
-    assertThat(content()).isEqualTo("name\nvalue");
+    assertThat(content()).isEqualTo("3\n");
   }
 
   @Test
