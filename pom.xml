@@ -23,7 +23,7 @@
     <module>core</module>
     <module>fencing</module>
     <module>backend-inmemory</module>
-    <module>backend-cas/engine</module>
+    <module>backend-cas</module>
     <module>testkit/simulation</module>
     <module>testkit/contract</module>
     <!--
@@ -36,8 +36,8 @@
     <module>backend-etcd</module>
     <module>backend-consul</module>
     <module>backend-postgresql</module>
-    <module>backend-cas/redis</module>
-    <module>backend-cas/jdbc</module>
+    <module>backend-redis</module>
+    <module>backend-jdbc</module>
     <module>integrations/micrometer</module>
     <module>integrations/servlet</module>
     <module>integrations/grpc</module>

@@ -72,7 +72,7 @@ provide_minio() {
 require_databases() {
   local database
   for database in "$@"; do
-    grep -qF "$database " backend-cas/jdbc/target/stores-tested.txt || fail "$database was not tested."
+    grep -qF "$database " backend-jdbc/target/stores-tested.txt || fail "$database was not tested."
   done
 }
 
@@ -149,17 +149,9 @@ minutes() {
   printf '%2d:%02d' $(($1 / 60)) $(($1 % 60))
 }
 
-# Prints the directory of the module that tests a store.
-module_of() {
-  case $1 in
-    redis) echo backend-cas/redis ;;
-    *) echo "backend-$1" ;;
-  esac
-}
-
 # Fails unless the module of a store has tested the given version.
 require_tested() {
-  grep -qiF "$1 $2 (" "$(module_of "$1")/target/stores-tested.txt" ||
+  grep -qiF "$1 $2 (" "backend-$1/target/stores-tested.txt" ||
     fail "$1 $2 was not tested, although $versions lists it."
 }
 

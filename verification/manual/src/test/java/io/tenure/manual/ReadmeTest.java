@@ -35,10 +35,10 @@ final class ReadmeTest {
     "docs/backends/memory.md, manual/StorePageLines",
     "docs/backends/postgresql.md,"
         + " backend-postgresql/src/test/java/io/tenure/postgres/PageLines.java",
-    "docs/backends/mysql.md, backend-cas/jdbc/src/test/java/io/tenure/jdbc/PageLines.java",
-    "docs/backends/sqlite.md, backend-cas/jdbc/src/test/java/io/tenure/jdbc/PageLines.java",
-    "docs/backends/redis.md, backend-cas/redis/src/test/java/io/tenure/redis/PageLines.java",
-    "docs/backends/quarantine.md, backend-cas/redis/src/test/java/io/tenure/redis/PageLines.java",
+    "docs/backends/mysql.md, backend-jdbc/src/test/java/io/tenure/jdbc/PageLines.java",
+    "docs/backends/sqlite.md, backend-jdbc/src/test/java/io/tenure/jdbc/PageLines.java",
+    "docs/backends/redis.md, backend-redis/src/test/java/io/tenure/redis/PageLines.java",
+    "docs/backends/quarantine.md, backend-redis/src/test/java/io/tenure/redis/PageLines.java",
     "docs/backends/kubernetes.md,"
         + " backend-kubernetes/src/test/java/io/tenure/kubernetes/backend/PageLines.java",
     "docs/internals/your-own-store.md,"
@@ -51,7 +51,7 @@ final class ReadmeTest {
         + " integrations/kubernetes/src/test/java/io/tenure/kubernetes/ReportsReplica.java",
     "docs/guides/fencing.md,"
         + " examples/spring-reports/src/test/java/io/tenure/examples/writes/FencedWrites.java"
-        + " backend-cas/redis/src/test/java/io/tenure/redis/FencingRecipeTest.java"
+        + " backend-redis/src/test/java/io/tenure/redis/FencingRecipeTest.java"
         + " examples/s3/src/test/java/io/tenure/examples/s3/FencedObjectTest.java"
         + " fencing/src/test/java/io/tenure/fencing/FencingSamplesTest.java",
     "docs/guides/metrics.md,"

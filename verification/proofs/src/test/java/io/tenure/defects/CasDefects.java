@@ -56,7 +56,7 @@ final class CasDefects {
   private static CoreDefect defect(String name, String type, String find, String replacement) {
     SourceChange change =
         new SourceChange(
-            "backend-cas/engine", "io/tenure/internal/cas/" + type + ".java", find, replacement);
+            "backend-cas", "io/tenure/internal/cas/" + type + ".java", find, replacement);
     return new CoreDefect(name, change, Optional.empty(), Optional.empty());
   }
 }

@@ -74,7 +74,7 @@ class CasScenarioDefectTest {
 
   private static SourceChange engine(String type, String find, String replacement) {
     return new SourceChange(
-        "backend-cas/engine", "io/tenure/internal/cas/" + type + ".java", find, replacement);
+        "backend-cas", "io/tenure/internal/cas/" + type + ".java", find, replacement);
   }
 
   @ParameterizedTest

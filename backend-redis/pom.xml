@@ -8,7 +8,6 @@
     <groupId>io.tenure</groupId>
     <artifactId>tenure-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>tenure-backend-redis</artifactId>

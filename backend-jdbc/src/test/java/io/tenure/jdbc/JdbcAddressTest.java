@@ -150,7 +150,7 @@ class JdbcAddressTest {
   /** Users have copied the statement into migrations, so it must not change. */
   @Test
   void theManualShowsTheStatementThatCreatesTheTable() {
-    assertThat(Path.of("../../docs/backends/mysql.md"))
+    assertThat(Path.of("../docs/backends/mysql.md"))
         .content(UTF_8)
         .contains(JdbcBackend.tableSql());
   }

@@ -27,7 +27,7 @@ class FencingRecipeTest {
   @AutoClose private final StoreServer server;
 
   FencingRecipeTest() throws IOException {
-    String page = Files.readString(Path.of("../../docs/guides/fencing.md"));
+    String page = Files.readString(Path.of("../docs/guides/fencing.md"));
     script = page.split("```lua\n", 2)[1].split("```", 2)[0];
     server = Drivers.volatileServer().start();
   }

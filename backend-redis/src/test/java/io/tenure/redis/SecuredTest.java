@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NeedsStore("redis")
 @Tag("full")
 class SecuredTest {
-  private static final Path PAGE = Path.of("../../docs/backends/redis.md");
+  private static final Path PAGE = Path.of("../docs/backends/redis.md");
 
   @Test
   void theUserOfTheManualMayDoEverythingThatTheDriverNeeds() throws IOException {
