@@ -116,7 +116,7 @@ final class RecipeDefects {
               .inContract("ScheduledTasks.aRunThatThrowsIsStartedThreeTimesAndThenSkipped"),
           CoreDefect.of(
                   "REPEATED_RUN_BEFORE_ITS_TIME",
-                  "internal/recipe/job/ScheduleRecord.java",
+                  "internal/recipe/job/JobProgress.java",
                   "Instant first = first(schedule); if (first.isAfter(now)) { return"
                       + " Optional.empty(); }",
                   "Instant first = first(schedule); if (running.isEmpty() && first.isAfter(now)) {"
@@ -153,7 +153,7 @@ final class RecipeDefects {
                   "JOB_INCIDENTS", "MEMORY", Set.of(), "a run is interrupted at its limit"),
           CoreDefect.of(
                   "FIXED_DELAY_COUNTS_FROM_THE_DUE_TIME",
-                  "internal/recipe/job/ScheduleRecord.java",
+                  "internal/recipe/job/JobProgress.java",
                   "finished(schedule instanceof FixedDelay ? later(due, now) : due)",
                   "finished(due)")
               .inSchedules(

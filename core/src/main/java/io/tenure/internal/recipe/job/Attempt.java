@@ -209,7 +209,7 @@ final class Attempt {
     nextRead.cancel();
     if (isWatched()) {
       context.calls.call(
-          () -> context.store.get(context.names.cell(ScheduleCell.COMMANDS + name)),
+          () -> context.store.get(context.names.cell(JobCell.COMMANDS + name)),
           cell -> obey(JobCommands.in(cell)),
           e -> {
             if (isWatched()) {

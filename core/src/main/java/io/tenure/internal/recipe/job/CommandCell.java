@@ -7,10 +7,10 @@ import java.util.function.UnaryOperator;
  * only from the job's thread.
  */
 final class CommandCell {
-  private final ScheduleCell cell;
+  private final JobCell cell;
   private JobCommands commands = JobCommands.NONE;
 
-  CommandCell(ScheduleCell cell) {
+  CommandCell(JobCell cell) {
     this.cell = cell;
   }
 

@@ -24,7 +24,7 @@ record JobCommands(
     Optional<Instant> cancelled,
     Optional<Request> request,
     Optional<Finished> finished)
-    implements ScheduleCell.Content {
+    implements JobCell.Content {
   static final JobCommands NONE =
       new JobCommands(
           Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());

@@ -24,9 +24,9 @@ final class JobRuns {
    */
   private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-  final ScheduleCell progress;
+  final JobCell progress;
   final CommandCell commands;
-  final ScheduleHistory history;
+  final PlannedCell planned;
   final RunJournal journal;
 
   private final QueueContext context;
@@ -49,9 +49,9 @@ final class JobRuns {
     this.job = job;
     this.memory = memory;
     this.name = term.lease.name();
-    this.progress = new ScheduleCell(context, term, ScheduleCell.RECORD);
-    this.commands = new CommandCell(new ScheduleCell(context, term, ScheduleCell.COMMANDS));
-    this.history = new ScheduleHistory(context, term, job.schedule());
+    this.progress = new JobCell(context, term, JobCell.PROGRESS);
+    this.commands = new CommandCell(new JobCell(context, term, JobCell.COMMANDS));
+    this.planned = new PlannedCell(context, term, job.schedule());
     this.journal = new RunJournal(context, term.lease);
     this.scheduledRetryNanos = context.ticker.read();
     this.manualRetryNanos = scheduledRetryNanos;
@@ -97,8 +97,8 @@ final class JobRuns {
     return run.starts() == 0 ? 0 : atNanos - context.ticker.read();
   }
 
-  void runScheduled(ScheduleRecord record, Instant due) {
-    ScheduleRecord started = record.started(due);
+  void runScheduled(JobProgress record, Instant due) {
+    JobProgress started = record.started(due);
     OpenRun run = started.openRun().orElseThrow();
     journal.begins(run, now());
     if (!progress.write(started)) {
@@ -110,7 +110,7 @@ final class JobRuns {
       context.events.emit(new CoordinationEvent.RunsMissed(name, missed, due));
     }
     String problem = "run of '" + name + "'";
-    int interruptions = history.interruptions(due);
+    int interruptions = planned.interruptions(due);
     if (interruptions > 0) {
       var event = new CoordinationEvent.RunInterrupted(name, due, interruptions);
       context.problems.report(problem, EventLog.sentence(event));
@@ -122,10 +122,10 @@ final class JobRuns {
     result.ifPresent(ended -> scheduledEnded(started, attempt, ended));
   }
 
-  private void scheduledEnded(ScheduleRecord started, Attempt attempt, JobRun ended) {
+  private void scheduledEnded(JobProgress started, Attempt attempt, JobRun ended) {
     Instant due = ended.due();
     boolean isHandedOver = isHandedOver(attempt, ended);
-    ScheduleRecord next =
+    JobProgress next =
         ended.outcome() == JobRun.Outcome.SUCCEEDED
             ? started.finished(due, job.schedule(), now())
             : isHandedOver ? started.handedOver() : started;
@@ -135,7 +135,7 @@ final class JobRuns {
         progress.write(next);
       }
       if (isHandedOver) {
-        history.interrupted(due);
+        planned.interrupted(due);
       }
     } finally {
       // The attempt is reported even if the lease is lost before its end can be recorded.
@@ -147,7 +147,7 @@ final class JobRuns {
     next.openRun().ifPresent(run -> giveUpIfLast(next, run));
   }
 
-  void runManually(ScheduleRecord record, OpenRun before) {
+  void runManually(JobProgress record, OpenRun before) {
     OpenRun run = before.withStarts(before.starts() + 1);
     journal.begins(run, now());
     if (!commands.write(commands.known().count(run))) {
@@ -178,7 +178,7 @@ final class JobRuns {
    * Gives a run up if its last attempt was also the last of this term. A successor with an earlier
    * version of Tenure would grant three attempts.
    */
-  private void giveUpIfLast(ScheduleRecord record, OpenRun run) {
+  private void giveUpIfLast(JobProgress record, OpenRun run) {
     if (!term.isActive() && run.starts() >= job.attempts()) {
       giveUp(record, run);
     }
@@ -208,13 +208,13 @@ final class JobRuns {
 
   private long nextRetryNanos() {
     Instant now = now();
-    Duration untilNext = Duration.between(now, ScheduleRecord.next(job.schedule(), now));
+    Duration untilNext = Duration.between(now, JobProgress.next(job.schedule(), now));
     return context.ticker.read() + Math.min(Durations.nanos(untilNext) / 4, MAX_PAUSE_NANOS);
   }
 
-  void giveUp(ScheduleRecord record, OpenRun run) {
+  void giveUp(JobProgress record, OpenRun run) {
     boolean isCancelled = commands.known().cancels(run);
-    ScheduleRecord next = run.manual() ? record : record.finished(run.due(), job.schedule(), now());
+    JobProgress next = run.manual() ? record : record.finished(run.due(), job.schedule(), now());
     boolean isRecorded =
         run.manual()
             ? commands.write(commands.known().finish(run.due(), JobRun.Outcome.GIVEN_UP))

@@ -51,18 +51,18 @@ final class JobTerm {
   void run() {
     try {
       while (term.isActive()) {
-        Optional<ScheduleRecord> stored = runs.progress.read().map(ScheduleRecord::decode);
+        Optional<JobProgress> stored = runs.progress.read().map(JobProgress::decode);
         stored.ifPresent(record -> memory.progress = Optional.of(record));
         Instant now = clock.instant();
         if (stored.isEmpty() && recovery.isExpected(term.lease)) {
           term.pause(context.config.renewEveryNanos(), new CompletableFuture<Void>());
         } else if (stored.isEmpty()) {
-          runs.progress.write(ScheduleRecord.begun(now, schedule));
+          runs.progress.write(JobProgress.begun(now, schedule));
         } else if (stored.get().isAheadOf(now, schedule)) {
           reportClockBehindRecord(stored.get(), now);
           return;
-        } else if (!runs.history.hasBegun()) {
-          runs.history.begin(runs.progress, stored.get(), now);
+        } else if (!runs.planned.hasBegun()) {
+          runs.planned.begin(runs.progress, stored.get(), now);
         } else {
           step(stored.get(), now);
         }
@@ -73,8 +73,8 @@ final class JobTerm {
   }
 
   /** Takes the next step, which is to give a run up, obey a command, make an attempt, or wait. */
-  private void step(ScheduleRecord record, Instant now) {
-    runs.history.refreshUpcoming(record.done());
+  private void step(JobProgress record, Instant now) {
+    runs.planned.refreshUpcoming(record.done());
     Optional<Instant> due = record.due(schedule, now);
     if (runs.woken().isDone() || due.isPresent() || runs.commands.known().request().isPresent()) {
       runs.readCommands();
@@ -110,10 +110,10 @@ final class JobTerm {
    * {@code resumed} comes from the operator's clock, so it is corrected if this leader knows that
    * it is too early or too late.
    */
-  private void resume(ScheduleRecord record, Instant resumed, Instant now) {
-    Instant end = resumed.isAfter(now) ? now : ScheduleRecord.later(resumed, stillPaused);
+  private void resume(JobProgress record, Instant resumed, Instant now) {
+    Instant end = resumed.isAfter(now) ? now : JobProgress.later(resumed, stillPaused);
     Optional<OpenRun> superseded =
-        record.openRun().filter(run -> !ScheduleRecord.next(schedule, run.due()).isAfter(end));
+        record.openRun().filter(run -> !JobProgress.next(schedule, run.due()).isAfter(end));
     if (superseded.isPresent()) {
       runs.giveUp(record.since(end), superseded.get());
     } else if (runs.progress.write(record.resumed(end, schedule))) {
@@ -140,7 +140,7 @@ final class JobTerm {
    * Waits until a run is due, an operator has a command, or the term ends. The wait sends no
    * requests to the store.
    */
-  private void await(ScheduleRecord record) {
+  private void await(JobProgress record) {
     Instant due = wasPaused ? Instant.MAX : record.first(schedule);
     Instant now = clock.instant();
     while (now.isBefore(due)
@@ -162,12 +162,12 @@ final class JobTerm {
    * caller then ends the job's work, which makes this replica resign, so that a replica with a
    * different clock can lead.
    */
-  private void reportClockBehindRecord(ScheduleRecord record, Instant now) {
+  private void reportClockBehindRecord(JobProgress record, Instant now) {
     String sentence =
         ("the schedule of '%s' has run up to %s, but this host's clock is at %s, so one of the"
                 + " clocks is wrong; if it was that of an earlier leader, run 'tenure job reset',"
                 + " or delete the cell '%s'")
-            .formatted(name, record.latest(), now, ScheduleCell.RECORD + name);
+            .formatted(name, record.latest(), now, JobCell.PROGRESS + name);
     context.problems.report("election '" + name + "'", sentence);
     context.events.emit(
         new CoordinationEvent.TaskFailed(

@@ -54,8 +54,8 @@ final class OverrunWatch {
 
   /** Returns how long an attempt may take before it has overrun. */
   static Duration expected(Schedule schedule, OpenRun run, Duration longestSuccess) {
-    Instant due = run.manual() ? ScheduleRecord.next(schedule, run.due()) : run.due();
-    Instant next = due.equals(Instant.MAX) ? due : ScheduleRecord.next(schedule, due);
+    Instant due = run.manual() ? JobProgress.next(schedule, run.due()) : run.due();
+    Instant next = due.equals(Instant.MAX) ? due : JobProgress.next(schedule, due);
     Duration interval =
         next.equals(Instant.MAX) || next.isAfter(due.plus(LONGEST_INTERVAL))
             ? LONGEST_INTERVAL

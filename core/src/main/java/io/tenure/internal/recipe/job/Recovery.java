@@ -39,7 +39,7 @@ final class Recovery implements TermListener {
   /** What the leader knows during one term. Any thread may write it. */
   static final class Memory {
     private final HeldLease lease;
-    volatile Optional<ScheduleRecord> progress = Optional.empty();
+    volatile Optional<JobProgress> progress = Optional.empty();
     volatile Optional<JobCommands> commands = Optional.empty();
 
     private Memory(HeldLease lease) {
@@ -121,8 +121,7 @@ final class Recovery implements TermListener {
   }
 
   private void check(Memory known) {
-    ifAbsent(
-        ScheduleCell.RECORD, known, () -> ifAbsent(ScheduleCell.CHANGES, known, () -> gone(known)));
+    ifAbsent(JobCell.PROGRESS, known, () -> ifAbsent(JobCell.PLANNED, known, () -> gone(known)));
   }
 
   private void ifAbsent(String prefix, Memory known, Runnable then) {
@@ -146,18 +145,18 @@ final class Recovery implements TermListener {
       return;
     }
     Runnable restoreProgress =
-        () -> create(ScheduleCell.RECORD, known.progress.orElseThrow(), known, this::restored);
+        () -> create(JobCell.PROGRESS, known.progress.orElseThrow(), known, this::restored);
     // The pause comes first, so that no leader finds the progress without it.
     JobCommands commands = known.commands.orElseThrow().withoutManualRuns();
     if (commands.equals(JobCommands.NONE)) {
       restoreProgress.run();
     } else {
-      create(ScheduleCell.COMMANDS, commands, known, isCreated -> restoreProgress.run());
+      create(JobCell.COMMANDS, commands, known, isCreated -> restoreProgress.run());
     }
   }
 
   private void create(
-      String prefix, ScheduleCell.Content content, Memory known, Consumer<Boolean> then) {
+      String prefix, JobCell.Content content, Memory known, Consumer<Boolean> then) {
     Mutation write =
         new Mutation(
             context.names.cell(prefix + name),

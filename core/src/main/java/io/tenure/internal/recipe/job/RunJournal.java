@@ -199,7 +199,7 @@ final class RunJournal {
 
   /** Writes the record if it has changed. Returns false if another client has changed the cell. */
   private boolean write() throws InterruptedException {
-    String key = ScheduleCell.RUNS + name;
+    String key = JobCell.RUNS + name;
     Stored present = stored.isPresent() ? stored.get() : read(key);
     stored = Optional.of(present);
     if (present.content().isEmpty()) {
@@ -221,7 +221,7 @@ final class RunJournal {
     Optional<RunRecord> content = RunRecord.of(cell);
     record = record.following(content.orElse(RunRecord.NONE));
     measureSuccess();
-    return new Stored(ScheduleCell.expecting(cell), content);
+    return new Stored(JobCell.expecting(cell), content);
   }
 
   /**
@@ -241,7 +241,7 @@ final class RunJournal {
               || index.get().names().contains(name)
               || cells.compareAndSwap(
                       JobIndex.KEY,
-                      ScheduleCell.expecting(cell),
+                      JobCell.expecting(cell),
                       index.get().with(context.jobs).encode())
                   instanceof CasResult.Swapped;
     }
@@ -254,14 +254,14 @@ final class RunJournal {
    */
   static CompletableFuture<?> append(QueueContext context, HeldLease lease, JobRun run) {
     Cells cells = new StoreCells(context).guardedBy(lease);
-    String key = ScheduleCell.RUNS + lease.name();
+    String key = JobCell.RUNS + lease.name();
     return cells
         .getAsync(key)
         .thenCompose(
             cell ->
                 RunRecord.of(cell)
                     .map(earlier -> earlier.after(run).encode())
-                    .map(next -> cells.compareAndSwapAsync(key, ScheduleCell.expecting(cell), next))
+                    .map(next -> cells.compareAndSwapAsync(key, JobCell.expecting(cell), next))
                     .orElseGet(() -> CompletableFuture.completedFuture(null)))
         .exceptionally(
             e -> {

@@ -56,8 +56,8 @@ public final class ScheduledWork implements TaskTerm.Work {
               + "' was started already");
     }
     // Reject an invalid name or schedule now, instead of failing in every term.
-    context.names.cell(ScheduleCell.RECORD + name);
-    Instant next = ScheduleRecord.next(schedule, context.config.clock().instant());
+    context.names.cell(JobCell.PROGRESS + name);
+    Instant next = JobProgress.next(schedule, context.config.clock().instant());
     if (schedule == Schedule.never()) {
       log.info("job '{}' is switched off in this replica", name);
       return new ScheduledTask(SwitchedOffTask.start(own), StoreJobs.of(context), name);

@@ -35,7 +35,7 @@ public final class StoreJobs implements Jobs {
   private final Names names;
   private final InstantSource clock;
   private final Ticker ticker;
-  private final JobCells cells;
+  private final OperatorCells cells;
 
   /** Creates the latches of new jobs. An operator has none. */
   private final Optional<Function<String, LeaderLatch>> latches;
@@ -55,7 +55,7 @@ public final class StoreJobs implements Jobs {
     this.store = store;
     this.names = names;
     this.clock = clock;
-    this.cells = new JobCells(store, names);
+    this.cells = new OperatorCells(store, names);
   }
 
   public static StoreJobs of(QueueContext context) {
@@ -144,7 +144,7 @@ public final class StoreJobs implements Jobs {
       JobCommands commands =
           JobCommands.in(
               BlockingStore.request(
-                  what("reading", name), () -> cells.get(ScheduleCell.COMMANDS + name)));
+                  what("reading", name), () -> cells.get(JobCell.COMMANDS + name)));
       if (!commands.requested().equals(Optional.of(due))) {
         return Optional.of(
             commands
@@ -234,8 +234,8 @@ public final class StoreJobs implements Jobs {
                 "the job '" + name + "' cannot be reset during its run for " + running.get());
           }
           if (job.progress().isPresent()
-              && !cells.replace(ScheduleCell.RECORD + name, job.progress(), Optional.empty())) {
-            throw JobCells.contended();
+              && !cells.replace(JobCell.PROGRESS + name, job.progress(), Optional.empty())) {
+            throw OperatorCells.contended();
           }
           cells.wakeLeader(name);
           return job;
@@ -296,7 +296,7 @@ public final class StoreJobs implements Jobs {
 
   private void validate(String name) {
     names.election(name);
-    names.cell(ScheduleCell.RECORD + name);
+    names.cell(JobCell.PROGRESS + name);
   }
 
   private int generation() throws InterruptedException {

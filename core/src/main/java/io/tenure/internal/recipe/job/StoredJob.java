@@ -33,7 +33,7 @@ record StoredJob(
    */
   static boolean isPossibleName(Names names, String name) {
     try {
-      names.cell(ScheduleCell.RECORD + name);
+      names.cell(JobCell.PROGRESS + name);
       return true;
     } catch (IllegalArgumentException e) {
       return false;
@@ -45,13 +45,13 @@ record StoredJob(
    * read only if {@code isKnown} is true, or if the first reads show that the name belongs to a
    * job.
    */
-  static CompletionStage<StoredJob> read(JobCells cells, String name, boolean isKnown) {
+  static CompletionStage<StoredJob> read(OperatorCells cells, String name, boolean isKnown) {
     return cells
         .store()
         .connection()
         .read(cells.names().election(name), Detail.PAYLOADS)
         .thenCombine(
-            cells.getAsync(ScheduleCell.RECORD + name),
+            cells.getAsync(JobCell.PROGRESS + name),
             (view, progress) ->
                 new StoredJob(
                     name, view.entries(), progress, RunRecord.NONE, JobCommands.NONE, false))
@@ -62,15 +62,15 @@ record StoredJob(
                     : CompletableFuture.completedFuture(job));
   }
 
-  private CompletionStage<StoredJob> complete(JobCells cells) {
+  private CompletionStage<StoredJob> complete(OperatorCells cells) {
     CompletionStage<Optional<Versioned>> changes =
         queue.isEmpty()
-            ? cells.getAsync(ScheduleCell.CHANGES + name)
+            ? cells.getAsync(JobCell.PLANNED + name)
             : CompletableFuture.completedFuture(Optional.empty());
     return cells
-        .getAsync(ScheduleCell.RUNS + name)
+        .getAsync(JobCell.RUNS + name)
         .thenCombine(
-            cells.getAsync(ScheduleCell.COMMANDS + name),
+            cells.getAsync(JobCell.COMMANDS + name),
             (runCell, commandCell) ->
                 new StoredJob(
                     name,
@@ -81,7 +81,7 @@ record StoredJob(
                     false))
         .thenCombine(
             changes,
-            (job, cell) -> cell.filter(ScheduleChanges::isOff).isPresent() ? job.off() : job);
+            (job, cell) -> cell.filter(PlannedSchedules::isOff).isPresent() ? job.off() : job);
   }
 
   private StoredJob off() {
@@ -101,9 +101,9 @@ record StoredJob(
         .orElse(0L);
   }
 
-  private Optional<ScheduleRecord> record() {
+  private Optional<JobProgress> record() {
     try {
-      return progress.map(ScheduleRecord::decode);
+      return progress.map(JobProgress::decode);
     } catch (IllegalStateException e) {
       // Treat an invalid record as missing, so that an operator can still reset the job. The
       // invalid record is reported elsewhere, by the job's leader.
@@ -114,7 +114,7 @@ record StoredJob(
   /** Returns the open runs. The manual run comes first, as it does for the leader. */
   List<OpenRun> openRuns() {
     return Stream.concat(
-            commands.manualRun().stream(), record().flatMap(ScheduleRecord::openRun).stream())
+            commands.manualRun().stream(), record().flatMap(JobProgress::openRun).stream())
         .toList();
   }
 

@@ -78,7 +78,7 @@ final class SwitchedOffTask implements SingletonTask, ClientResource {
   private void writeOff() {
     if (isOffEverywhere && !ended.isDone()) {
       Stages.whenDone(
-          cells.getAsync(ScheduleCell.RECORD + name).thenCompose(this::writeIfItHasRun),
+          cells.getAsync(JobCell.PROGRESS + name).thenCompose(this::writeIfItHasRun),
           (done, error) -> {
             if (error != null) {
               context.lane.execute(() -> failed(error));
@@ -90,19 +90,19 @@ final class SwitchedOffTask implements SingletonTask, ClientResource {
   private CompletionStage<?> writeIfItHasRun(Optional<Versioned> record) {
     return record.isEmpty()
         ? CompletableFuture.completedFuture(null)
-        : cells.getAsync(ScheduleCell.CHANGES + name).thenCompose(this::write);
+        : cells.getAsync(JobCell.PLANNED + name).thenCompose(this::write);
   }
 
   private CompletionStage<?> write(Optional<Versioned> changes) {
-    if (changes.filter(ScheduleChanges::isOff).isPresent()) {
+    if (changes.filter(PlannedSchedules::isOff).isPresent()) {
       return CompletableFuture.completedFuture(null);
     }
     // The result is ignored, so a compare-and-swap that finds a changed value is not retried. A
     // changed value means that another replica has just switched the job off or on.
     return cells.compareAndSwapAsync(
-        ScheduleCell.CHANGES + name,
-        ScheduleCell.expecting(changes),
-        ScheduleChanges.off(context.config.clock().instant()));
+        JobCell.PLANNED + name,
+        JobCell.expecting(changes),
+        PlannedSchedules.off(context.config.clock().instant()));
   }
 
   private void failed(Throwable cause) {

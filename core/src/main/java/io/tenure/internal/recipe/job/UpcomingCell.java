@@ -10,13 +10,13 @@ import java.util.Optional;
  * leader. Only the job's thread uses this class.
  */
 final class UpcomingCell {
-  private final ScheduleCell cell;
+  private final JobCell cell;
   private final Schedule schedule;
   private Optional<UpcomingTimes> stored = Optional.empty();
 
   private boolean isForeign;
 
-  UpcomingCell(ScheduleCell cell, Schedule schedule) {
+  UpcomingCell(JobCell cell, Schedule schedule) {
     this.cell = cell;
     this.schedule = schedule;
   }

@@ -17,13 +17,13 @@ import java.util.stream.Stream;
 /**
  * The next due times of a job according to the latest leader's schedule. A new leader does not
  * catch up on a time that this list covers but does not contain, so a changed schedule does not run
- * for a time that was never due. The schedule's hash in {@link ScheduleChanges} cannot ensure that
+ * for a time that was never due. The schedule's hash in {@link PlannedSchedules} cannot ensure that
  * by itself, because it is computed from samples and can miss a change.
  *
  * @param after the time from which the list is complete
  * @param times all due times after that, up to the last time in the list
  */
-record UpcomingTimes(Instant after, List<Instant> times) implements ScheduleCell.Content {
+record UpcomingTimes(Instant after, List<Instant> times) implements JobCell.Content {
   private static final int COUNT = 16;
 
   /**
@@ -38,7 +38,7 @@ record UpcomingTimes(Instant after, List<Instant> times) implements ScheduleCell
   static UpcomingTimes of(Schedule schedule, Instant after) {
     List<Instant> times = new ArrayList<>();
     for (Instant time = after; times.size() < COUNT && !time.equals(Instant.MAX); ) {
-      time = ScheduleRecord.next(schedule, time);
+      time = JobProgress.next(schedule, time);
       times.add(time);
     }
     return new UpcomingTimes(after, List.copyOf(times));
@@ -49,9 +49,9 @@ record UpcomingTimes(Instant after, List<Instant> times) implements ScheduleCell
    * schedule may have a missed due time that the previous leader did not plan, according to this
    * list. In that case, the returned record marks that time as done, so that it is not caught up.
    */
-  ScheduleRecord restrict(ScheduleRecord record, Schedule schedule, Instant now) {
+  JobProgress restrict(JobProgress record, Schedule schedule, Instant now) {
     Instant done = record.latest();
-    Optional<Instant> missed = ScheduleRecord.begun(done).due(schedule, now);
+    Optional<Instant> missed = JobProgress.begun(done).due(schedule, now);
     if (missed.isEmpty() || after.isAfter(done) || !excludes(missed.get())) {
       return record;
     }
@@ -60,9 +60,9 @@ record UpcomingTimes(Instant after, List<Instant> times) implements ScheduleCell
     Optional<Instant> owed =
         times.stream()
             .filter(time -> time.isAfter(done) && !time.isAfter(now))
-            .filter(time -> ScheduleRecord.next(schedule, time.minusNanos(1)).equals(time))
+            .filter(time -> JobProgress.next(schedule, time.minusNanos(1)).equals(time))
             .reduce((earlier, later) -> later);
-    return record.running().isEmpty() ? new ScheduleRecord(now, owed, 0) : record.since(now);
+    return record.running().isEmpty() ? new JobProgress(now, owed, 0) : record.since(now);
   }
 
   private boolean excludes(Instant time) {

@@ -23,9 +23,9 @@
  *
  * <pre>
  *   key              content          written by          answers
- *   schedule:NAME    ScheduleRecord   leader              What is done, and what has started?
+ *   schedule:NAME    JobProgress      leader              What is done, and what has started?
  *   commands:NAME    JobCommands      operators, leader   What have operators ordered?
- *   planned:NAME     ScheduleChanges  leader              Has the schedule changed?
+ *   planned:NAME     PlannedSchedules leader              Has the schedule changed?
  *   upcoming:NAME    UpcomingTimes    leader              Was a missed time ever planned?
  *   runs:NAME        RunRecord        leader              What do operators see?
  *   tenure:jobs      JobIndex         all leaders         Which jobs exist?

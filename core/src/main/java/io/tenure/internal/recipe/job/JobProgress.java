@@ -21,20 +21,19 @@ import java.util.regex.Pattern;
  * @param running the due time of a run that was started and is not known to have finished
  * @param starts how often that run was started
  */
-record ScheduleRecord(Instant done, Optional<Instant> running, int starts)
-    implements ScheduleCell.Content {
+record JobProgress(Instant done, Optional<Instant> running, int starts) implements JobCell.Content {
   /** The maximum number of missed due times that an event lists. */
   static final int MAX_MISSED = 100;
 
   private static final Pattern TEXT =
       Pattern.compile("done=(\\S+)(?: running=(\\S+) starts=(\\d{1,9}))?");
 
-  static ScheduleRecord begun(Instant now) {
-    return new ScheduleRecord(now, Optional.empty(), 0);
+  static JobProgress begun(Instant now) {
+    return new JobProgress(now, Optional.empty(), 0);
   }
 
   /** Returns the progress of a new job. With a fixed delay, its first run is due at once. */
-  static ScheduleRecord begun(Instant now, Schedule schedule) {
+  static JobProgress begun(Instant now, Schedule schedule) {
     return begun(schedule instanceof FixedDelay fixed ? now.minus(fixed.delay()) : now);
   }
 
@@ -42,29 +41,29 @@ record ScheduleRecord(Instant done, Optional<Instant> running, int starts)
     return running.map(due -> new OpenRun(due, starts, false));
   }
 
-  ScheduleRecord started(Instant due) {
-    return new ScheduleRecord(done, Optional.of(due), starts + 1);
+  JobProgress started(Instant due) {
+    return new JobProgress(done, Optional.of(due), starts + 1);
   }
 
   /**
    * Returns the record after a graceful shutdown has interrupted the run. The count of starts is
    * decremented, because such an attempt does not count toward the limit on attempts.
    */
-  ScheduleRecord handedOver() {
-    return new ScheduleRecord(done, running, starts - 1);
+  JobProgress handedOver() {
+    return new JobProgress(done, running, starts - 1);
   }
 
-  ScheduleRecord finished(Instant due) {
+  JobProgress finished(Instant due) {
     return begun(later(done, due));
   }
 
   /** Like {@link #finished(Instant)}, but a fixed delay counts from {@code now}. */
-  ScheduleRecord finished(Instant due, Schedule schedule, Instant now) {
+  JobProgress finished(Instant due, Schedule schedule, Instant now) {
     return finished(schedule instanceof FixedDelay ? later(due, now) : due);
   }
 
   /** Returns the record after a pause. A fixed delay starts again only if it has run out. */
-  ScheduleRecord resumed(Instant end, Schedule schedule) {
+  JobProgress resumed(Instant end, Schedule schedule) {
     return schedule instanceof FixedDelay && next(schedule, done).isAfter(end) ? this : since(end);
   }
 
@@ -72,8 +71,8 @@ record ScheduleRecord(Instant done, Optional<Instant> running, int starts)
    * Returns a copy of this record in which all due times up to {@code now} count as done, so that
    * they are not caught up. An unfinished run is kept.
    */
-  ScheduleRecord since(Instant now) {
-    return new ScheduleRecord(later(done, now), running, starts);
+  JobProgress since(Instant now) {
+    return new JobProgress(later(done, now), running, starts);
   }
 
   /**
@@ -176,11 +175,11 @@ record ScheduleRecord(Instant done, Optional<Instant> running, int starts)
     return ("done=" + done + run).getBytes(StandardCharsets.UTF_8);
   }
 
-  static ScheduleRecord decode(Versioned stored) {
+  static JobProgress decode(Versioned stored) {
     Matcher text = TEXT.matcher(stored.text());
     try {
       if (text.matches()) {
-        return new ScheduleRecord(
+        return new JobProgress(
             Instant.parse(text.group(1)),
             Optional.ofNullable(text.group(2)).map(Instant::parse),
             text.group(3) == null ? 0 : Integer.parseInt(text.group(3)));

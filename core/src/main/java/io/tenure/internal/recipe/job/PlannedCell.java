@@ -12,23 +12,22 @@ import java.util.Optional;
  * Keeps the cells {@code planned:} and {@code upcoming:} up to date during one term. Only the job's
  * thread uses this class.
  */
-final class ScheduleHistory {
+final class PlannedCell {
   private static final ClientLog log = ClientLog.of("io.tenure.ScheduledWork");
 
   private final String name;
   private final Schedule schedule;
-  private final ScheduleCell changes;
+  private final JobCell cell;
   private final UpcomingCell upcoming;
 
-  /** The history as it was stored. It is empty until this leader has added its own schedule. */
-  private Optional<ScheduleChanges> known = Optional.empty();
+  /** The schedules as they were stored, or empty until this leader has added its own. */
+  private Optional<PlannedSchedules> known = Optional.empty();
 
-  ScheduleHistory(QueueContext context, TaskTerm term, Schedule schedule) {
+  PlannedCell(QueueContext context, TaskTerm term, Schedule schedule) {
     this.name = term.lease.name();
     this.schedule = schedule;
-    this.changes = new ScheduleCell(context, term, ScheduleCell.CHANGES);
-    this.upcoming =
-        new UpcomingCell(new ScheduleCell(context, term, ScheduleCell.UPCOMING), schedule);
+    this.cell = new JobCell(context, term, JobCell.PLANNED);
+    this.upcoming = new UpcomingCell(new JobCell(context, term, JobCell.UPCOMING), schedule);
   }
 
   boolean hasBegun() {
@@ -40,17 +39,17 @@ final class ScheduleHistory {
    * schedule, due times before now are not caught up. If an operator changes one of the job's cells
    * in the meantime, the write fails and {@link #hasBegun} stays false, so the caller tries again.
    */
-  void begin(ScheduleCell progress, ScheduleRecord record, Instant now) {
-    String id = ScheduleChanges.id(schedule);
+  void begin(JobCell progress, JobProgress record, Instant now) {
+    String id = PlannedSchedules.id(schedule);
     Optional<UpcomingTimes> planned = upcoming.read();
-    Optional<Versioned> stored = changes.read();
-    Optional<ScheduleChanges> before = stored.flatMap(ScheduleChanges::decode);
-    ScheduleChanges next =
-        before.map(it -> it.ledBy(id, now)).orElseGet(() -> ScheduleChanges.first(id, now));
-    ScheduleRecord follows = record;
-    if (stored.filter(it -> ScheduleChanges.wasOff(it, now)).isPresent()) {
+    Optional<Versioned> stored = cell.read();
+    Optional<PlannedSchedules> before = stored.flatMap(PlannedSchedules::decode);
+    PlannedSchedules next =
+        before.map(it -> it.ledBy(id, now)).orElseGet(() -> PlannedSchedules.first(id, now));
+    JobProgress follows = record;
+    if (stored.filter(it -> PlannedSchedules.wasOff(it, now)).isPresent()) {
       // The job was switched off, so missed times and any unfinished run are dropped.
-      follows = ScheduleRecord.begun(record.since(now).done());
+      follows = JobProgress.begun(record.since(now).done());
     } else if (hasFixedTimes()) {
       if (before.map(next::isChangeOf).orElseGet(() -> !record.isOf(schedule))) {
         follows = record.since(now);
@@ -64,7 +63,7 @@ final class ScheduleHistory {
           name);
     }
     if ((follows.equals(record) || progress.write(follows))
-        && (before.equals(Optional.of(next)) || changes.write(next))) {
+        && (before.equals(Optional.of(next)) || cell.write(next))) {
       known = Optional.of(next);
     }
   }
@@ -86,6 +85,6 @@ final class ScheduleHistory {
   }
 
   void interrupted(Instant due) {
-    changes.write(known.orElseThrow().interrupted(due));
+    cell.write(known.orElseThrow().interrupted(due));
   }
 }

@@ -21,16 +21,16 @@ import java.util.concurrent.CompletableFuture;
  * Reads and writes one of a job's cells. A write succeeds only while the leader still holds its
  * lease.
  */
-final class ScheduleCell {
-  /** The prefix of the key of the {@link ScheduleRecord}. */
-  static final String RECORD = "schedule:";
+final class JobCell {
+  /** The prefix of the key of the {@link JobProgress}. */
+  static final String PROGRESS = "schedule:";
 
   /**
-   * The prefix of the key of the {@link ScheduleChanges}. It must not be longer than {@link
-   * #RECORD}, because the length of a job's name is validated only with that prefix. With a longer
-   * prefix, an accepted name could exceed the maximum length of a key.
+   * The prefix of the key of the {@link PlannedSchedules}. It must not be longer than {@link
+   * #PROGRESS}, because the length of a job's name is validated only with that prefix. With a
+   * longer prefix, an accepted name could exceed the maximum length of a key.
    */
-  static final String CHANGES = "planned:";
+  static final String PLANNED = "planned:";
 
   /** The prefix of the key of the {@link UpcomingTimes}. */
   static final String UPCOMING = "upcoming:";
@@ -58,7 +58,7 @@ final class ScheduleCell {
     T send() throws InterruptedException;
   }
 
-  ScheduleCell(QueueContext context, TaskTerm term, String prefix) {
+  JobCell(QueueContext context, TaskTerm term, String prefix) {
     this.context = context;
     this.term = term;
     this.key = prefix + term.lease.name();

@@ -12,10 +12,10 @@ import java.time.ZoneId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class ScheduleChangesTest {
+class PlannedSchedulesTest {
   private static final Instant NOON = Instant.parse("2026-12-20T12:00:00Z");
-  private static final ScheduleChanges OLD =
-      ScheduleChanges.first("old", NOON.minus(Duration.ofDays(30)));
+  private static final PlannedSchedules OLD =
+      PlannedSchedules.first("old", NOON.minus(Duration.ofDays(30)));
 
   private static Instant minute(int minute) {
     return NOON.plus(Duration.ofMinutes(minute));
@@ -27,9 +27,9 @@ class ScheduleChangesTest {
 
   @Test
   void duringARollingUpdateOnlyTheNewScheduleMakesUpForWhatItHasMissed() {
-    ScheduleChanges changed = OLD.ledBy("new", minute(0));
-    ScheduleChanges oldAgain = changed.ledBy("old", minute(5));
-    ScheduleChanges newAgain = oldAgain.ledBy("new", minute(10));
+    PlannedSchedules changed = OLD.ledBy("new", minute(0));
+    PlannedSchedules oldAgain = changed.ledBy("old", minute(5));
+    PlannedSchedules newAgain = oldAgain.ledBy("new", minute(10));
 
     assertThat(changed.isChangeOf(OLD)).isTrue();
     assertThat(oldAgain.isChangeOf(changed)).isTrue();
@@ -39,8 +39,8 @@ class ScheduleChangesTest {
 
   @Test
   void anEarlierScheduleThatStaysIsMadeUpForLikeAnyOther() {
-    ScheduleChanges changed = OLD.ledBy("new", minute(0));
-    ScheduleChanges back = changed.ledBy("old", minute(5));
+    PlannedSchedules changed = OLD.ledBy("new", minute(0));
+    PlannedSchedules back = changed.ledBy("old", minute(5));
     Instant later = NOON.plus(Duration.ofDays(7));
 
     assertThat(back.ledBy("old", later).isChangeOf(back)).isFalse();
@@ -49,7 +49,7 @@ class ScheduleChangesTest {
 
   @Test
   void interruptionsAreCountedForOneDueTime() {
-    ScheduleChanges twice = OLD.interrupted(NOON).interrupted(NOON);
+    PlannedSchedules twice = OLD.interrupted(NOON).interrupted(NOON);
 
     assertThat(twice.interruptions(NOON)).isEqualTo(2);
     assertThat(twice.interruptions(minute(1))).isZero();
@@ -59,23 +59,23 @@ class ScheduleChangesTest {
 
   @Test
   void theCellIsTextToWhichLaterVersionsCanAdd() {
-    for (ScheduleChanges changes : List.of(OLD, OLD.interrupted(NOON))) {
+    for (PlannedSchedules changes : List.of(OLD, OLD.interrupted(NOON))) {
       String text = new String(changes.encode(), StandardCharsets.UTF_8);
-      assertThat(ScheduleChanges.decode(stored(text))).contains(changes);
-      assertThat(ScheduleChanges.decode(stored(text + " later=x"))).contains(changes);
+      assertThat(PlannedSchedules.decode(stored(text))).contains(changes);
+      assertThat(PlannedSchedules.decode(stored(text + " later=x"))).contains(changes);
     }
-    assertThat(ScheduleChanges.decode(stored("latest=a newest=b replaced=c since=now"))).isEmpty();
+    assertThat(PlannedSchedules.decode(stored("latest=a newest=b replaced=c since=now"))).isEmpty();
   }
 
   @Test
   void aRestartDoesNotSwitchATaskOff() {
-    Versioned off = new Versioned(ScheduleChanges.off(NOON), 1);
+    Versioned off = new Versioned(PlannedSchedules.off(NOON), 1);
 
-    assertThat(ScheduleChanges.wasOff(off, NOON.plusSeconds(59))).isFalse();
-    assertThat(ScheduleChanges.wasOff(off, minute(1))).isTrue();
-    assertThat(ScheduleChanges.decode(off)).isEmpty();
-    assertThat(ScheduleChanges.wasOff(new Versioned(OLD.encode(), 1), minute(1))).isFalse();
-    assertThat(ScheduleChanges.wasOff(stored("off=now"), minute(1))).isFalse();
+    assertThat(PlannedSchedules.wasOff(off, NOON.plusSeconds(59))).isFalse();
+    assertThat(PlannedSchedules.wasOff(off, minute(1))).isTrue();
+    assertThat(PlannedSchedules.decode(off)).isEmpty();
+    assertThat(PlannedSchedules.wasOff(new Versioned(OLD.encode(), 1), minute(1))).isFalse();
+    assertThat(PlannedSchedules.wasOff(stored("off=now"), minute(1))).isFalse();
   }
 
   @Test
@@ -93,8 +93,8 @@ class ScheduleChangesTest {
               throw new IllegalStateException("the past is not needed");
             });
 
-    assertThat(different.stream().map(ScheduleChanges::id)).doesNotHaveDuplicates();
-    assertThat(ScheduleChanges.id(Schedule.every(Duration.ofMinutes(5))))
-        .isEqualTo(ScheduleChanges.id(different.get(0)));
+    assertThat(different.stream().map(PlannedSchedules::id)).doesNotHaveDuplicates();
+    assertThat(PlannedSchedules.id(Schedule.every(Duration.ofMinutes(5))))
+        .isEqualTo(PlannedSchedules.id(different.get(0)));
   }
 }

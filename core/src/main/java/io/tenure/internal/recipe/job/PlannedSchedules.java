@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 /**
  * Records which schedules the leaders of a job have used, so that a changed schedule does not catch
  * up on times that were never due. It also counts how often the current run was interrupted. This
- * record is stored apart from the {@link ScheduleRecord}, because older versions of Tenure reject a
- * {@code ScheduleRecord} with more fields, and may take turns as leader with this version.
+ * record is stored apart from the {@link JobProgress}, because older versions of Tenure reject a
+ * {@code JobProgress} with more fields, and may take turns as leader with this version.
  *
  * <p>During a rolling update, replicas with the old and the new schedule lead in any order. The
  * first leader with the new schedule catches up on nothing. If a leader with the old schedule
@@ -28,14 +28,14 @@ import java.util.regex.Pattern;
  * @param interrupted the due time of a run that a graceful shutdown interrupted
  * @param times how often that run was interrupted
  */
-record ScheduleChanges(
+record PlannedSchedules(
     String latest,
     String newest,
     String replaced,
     Instant since,
     Optional<Instant> interrupted,
     int times)
-    implements ScheduleCell.Content {
+    implements JobCell.Content {
   /**
    * How long a rolling update is assumed to take at most. Within this time after a schedule change,
    * a leader with the old schedule counts as a replica that has not been updated yet. After this
@@ -75,18 +75,18 @@ record ScheduleChanges(
 
   private static final int SAMPLE_COUNT = 128;
 
-  static ScheduleChanges first(String schedule, Instant now) {
-    return new ScheduleChanges(schedule, schedule, schedule, now, Optional.empty(), 0);
+  static PlannedSchedules first(String schedule, Instant now) {
+    return new PlannedSchedules(schedule, schedule, schedule, now, Optional.empty(), 0);
   }
 
   /** Returns the record after a leader with the given schedule has begun its term. */
-  ScheduleChanges ledBy(String schedule, Instant now) {
+  PlannedSchedules ledBy(String schedule, Instant now) {
     boolean isUpdate =
         now.isBefore(since.plus(MAX_UPDATE_DURATION))
             && (schedule.equals(newest) || schedule.equals(replaced));
     return schedule.equals(latest) || isUpdate
-        ? new ScheduleChanges(schedule, newest, replaced, since, interrupted, times)
-        : new ScheduleChanges(schedule, schedule, latest, now, interrupted, times);
+        ? new PlannedSchedules(schedule, newest, replaced, since, interrupted, times)
+        : new PlannedSchedules(schedule, schedule, latest, now, interrupted, times);
   }
 
   /**
@@ -94,14 +94,14 @@ record ScheduleChanges(
    * which case earlier due times are not caught up. A return to the newest schedule during a
    * rolling update does not count as a change.
    */
-  boolean isChangeOf(ScheduleChanges before) {
+  boolean isChangeOf(PlannedSchedules before) {
     boolean isBack = latest.equals(newest) && since.equals(before.since);
     return !latest.equals(before.latest) && !isBack;
   }
 
   /** Returns the record after a graceful shutdown has interrupted the run for this due time. */
-  ScheduleChanges interrupted(Instant due) {
-    return new ScheduleChanges(
+  PlannedSchedules interrupted(Instant due) {
+    return new PlannedSchedules(
         latest, newest, replaced, since, Optional.of(due), interruptions(due) + 1);
   }
 
@@ -121,12 +121,12 @@ record ScheduleChanges(
    * Parses the cell. Returns empty if it has another format, in which case earlier schedules are
    * unknown.
    */
-  static Optional<ScheduleChanges> decode(Versioned stored) {
+  static Optional<PlannedSchedules> decode(Versioned stored) {
     Matcher text = TEXT.matcher(stored.text());
     try {
       return text.matches()
           ? Optional.of(
-              new ScheduleChanges(
+              new PlannedSchedules(
                   text.group(1),
                   text.group(2),
                   text.group(3),

@@ -20,7 +20,7 @@ import java.util.function.UnaryOperator;
  * Reads and writes the cells of jobs on behalf of an operator. Failed requests throw {@link
  * StoreException}.
  */
-record JobCells(BlockingStore store, Names names) {
+record OperatorCells(BlockingStore store, Names names) {
   private static final int ATTEMPTS = 10;
   private static final long MARKS = 1_000_000_000_000L;
 
@@ -35,14 +35,14 @@ record JobCells(BlockingStore store, Names names) {
   /** Writes or deletes a cell. Returns false if it has changed since it was read. */
   boolean replace(String key, Optional<Versioned> read, Optional<byte[]> next)
       throws InterruptedException {
-    Mutation write = new Mutation(names.cell(key), ScheduleCell.expecting(read), next, false);
+    Mutation write = new Mutation(names.cell(key), JobCell.expecting(read), next, false);
     return store.await(() -> store.connection().write(List.of(write)))
         instanceof WriteOutcome.Applied;
   }
 
   /** Changes a job's commands, and returns the result. */
   JobCommands command(String job, UnaryOperator<JobCommands> change) throws InterruptedException {
-    String key = ScheduleCell.COMMANDS + job;
+    String key = JobCell.COMMANDS + job;
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       Optional<Versioned> cell = get(key);
       JobCommands before =
@@ -95,13 +95,13 @@ record JobCells(BlockingStore store, Names names) {
   }
 
   void deleteAll(String name) throws InterruptedException {
-    deleteOwn(ScheduleCell.COMMANDS + name, cell -> JobCommands.decode(cell).isPresent());
-    deleteOwn(ScheduleCell.UPCOMING + name, cell -> UpcomingTimes.decode(cell).isPresent());
+    deleteOwn(JobCell.COMMANDS + name, cell -> JobCommands.decode(cell).isPresent());
+    deleteOwn(JobCell.UPCOMING + name, cell -> UpcomingTimes.decode(cell).isPresent());
     deleteOwn(
-        ScheduleCell.CHANGES + name,
-        cell -> ScheduleChanges.isOff(cell) || ScheduleChanges.decode(cell).isPresent());
-    deleteOwn(ScheduleCell.RUNS + name, cell -> RunRecord.decode(cell).isPresent());
-    deleteOwn(ScheduleCell.RECORD + name, cell -> true);
+        JobCell.PLANNED + name,
+        cell -> PlannedSchedules.isOff(cell) || PlannedSchedules.decode(cell).isPresent());
+    deleteOwn(JobCell.RUNS + name, cell -> RunRecord.decode(cell).isPresent());
+    deleteOwn(JobCell.PROGRESS + name, cell -> true);
     removeFromIndex(name);
   }
 

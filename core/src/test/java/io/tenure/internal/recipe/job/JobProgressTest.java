@@ -12,10 +12,10 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-class ScheduleRecordTest {
+class JobProgressTest {
   private static final Schedule HOURLY = Schedule.every(Duration.ofHours(1));
   private static final Instant TWO = Instant.parse("2026-12-19T02:00:00Z");
-  private static final ScheduleRecord AT_TWO = ScheduleRecord.begun(TWO);
+  private static final JobProgress AT_TWO = JobProgress.begun(TWO);
 
   @Test
   void nothingIsDueBeforeTheNextTime() {
@@ -67,13 +67,13 @@ class ScheduleRecordTest {
     Instant now = TWO.plus(Duration.ofDays(3_650));
 
     assertThat(AT_TWO.due(counted, now)).contains(now);
-    assertThat(AT_TWO.missedBefore(now, counted)).hasSize(ScheduleRecord.MAX_MISSED);
-    assertThat(calls[0]).isLessThan(2 * ScheduleRecord.MAX_MISSED);
+    assertThat(AT_TWO.missedBefore(now, counted)).hasSize(JobProgress.MAX_MISSED);
+    assertThat(calls[0]).isLessThan(2 * JobProgress.MAX_MISSED);
   }
 
   @Test
   void aRunThatDidNotFinishIsDueAgainBeforeLaterOnes() {
-    ScheduleRecord started = AT_TWO.started(hour(3));
+    JobProgress started = AT_TWO.started(hour(3));
 
     assertThat(started.due(HOURLY, hour(9))).contains(hour(3));
     assertThat(started.started(hour(3)).starts()).isEqualTo(2);
@@ -87,26 +87,26 @@ class ScheduleRecordTest {
     assertThat(AT_TWO.isAheadOf(TWO.minusSeconds(3_599), HOURLY)).isFalse();
     assertThat(AT_TWO.isAheadOf(TWO.minusSeconds(3_601), HOURLY)).isTrue();
     assertThat(AT_TWO.started(hour(4)).isAheadOf(hour(2), HOURLY)).isTrue();
-    assertThat(ScheduleRecord.begun(TWO.plusSeconds(60)).isAheadOf(TWO.minusSeconds(60), HOURLY))
+    assertThat(JobProgress.begun(TWO.plusSeconds(60)).isAheadOf(TWO.minusSeconds(60), HOURLY))
         .as("the record begins between two due times")
         .isFalse();
   }
 
   @Test
   void theRecordIsTextThatAnOperatorCanRead() {
-    ScheduleRecord running = AT_TWO.started(hour(3));
+    JobProgress running = AT_TWO.started(hour(3));
 
     assertThat(new String(running.encode(), StandardCharsets.UTF_8))
         .isEqualTo("done=2026-12-19T02:00:00Z running=2026-12-19T03:00:00Z starts=1");
-    assertThat(ScheduleRecord.decode(new Versioned(running.encode(), 1))).isEqualTo(running);
-    assertThat(ScheduleRecord.decode(new Versioned(AT_TWO.encode(), 1))).isEqualTo(AT_TWO);
+    assertThat(JobProgress.decode(new Versioned(running.encode(), 1))).isEqualTo(running);
+    assertThat(JobProgress.decode(new Versioned(AT_TWO.encode(), 1))).isEqualTo(AT_TWO);
   }
 
   @Test
   void anInvalidRecordIsRefusedAndEscapedInTheMessage() {
     for (String text : new String[] {"", "done=yesterday", "done=\u001b[2J"}) {
       Versioned stored = new Versioned(text.getBytes(StandardCharsets.UTF_8), 1);
-      assertThatThrownBy(() -> ScheduleRecord.decode(stored))
+      assertThatThrownBy(() -> JobProgress.decode(stored))
           .isInstanceOf(IllegalStateException.class)
           .hasMessageStartingWith("invalid record of a schedule")
           .message()
@@ -116,10 +116,10 @@ class ScheduleRecordTest {
 
   @Test
   void aScheduleThatReturnsNoLaterTimeIsRefused() {
-    assertThatThrownBy(() -> ScheduleRecord.next(after -> after, TWO))
+    assertThatThrownBy(() -> JobProgress.next(after -> after, TWO))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("a later time");
-    assertThat(ScheduleRecord.next(after -> Instant.MAX, TWO)).isEqualTo(Instant.MAX);
+    assertThat(JobProgress.next(after -> Instant.MAX, TWO)).isEqualTo(Instant.MAX);
   }
 
   @Test
