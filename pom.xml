@@ -804,6 +804,7 @@
         </property>
       </activation>
       <modules>
+        <module>verification/in-memory</module>
         <module>verification/proofs</module>
         <module>examples</module>
         <module>verification/drills</module>

@@ -19,7 +19,7 @@
     <module.name>io.tenure.cas</module.name>
   </properties>
 
-  <!-- The test kit depends on this module, so the tests that extend its contracts are in verification/proofs. -->
+  <!-- The test kit depends on this module, so the tests that extend its contracts are in verification/in-memory. -->
   <dependencies>
     <dependency>
       <groupId>io.tenure</groupId>

@@ -18,6 +18,7 @@
 
   <properties>
     <module.name>io.tenure.testkit</module.name>
+    <surefire.forks>2</surefire.forks>
     <docker-java.version>3.7.1</docker-java.version>
     <testcontainers.version>2.0.5</testcontainers.version>
   </properties>
@@ -99,10 +100,54 @@
               <usedDependencies>
                 <dependency>io.tenure:tenure-simulation</dependency>
               </usedDependencies>
+              <ignoredUsedUndeclaredDependencies combine.children="append">
+                <!-- Only the tests refer to this library, which comes with tenure-simulation. -->
+                <dependency>io.tenure:tenure-backend-inmemory</dependency>
+              </ignoredUsedUndeclaredDependencies>
             </configuration>
           </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!light</name>
+        </property>
+      </activation>
+      <dependencies>
+        <!-- ZooKeeper needs this library for TLS. -->
+        <dependency>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-transport-classes-epoll</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.curator</groupId>
+          <artifactId>curator-test</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>junit-jupiter</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <!-- The test kit reads the state of a PostgreSQL server through this driver. -->
+        <dependency>
+          <groupId>org.postgresql</groupId>
+          <artifactId>postgresql</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-simple</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -14,7 +14,7 @@
   <artifactId>tenure-proofs</artifactId>
 
   <name>Tenure :: Verification :: Proofs</name>
-  <description>Simulation runs, planted defects, the TLA+ models, the contract in memory, and the tests of the test kit.</description>
+  <description>Simulation runs, planted defects and the TLA+ models.</description>
 
   <properties>
     <!-- This module is not published. -->
@@ -24,7 +24,7 @@
     <maven.install.skip>true</maven.install.skip>
     <module.name>io.tenure.proofs</module.name>
     <surefire.forks>2</surefire.forks>
-    <!-- The quick suite runs the whole contract on the memory store, but no long simulation. -->
+    <!-- The quick suite runs no long simulation. -->
     <tests.elsewhere>simulation</tests.elsewhere>
     <!-- The schedules that SimulationTest runs; -Pproofs runs more. -->
     <tenure.sim.total>5000</tenure.sim.total>
@@ -41,12 +41,6 @@
     <dependency>
       <groupId>de.hhu.stups</groupId>
       <artifactId>tlatools</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- ZooKeeper needs this library for TLS. -->
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-classes-epoll</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -71,27 +65,18 @@
     </dependency>
     <dependency>
       <groupId>io.tenure</groupId>
+      <artifactId>tenure-in-memory-tests</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tenure</groupId>
       <artifactId>tenure-simulation</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.tenure</groupId>
       <artifactId>tenure-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.curator</groupId>
-      <artifactId>curator-test</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.zookeeper</groupId>
-      <artifactId>zookeeper</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.zookeeper</groupId>
-      <artifactId>zookeeper-jute</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -126,12 +111,6 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- The test kit reads the state of a PostgreSQL server through this driver. -->
-    <dependency>
-      <groupId>org.postgresql</groupId>
-      <artifactId>postgresql</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -42,9 +42,9 @@ final class ReadmeTest {
     "docs/backends/kubernetes.md,"
         + " backend-kubernetes/src/test/java/io/tenure/kubernetes/backend/PageLines.java",
     "docs/internals/your-own-store.md,"
-        + " verification/proofs/src/test/java/io/tenure/cas/MapDriver.java"
-        + " verification/proofs/src/test/java/io/tenure/cas/MapStoreProvider.java"
-        + " verification/proofs/src/test/java/io/tenure/cas/MapContractTest.java",
+        + " verification/in-memory/src/test/java/io/tenure/cas/MapDriver.java"
+        + " verification/in-memory/src/test/java/io/tenure/cas/MapStoreProvider.java"
+        + " verification/in-memory/src/test/java/io/tenure/cas/MapContractTest.java",
     "docs/internals/simulation.md, manual/StorePageLines",
     "docs/guides/testing.md, test/NightlyJobTest test/SimulatedTaskTest test/FrozenProcessTest",
     "docs/guides/kubernetes.md,"

@@ -2,6 +2,9 @@ package io.tenure.defects;
 
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectNestedMethod;
 
+import io.tenure.verification.InMemoryFixture;
+import io.tenure.testkit.BackendFixture;
+import io.tenure.testkit.BackendContract;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
@@ -56,7 +59,7 @@ final class ContractRun {
   private static DiscoverySelector selector(PatchedClasses twin, String test) {
     String[] parts = test.split("\\.");
     try {
-      Class<?> contract = twin.loadClass("io.tenure.inmemory.InMemoryContractTest");
+      Class<?> contract = twin.loadClass(OnMemory.class.getName());
       Class<?> group = twin.loadClass("io.tenure.testkit.BackendContract$" + parts[0]);
       Method method =
           Arrays.stream(group.getSuperclass().getDeclaredMethods())
@@ -66,6 +69,13 @@ final class ContractRun {
       return selectNestedMethod(List.of(contract), group, method);
     } catch (ClassNotFoundException e) {
       throw new IllegalStateException("the contract has no test " + test, e);
+    }
+  }
+
+  static class OnMemory extends BackendContract {
+    @Override
+    protected BackendFixture newFixture() {
+      return new InMemoryFixture();
     }
   }
 

@@ -1,9 +1,10 @@
-package io.tenure.inmemory;
+package io.tenure.api;
 
 import static io.tenure.testkit.Eventually.answer;
 import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.verification.InMemoryFixture;
 import io.tenure.Lease;
 import io.tenure.testkit.Clients;
 import io.tenure.testkit.StoreCall;

@@ -1,9 +1,10 @@
-package io.tenure.inmemory;
+package io.tenure.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.ClientBuilder;
 import io.tenure.CoordinationClient;
 import io.tenure.LossPolicy;

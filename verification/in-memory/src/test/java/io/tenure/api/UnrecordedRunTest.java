@@ -1,8 +1,9 @@
-package io.tenure.inmemory;
+package io.tenure.api;
 
 import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.CoordinationClient;
 import io.tenure.Health;
 import io.tenure.Schedule;

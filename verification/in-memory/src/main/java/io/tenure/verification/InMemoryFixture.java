@@ -1,7 +1,9 @@
-package io.tenure.inmemory;
+package io.tenure.verification;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.inmemory.InMemoryStore;
+import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.spi.Backend;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.Ticker;
@@ -13,9 +15,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The in-memory store under test. */
-final class InMemoryFixture implements BackendFixture {
-  // A timer that lives as long as the fixture, so that no test waits for the end of the store's
-  // own.
+public final class InMemoryFixture implements BackendFixture {
+  // This timer lives as long as the fixture, so that no test waits for the store's own timer to
+  // end.
   private final TestScheduler timer = TestScheduler.create();
   private final InMemoryStore store = InMemoryStore.create(Ticker.system(), timer);
 

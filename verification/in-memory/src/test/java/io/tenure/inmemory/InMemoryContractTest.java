@@ -1,5 +1,6 @@
 package io.tenure.inmemory;
 
+import io.tenure.verification.InMemoryFixture;
 import io.tenure.testkit.BackendContract;
 import io.tenure.testkit.BackendFixture;
 import io.tenure.testkit.server.NeedsStore;

@@ -1,5 +1,6 @@
 package io.tenure.inmemory;
 
+import io.tenure.verification.InMemoryFixture;
 import io.tenure.testkit.BackendFixture;
 import io.tenure.testkit.FencingScenarioContract;
 import io.tenure.testkit.HeldCall;

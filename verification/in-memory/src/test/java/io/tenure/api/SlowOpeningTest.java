@@ -1,7 +1,8 @@
-package io.tenure.inmemory;
+package io.tenure.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.testkit.Eventually;

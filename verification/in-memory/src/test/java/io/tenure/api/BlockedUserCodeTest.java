@@ -1,8 +1,9 @@
-package io.tenure.inmemory;
+package io.tenure.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.ClientBuilder;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;

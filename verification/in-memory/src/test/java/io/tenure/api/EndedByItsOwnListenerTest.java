@@ -1,7 +1,9 @@
-package io.tenure.inmemory;
+package io.tenure.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.inmemory.InMemoryStore;
+import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.CoordinationClient;
 import io.tenure.Health;
 import io.tenure.LeaderLatch;
