@@ -22,11 +22,9 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
     <module.name>io.tenure.benchmarks</module.name>
-    <db-scheduler.version>16.7.0</db-scheduler.version>
     <redisson.version>4.8.0</redisson.version>
     <shedlock.version>7.6.0</shedlock.version>
     <spring.version>7.1.0</spring.version>
-    <spring-integration.version>7.2.0</spring-integration.version>
   </properties>
 
   <dependencyManagement>
@@ -43,12 +41,7 @@
         <artifactId>commons-logging</artifactId>
         <version>1.3.5</version>
       </dependency>
-      <!-- Spring Integration and AssertJ need newer versions of these two libraries than Redisson does. -->
-      <dependency>
-        <groupId>io.projectreactor</groupId>
-        <artifactId>reactor-core</artifactId>
-        <version>3.9.0</version>
-      </dependency>
+      <!-- AssertJ needs a newer version than Redisson does. -->
       <dependency>
         <groupId>net.bytebuddy</groupId>
         <artifactId>byte-buddy</artifactId>
@@ -120,15 +113,6 @@
       <artifactId>curator-recipes</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.apache.zookeeper</groupId>
-      <artifactId>zookeeper</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.github.kagkarlsson</groupId>
-      <artifactId>db-scheduler</artifactId>
-      <version>${db-scheduler.version}</version>
-    </dependency>
-    <dependency>
       <groupId>com.zaxxer</groupId>
       <artifactId>HikariCP</artifactId>
     </dependency>
@@ -155,20 +139,6 @@
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-jdbc</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-tx</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.integration</groupId>
-      <artifactId>spring-integration-core</artifactId>
-      <version>${spring-integration.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.integration</groupId>
-      <artifactId>spring-integration-jdbc</artifactId>
-      <version>${spring-integration.version}</version>
     </dependency>
     <!-- The benchmarks start their servers in the same way as the tests. -->
     <dependency>
@@ -312,8 +282,8 @@
     <profile>
       <id>performance</id>
       <properties>
-        <performance.main>LockComparison</performance.main>
-        <performance.args>--stores=etcd,zookeeper,consul --uses=100000 --locks=10000</performance.args>
+        <performance.main>ThroughputComparison</performance.main>
+        <performance.args/>
       </properties>
       <build>
         <plugins>

@@ -1,73 +1,52 @@
 package io.tenure.benchmarks.locks;
 
-import io.tenure.CoordinationClient;
-import io.tenure.testkit.server.ServerSetup;
+import io.tenure.consul.ConsulBackend;
+import io.tenure.etcd.EtcdBackend;
+import io.tenure.spi.Backend;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.Function;
+import io.tenure.zookeeper.ZooKeeperBackend;
 
-/** A store's server, with the lock implementations and the counters that are measured on it. */
-record BenchmarkStore(
-    String store,
-    List<LockImplementation> implementations,
-    ServerCounts counts,
-    Optional<StoreServer> server)
+/** A server of etcd, ZooKeeper or Consul, with Tenure's backend and the peer's lock on it. */
+record BenchmarkStore(StoreServer server, Backend backend, LockImplementation peer)
     implements AutoCloseable {
-  static final List<String> STORES = List.of("etcd", "zookeeper", "consul", "memory");
+  /** Consul records the counters that the tests read only with this setting. */
+  private static final String CONSUL_TELEMETRY =
+      "{\"telemetry\": {\"prometheus_retention_time\": \"24h\", \"disable_hostname\": true}}";
 
   /** Starts a server that does not wait for the disk, if the store has an option for that. */
   static BenchmarkStore start(String store) {
     return switch (store) {
-      case "etcd" ->
-          start(Servers.etcd().unsafeNoFsync(), LockImplementations::etcd, ServerCounts::etcd);
-      case "zookeeper" ->
-          start(
-              Servers.zookeeper().unsafeNoFsync(),
-              LockImplementations::zookeeper,
-              ServerCounts::zookeeper);
-      case "consul" ->
-          start(
-              Servers.consul().configuration(ServerCounts.CONSUL_TELEMETRY),
-              LockImplementations::consul,
-              ServerCounts::consul);
-      case "memory" ->
-          new BenchmarkStore(
-              "memory",
-              LockImplementations.memory(),
-              () -> new ServerCounts.Counts(0, 0),
-              Optional.empty());
-      default -> throw new IllegalArgumentException("the stores are " + STORES + ", not " + store);
+      case "etcd" -> etcd(Servers.etcd().unsafeNoFsync().start());
+      case "zookeeper" -> zookeeper(Servers.zookeeper().unsafeNoFsync().start());
+      case "consul" -> consul(Servers.consul().configuration(CONSUL_TELEMETRY).start());
+      default ->
+          throw new IllegalArgumentException(
+              "the stores are etcd, zookeeper and consul, not " + store);
     };
   }
 
-  private static BenchmarkStore start(
-      ServerSetup setup,
-      Function<StoreServer, List<LockImplementation>> implementations,
-      Function<StoreServer, ServerCounts> counts) {
-    StoreServer server = setup.start();
+  private static BenchmarkStore etcd(StoreServer server) {
     return new BenchmarkStore(
-        server.description(),
-        implementations.apply(server),
-        counts.apply(server),
-        Optional.of(server));
+        server, EtcdBackend.connect(server.url()), LockImplementations.jetcd(server));
+  }
+
+  private static BenchmarkStore zookeeper(StoreServer server) {
+    return new BenchmarkStore(
+        server, ZooKeeperBackend.connect(server.address()), LockImplementations.curator(server));
+  }
+
+  private static BenchmarkStore consul(StoreServer server) {
+    return new BenchmarkStore(
+        server, ConsulBackend.connect(server.url()), LockImplementations.consulApi(server));
   }
 
   LockImplementation tenure() {
-    return implementations.stream()
-        .filter(it -> it.name().equals(LockImplementation.TENURE))
-        .findFirst()
-        .orElseThrow();
-  }
-
-  /** Creates a Tenure client with the same settings as in the comparison. */
-  CoordinationClient client() throws Exception {
-    return ((LockImplementations.TenureLocker) tenure().connect().call()).client();
+    return LockImplementations.tenure(backend);
   }
 
   @Override
   public void close() {
-    server.ifPresent(StoreServer::close);
+    server.close();
   }
 }

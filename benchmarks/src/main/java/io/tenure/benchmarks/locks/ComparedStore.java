@@ -120,7 +120,12 @@ record ComparedStore(StoreServer server, Library tenure, List<Library> peers, Ru
   /** Starts PostgreSQL, which syncs each commit to disk. */
   private static ComparedStore postgres(Duration roundTrip) {
     return database(
-        Servers.postgresql().start(), roundTrip, DatabaseLock.TABLES, PostgresBackend::using);
+        Servers.postgresql().start(),
+        roundTrip,
+        """
+        CREATE TABLE shedlock (name text PRIMARY KEY, locked_by text, locked_at timestamp,
+          lock_until timestamp)""",
+        PostgresBackend::using);
   }
 
   /** Gives Tenure and ShedLock the same connection pool. */

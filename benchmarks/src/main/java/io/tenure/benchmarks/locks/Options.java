@@ -1,11 +1,9 @@
 package io.tenure.benchmarks.locks;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -15,9 +13,7 @@ record Options(
     double warmUpSeconds,
     double seconds,
     int rounds,
-    int uses,
     int locks,
-    Optional<Path> page,
     boolean newNames,
     Duration roundTrip) {
   private static final Set<String> NAMES =
@@ -26,9 +22,7 @@ record Options(
           "--warm-up",
           "--seconds",
           "--rounds",
-          "--uses",
           "--locks",
-          "--page",
           "--names",
           "--round-trip-ms");
 
@@ -38,13 +32,11 @@ record Options(
             .map(arg -> arg.split("=", 2))
             .collect(Collectors.toMap(Options::name, parts -> parts[1]));
     return new Options(
-        List.of(given.getOrDefault("--stores", String.join(",", BenchmarkStore.STORES)).split(",")),
+        List.of(given.getOrDefault("--stores", "postgresql,mariadb,redis").split(",")),
         Double.parseDouble(given.getOrDefault("--warm-up", "30")),
         Double.parseDouble(given.getOrDefault("--seconds", "3")),
         Integer.parseInt(given.getOrDefault("--rounds", "3")),
-        Integer.parseInt(given.getOrDefault("--uses", "0")),
         Integer.parseInt(given.getOrDefault("--locks", "0")),
-        Optional.ofNullable(given.get("--page")).map(Path::of),
         isNew(given.getOrDefault("--names", "reused")),
         Duration.ofNanos(
             (long) (Double.parseDouble(given.getOrDefault("--round-trip-ms", "0")) * 1e6)));

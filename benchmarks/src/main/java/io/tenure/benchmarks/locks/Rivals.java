@@ -46,9 +46,9 @@ record Rivals(
   }
 
   private static Rivals of(BenchmarkStore store) {
-    LockImplementation peer =
-        store.implementations().stream().filter(it -> !it.isLimit()).findFirst().orElseThrow();
-    return new Rivals(store.store(), store.tenure(), peer, library(peer), store::close);
+    LockImplementation peer = store.peer();
+    return new Rivals(
+        store.server().description(), store.tenure(), peer, library(peer), store::close);
   }
 
   /** Returns the library's name without the lock's class, as in "Redisson" for "Redisson RLock". */

@@ -18,10 +18,6 @@ interface ServerCounts {
 
   Counts read() throws IOException, InterruptedException;
 
-  /** Consul records its counters only with this setting. */
-  String CONSUL_TELEMETRY =
-      "{\"telemetry\": {\"prometheus_retention_time\": \"24h\", \"disable_hostname\": true}}";
-
   static ServerCounts etcd(StoreServer server) {
     URI metrics = URI.create("http://" + server.statusAddress() + "/metrics");
     // The pattern counts messages rather than calls, because a client sends all its watches and
