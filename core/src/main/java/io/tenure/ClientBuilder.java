@@ -339,6 +339,7 @@ public final class ClientBuilder {
             : host + "-" + pid + "-" + Integer.toHexString(ThreadLocalRandom.current().nextInt());
     byte[] identity = new Identity(id, host, pid, metadata).encode();
     ClientSpec spec = spec(id);
+    Artifacts.logStart(id);
     StoreConnection store = backend.open(spec);
     ClientConfig config =
         new ClientConfig(

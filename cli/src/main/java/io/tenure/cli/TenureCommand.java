@@ -2,6 +2,7 @@ package io.tenure.cli;
 
 import io.tenure.CoordinationException;
 import io.tenure.OutcomeUnknownException;
+import io.tenure.internal.support.Build;
 import io.tenure.internal.support.Causes;
 import io.tenure.internal.support.SettingText;
 import io.tenure.spi.Printable;
@@ -73,6 +74,8 @@ public final class TenureCommand {
       out.print(Usage.page(topic.get()));
     } else if (line.asksForVersion()) {
       out.println(NAME + " " + version());
+      // The commit goes to standard error, because scripts read the standard output.
+      Build.of("tenure-cli").map(Build::origin).ifPresent(err::println);
     } else if (line.begins("completion")) {
       out.print(Completion.script());
     } else {

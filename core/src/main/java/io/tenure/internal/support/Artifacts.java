@@ -4,13 +4,10 @@ import static java.util.stream.Collectors.joining;
 
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.Printable;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.ServiceConfigurationError;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -20,11 +17,10 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Compares the versions of Tenure's artifacts on the class path or module path. They share internal
- * code, so a mix of versions can fail to link. Thread-safe.
+ * Compares the versions and commits of Tenure's artifacts on the class path or module path. They
+ * share internal code, so a mix of versions can fail to link. Thread-safe.
  *
- * <p>The versions come from the {@code pom.properties} that Maven puts into every jar. An artifact
- * without that file, as in a native image, is not compared.
+ * <p>An artifact whose {@link Build} cannot be read is not compared.
  */
 public final class Artifacts {
   /** The artifacts that the BOM lists. */
@@ -52,50 +48,41 @@ public final class Artifacts {
           "tenure-spring-boot",
           "tenure-testkit");
 
-  private static final String REMEDY =
-      "Import the BOM io.tenure:tenure-bom, so that all artifacts have the same version";
-
   /** Finds the name of a class that belongs neither to Tenure nor to the JDK. */
   private static final Pattern FOREIGN_CLASS =
       Pattern.compile("(?<![\\w.$])(?!io\\.tenure\\.|javax?\\.|jdk\\.)([a-z]\\w*\\.)+[A-Z]");
 
   private static final ClientLog log = ClientLog.of("io.tenure.Artifacts");
   private static final AtomicBoolean hasWarned = new AtomicBoolean();
-  private static final SortedMap<String, String> versions = readVersions();
+  private static final SortedMap<String, Build> builds = readBuilds();
 
   private Artifacts() {}
 
-  private static SortedMap<String, String> readVersions() {
-    ClassLoader loader =
-        Objects.requireNonNullElse(
-            Artifacts.class.getClassLoader(), ClassLoader.getSystemClassLoader());
-    SortedMap<String, String> found = new TreeMap<>();
-    for (String artifact : PUBLISHED) {
-      String path = "META-INF/maven/io.tenure/" + artifact + "/pom.properties";
-      try (InputStream in = loader.getResourceAsStream(path)) {
-        if (in != null) {
-          Properties pom = new Properties();
-          pom.load(in);
-          Optional.ofNullable(pom.getProperty("version")).ifPresent(it -> found.put(artifact, it));
-        }
-      } catch (IOException | IllegalArgumentException e) {
-        log.debug("the version of {} cannot be read", artifact, e);
-      }
-    }
+  private static SortedMap<String, Build> readBuilds() {
+    SortedMap<String, Build> found = new TreeMap<>();
+    PUBLISHED.forEach(artifact -> Build.of(artifact).ifPresent(it -> found.put(artifact, it)));
     return found;
   }
 
+  /** Logs the version and the commit of the core, on which the steps of an upgrade depend. */
+  public static void logStart(String candidate) {
+    log.info(
+        "client '{}' starts with Tenure {}",
+        Printable.line(candidate),
+        Objects.toString(builds.get("tenure-core"), "of an unknown version"));
+  }
+
   /**
-   * Logs a warning, once, if the versions differ.
+   * Logs a warning, once, if the versions or the commits differ.
    *
-   * @return the warning, or empty if the versions are the same
+   * @return the warning, or empty if they are the same
    */
   public static Optional<String> warnIfMixed() {
     if (!areMixed()) {
       return Optional.empty();
     }
     String sentence =
-        "Tenure's artifacts have different versions: %s. %s".formatted(listed(), REMEDY);
+        "Tenure's artifacts have different versions: %s. %s".formatted(listed(), remedy());
     if (hasWarned.compareAndSet(false, true)) {
       log.warn("{}", sentence);
       // The mix may end the program before the log's thread has run.
@@ -144,7 +131,7 @@ public final class Artifacts {
         .map(
             error ->
                 "Tenure's artifacts do not fit together (%s). Their versions are: %s. %s"
-                    .formatted(Printable.line(error.toString()), listed(), REMEDY));
+                    .formatted(Printable.line(error.toString()), listed(), remedy()));
   }
 
   private static boolean missesOwnCode(Throwable error) {
@@ -159,16 +146,36 @@ public final class Artifacts {
   }
 
   private static boolean areMixed() {
-    return versions.values().stream().distinct().count() > 1;
+    return haveDifferentVersions() || haveDifferentCommits();
+  }
+
+  private static boolean haveDifferentVersions() {
+    return builds.values().stream().map(Build::version).distinct().count() > 1;
+  }
+
+  private static boolean haveDifferentCommits() {
+    return builds.values().stream()
+            .filter(Build::hasComparableCommit)
+            .map(Build::commit)
+            .distinct()
+            .count()
+        > 1;
+  }
+
+  private static String remedy() {
+    return haveDifferentCommits() && !haveDifferentVersions()
+        ? "Install all of them from one commit, and build the application again"
+        : "Import the BOM io.tenure:tenure-bom, so that all artifacts have the same version";
   }
 
   private static String listed() {
-    return versions.isEmpty()
+    return builds.isEmpty()
         ? "unknown"
-        : versions.entrySet().stream().map(Artifacts::listed).collect(joining(", "));
+        : builds.entrySet().stream().map(Artifacts::listed).collect(joining(", "));
   }
 
-  private static String listed(Map.Entry<String, String> artifact) {
-    return artifact.getKey() + " " + Printable.line(artifact.getValue());
+  private static String listed(Map.Entry<String, Build> artifact) {
+    Build build = artifact.getValue();
+    return artifact.getKey() + " " + (haveDifferentCommits() ? build : build.version());
   }
 }

@@ -48,6 +48,28 @@ class ArtifactsTest {
     assertThat(withVersions("1.0.0", "1.0.0", "problems")).isEqualTo(List.of());
   }
 
+  @Test
+  void aClientFromDifferentCommitsOfOneVersionNamesThem() throws Throwable {
+    assertThat(withVersions("1.0.0 aaaa", "1.0.0 bbbb", "problems"))
+        .isEqualTo(
+            List.of(
+                "Tenure's artifacts have different versions: tenure-backend-redis 1.0.0 (commit bbbb"
+                    + " of 2026-01-02), tenure-core 1.0.0 (commit aaaa of 2026-01-02). Install all"
+                    + " of them from one commit, and build the application again"));
+  }
+
+  @Test
+  void aJarThatIsTooOldToNameItsCommitIsFromAnotherCommit() throws Throwable {
+    assertThat(withVersions("1.0.0 aaaa", "1.0.0 -", "problems").toString())
+        .contains("tenure-backend-redis 1.0.0 (an older build that names no commit)");
+  }
+
+  @Test
+  void aBuildWithoutGitFitsEveryCommit() throws Throwable {
+    assertThat(withVersions("1.0.0 aaaa", "1.0.0 ${git.commit.id.abbrev}", "problems"))
+        .isEqualTo(List.of());
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"buildClient", "createOperator"})
   void aBackendThatFailsToLinkNamesTheVersionsAndTheBom(String step) {
@@ -93,9 +115,15 @@ class ArtifactsTest {
     }
   }
 
-  private void declare(String artifact, String version) throws IOException {
+  /** The build is a version, optionally followed by a commit, or by "-" for a jar without one. */
+  private void declare(String artifact, String build) throws IOException {
+    String[] words = (build + " aaaa").split(" ");
     Path directory = Files.createDirectories(jars.resolve("META-INF/maven/io.tenure/" + artifact));
-    Files.writeString(directory.resolve("pom.properties"), "version=" + version);
+    Files.writeString(directory.resolve("pom.properties"), "version=" + words[0]);
+    if (!words[1].equals("-")) {
+      Files.writeString(
+          directory.resolve("commit.properties"), "date=2026-01-02\ncommit=" + words[1]);
+    }
   }
 
   /** What an application does. */

@@ -1,0 +1,72 @@
+package io.tenure.internal.support;
+
+import io.tenure.spi.ClientLog;
+import io.tenure.spi.Printable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Properties;
+
+/**
+ * Identifies the build of one of Tenure's artifacts, from the files that Maven puts into its jar.
+ *
+ * @param commit the abbreviated id of the commit, or {@value #UNKNOWN} if the build ran without
+ *     Git, or {@value #NONE} if the jar is from a time when jars named no commit
+ * @param date the commit's date, if the commit is known
+ */
+public record Build(String version, String commit, String date) {
+  private static final String UNKNOWN = "unknown";
+  private static final String NONE = "none";
+
+  private static final ClientLog log = ClientLog.of("io.tenure.Artifacts");
+
+  /** Reads an artifact's build. The result is empty if it has no jar, as in a native image. */
+  public static Optional<Build> of(String artifact) {
+    Properties git = read(artifact, "commit.properties");
+    String commit = git.getProperty("commit", NONE);
+    boolean isPlaceholder = commit.startsWith("${");
+    return Optional.ofNullable(read(artifact, "pom.properties").getProperty("version"))
+        .map(
+            version ->
+                new Build(
+                    Printable.line(version),
+                    isPlaceholder ? UNKNOWN : Printable.line(commit),
+                    Printable.line(git.getProperty("date", ""))));
+  }
+
+  private static Properties read(String artifact, String file) {
+    ClassLoader loader =
+        Objects.requireNonNullElse(
+            Build.class.getClassLoader(), ClassLoader.getSystemClassLoader());
+    Properties properties = new Properties();
+    try (InputStream in =
+        loader.getResourceAsStream("META-INF/maven/io.tenure/" + artifact + "/" + file)) {
+      if (in != null) {
+        properties.load(in);
+      }
+    } catch (IOException | IllegalArgumentException e) {
+      log.debug("the file {} of {} cannot be read", file, artifact, e);
+    }
+    return properties;
+  }
+
+  /** Returns false if the build ran without Git, and may thus be from any commit. */
+  boolean hasComparableCommit() {
+    return !commit.equals(UNKNOWN);
+  }
+
+  /** Returns a phrase such as "commit 469c3b51 of 2026-12-28". */
+  public String origin() {
+    return switch (commit) {
+      case UNKNOWN -> "commit unknown, built without Git";
+      case NONE -> "an older build that names no commit";
+      default -> "commit " + commit + " of " + date;
+    };
+  }
+
+  @Override
+  public String toString() {
+    return version + " (" + origin() + ")";
+  }
+}
