@@ -11,7 +11,23 @@ permissions:
   contents: read
 
 jobs:
+  stages:
+    runs-on: ubuntu-latest
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v5
+      - id: list
+        run: echo "names=$(.ci/release --list | jq --raw-input . | jq --compact-output --slurp .)" >>"$GITHUB_OUTPUT"
+
   release:
+    name: ${{ matrix.stage }}
+    needs: stages
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: ${{ fromJSON(needs.stages.outputs.names) }}
     uses: ./.github/workflows/tests.yml
     with:
       script: .ci/release
+      stage: ${{ matrix.stage }}

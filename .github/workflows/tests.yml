@@ -7,6 +7,9 @@ on:
       script:
         type: string
         required: true
+      stage:
+        type: string
+        default: ""
 
 permissions:
   contents: read
@@ -14,8 +17,22 @@ permissions:
 jobs:
   tests:
     runs-on: ubuntu-latest
-    timeout-minutes: 240
+    # The tested versions of Redis and MariaDB, and the oldest Consul, are Debian's packages. The container is privileged,
+    # because the tests create namespaces, and it needs an init process to collect the servers that they kill.
+    container:
+      image: debian:bookworm
+      options: --init --privileged --shm-size=1g
+    env:
+      # The scripts and the JVM must agree on the home directory, which has the cache of servers.
+      HOME: /root
+    timeout-minutes: 180
     steps:
+      - name: Install the servers and tools
+        run: |
+          apt-get update
+          DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \
+            bzip2 ca-certificates curl git iproute2 mariadb-server maven pgbouncer procps redis-server systemd xz-utils zstd
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
       # The last JDK of the list becomes the default.
       - uses: actions/setup-java@v5
@@ -29,19 +46,25 @@ jobs:
         with:
           go-version: stable
           cache: false
+      # The scripts install kube-apiserver, MySQL, Valkey and MinIO with micromamba.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       # Building the test servers takes about 15 minutes.
       - uses: actions/cache@v4
         with:
-          path: /home/runner/.cache/tenure
-          key: servers-${{ hashFiles('testkit/contract/src/main/resources/**', 'verification/proofs/spec/**') }}
+          path: /root/.cache/tenure
+          key: servers-${{ hashFiles('testkit/contract/src/main/resources/**', 'verification/proofs/spec/**') }}-${{ inputs.stage }}
           restore-keys: servers-
-      - run: TENURE_JDK25="$JAVA_HOME_25_X64" "$SCRIPT"
+      - run: TENURE_JDK25="$JAVA_HOME_25_X64" "$SCRIPT" ${STAGE:+"$STAGE"}
         env:
           SCRIPT: ${{ inputs.script }}
+          STAGE: ${{ inputs.stage }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: test-reports
+          name: test-reports-${{ inputs.stage || 'run' }}
           path: |
             **/target/surefire-reports/
             **/target/servers/**/*.log
+            target/chaos/*.log
