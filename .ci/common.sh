@@ -111,9 +111,14 @@ on_newer_jdk() {
   JAVA_HOME=$newer_java_home "$@"
 }
 
+# Prints the path of the program java that Maven uses by default.
+default_java() {
+  command -v "${JAVA_HOME:+$JAVA_HOME/bin/}java"
+}
+
 # Removes the output of earlier builds, which another JDK may have compiled.
 clean() {
-  mvn -B -ntp -q clean
+  mvn -B -ntp -q -Pfull clean
 }
 
 # Prints "passed failed skipped" over all modules, from Surefire's reports.
@@ -128,12 +133,13 @@ count_tests() {
 }
 
 # step TITLE COMMAND...: runs Maven, and fails unless tests ran and all of them passed. Only a command that selects
-# stores with -Dstores may skip tests. Maven's summary at the end of the step has the time of each module.
+# stores with -Dstores may skip tests, and none may leave out a test because the machine lacks something. Maven's summary
+# at the end of the step has the time of each module.
 step() {
   local title=$1 start=$SECONDS status=0 passed failed skipped
   shift
   echo "== $title"
-  find . -path '*/target/surefire-reports/TEST-*.xml' -delete
+  find . \( -path '*/target/surefire-reports/TEST-*.xml' -o -path '*/target/stores-tested.txt' \) -delete
   "$@" || status=$?
   read -r passed failed skipped < <(count_tests)
   ((total_passed += passed, total_failed += failed, total_skipped += skipped)) || true
@@ -141,6 +147,7 @@ step() {
   echo "$passed passed, $failed failed, $skipped skipped"
   ((status == 0)) || fail "'$*' failed with status $status."
   ((passed > 0)) || fail "'$*' ran no test."
+  ! grep -rh --include=stores-tested.txt '^not tested: ' . || fail "the tests above were left out."
   ((skipped == 0)) || [[ $* == *-Dstores=* ]] ||
     fail "$skipped tests were skipped; a test that cannot run must fail."
 }

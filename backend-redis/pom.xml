@@ -124,24 +124,5 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- The groups of the contract that test only the core and the engine run on Redis in .ci/release. -->
-    <profile>
-      <id>full</id>
-      <properties>
-        <tests.excluded>release,core &amp; !every-store</tests.excluded>
-      </properties>
-    </profile>
-    <!-- The profile above would otherwise override the parent's rule that a named test always runs. -->
-    <profile>
-      <id>named</id>
-      <activation>
-        <property>
-          <name>test</name>
-        </property>
-      </activation>
-      <properties>
-        <tests.excluded>none</tests.excluded>
-      </properties>
-    </profile>
   </profiles>
 </project>

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("full")
 @NeedsStore("mariadb")
+@Tag("core-in-release")
 class MariaDbContractTest extends BackendContract {
   @Override
   protected BackendFixture newFixture() {

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 
 @NeedsStore("redis")
 @Tag("full")
+@Tag("core-in-release")
 class RedisContractTest extends BackendContract {
   @Override
   protected BackendFixture newFixture() {

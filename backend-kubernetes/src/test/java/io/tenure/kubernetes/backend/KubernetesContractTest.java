@@ -4,9 +4,11 @@ import io.tenure.testkit.BackendContract;
 import io.tenure.testkit.BackendFixture;
 import io.tenure.testkit.server.NeedsStore;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 
 /** Kubernetes passes the contract of every backend. */
 @NeedsStore("kubernetes")
+@Tag("core-in-release")
 class KubernetesContractTest extends BackendContract {
   private KubernetesFixture store;
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -54,7 +55,7 @@ final class PublishedArtifactsTest {
   /** Returns the directories of the modules that are published, or of all others. */
   static List<String> modules(boolean published) throws IOException {
     List<String> modules = new ArrayList<>();
-    for (String module : all(MODULE, pom("."))) {
+    for (String module : new LinkedHashSet<>(all(MODULE, pom(".")))) {
       if (!module.equals("bom") && NOT_PUBLISHED.matcher(pom(module)).find() != published) {
         modules.add(module);
       }
