@@ -168,6 +168,8 @@
                   <mainClass>io.tenure.cli.TenureCommand</mainClass>
                   <manifestEntries>
                     <Implementation-Version>${project.version}</Implementation-Version>
+                    <Tenure-Commit>${git.commit.id.abbrev}</Tenure-Commit>
+                    <Tenure-Commit-Date>${git.commit.time}</Tenure-Commit-Date>
                     <Multi-Release>true</Multi-Release>
                     <!-- Netty uses native code, and without this entry a newer JVM prints a warning on every start. -->
                     <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
@@ -236,6 +238,11 @@
         <dependency>
           <groupId>org.junit.jupiter</groupId>
           <artifactId>junit-jupiter</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.testcontainers</groupId>
+          <artifactId>testcontainers</artifactId>
           <scope>test</scope>
         </dependency>
         <!-- The ZooKeeper server in the tests needs these libraries. -->

@@ -20,7 +20,6 @@
     <module.name>io.tenure.testkit</module.name>
     <surefire.forks>2</surefire.forks>
     <docker-java.version>3.7.1</docker-java.version>
-    <testcontainers.version>2.0.5</testcontainers.version>
   </properties>
 
   <dependencies>
@@ -71,7 +70,6 @@
     <dependency>
       <groupId>org.testcontainers</groupId>
       <artifactId>testcontainers</artifactId>
-      <version>${testcontainers.version}</version>
       <optional>true</optional>
     </dependency>
 
@@ -104,6 +102,9 @@
                 <!-- Only the tests refer to this library, which comes with tenure-simulation. -->
                 <dependency>io.tenure:tenure-backend-inmemory</dependency>
               </ignoredUsedUndeclaredDependencies>
+              <ignoredNonTestScopedDependencies>
+                <dependency>io.tenure:tenure-backend-inmemory</dependency>
+              </ignoredNonTestScopedDependencies>
             </configuration>
           </execution>
         </executions>
@@ -134,6 +135,16 @@
         <dependency>
           <groupId>org.junit.jupiter</groupId>
           <artifactId>junit-jupiter</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.junit.platform</groupId>
+          <artifactId>junit-platform-engine</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.junit.platform</groupId>
+          <artifactId>junit-platform-launcher</artifactId>
           <scope>test</scope>
         </dependency>
         <!-- The test kit reads the state of a PostgreSQL server through this driver. -->

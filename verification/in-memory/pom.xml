@@ -77,4 +77,24 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>declared-is-used</id>
+            <configuration>
+              <!-- The tests use libraries that the test kit already brings. -->
+              <ignoredNonTestScopedDependencies>
+                <dependency>org.junit.jupiter:*</dependency>
+              </ignoredNonTestScopedDependencies>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -2,10 +2,12 @@ package io.tenure.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.testkit.NeedsSystem;
 import io.tenure.testkit.server.ChildProgram;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@NeedsSystem(programs = "bash")
 class CompletionTest {
   /** A function takes the place of the executable, which the build creates after the tests. */
   private static final String SCRIPT =

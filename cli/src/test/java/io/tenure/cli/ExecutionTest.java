@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.etcd.EtcdBackend;
+import io.tenure.internal.testkit.NeedsSystem;
 import io.tenure.testkit.server.ChildProgram;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
@@ -30,6 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A program that runs while a lock is held, and not longer. */
 @NeedsStore("etcd")
+@NeedsSystem(
+    linux = true,
+    programs = {"setsid", "script"})
 class ExecutionTest {
   private static final Duration TTL = Duration.ofSeconds(3);
 

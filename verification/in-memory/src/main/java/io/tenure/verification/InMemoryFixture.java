@@ -2,8 +2,8 @@ package io.tenure.verification;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.inmemory.InMemoryStore;
 import io.tenure.inmemory.InMemoryBackend;
+import io.tenure.inmemory.InMemoryStore;
 import io.tenure.spi.Backend;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.Ticker;

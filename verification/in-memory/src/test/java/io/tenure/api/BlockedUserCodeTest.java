@@ -3,13 +3,13 @@ package io.tenure.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.ClientBuilder;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.LossPolicy;
 import io.tenure.LossReason;
 import io.tenure.SingletonTask;
+import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.testkit.FaultyBackend;

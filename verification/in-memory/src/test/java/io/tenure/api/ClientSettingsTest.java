@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.ClientBuilder;
 import io.tenure.CoordinationClient;
 import io.tenure.LossPolicy;
+import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.StoreConnection;

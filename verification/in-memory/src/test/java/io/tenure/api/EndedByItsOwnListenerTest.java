@@ -2,13 +2,13 @@ package io.tenure.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.inmemory.InMemoryStore;
-import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.CoordinationClient;
 import io.tenure.Health;
 import io.tenure.LeaderLatch;
 import io.tenure.LeadershipListener;
 import io.tenure.Lease;
+import io.tenure.inmemory.InMemoryBackend;
+import io.tenure.inmemory.InMemoryStore;
 import io.tenure.testkit.Eventually;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;

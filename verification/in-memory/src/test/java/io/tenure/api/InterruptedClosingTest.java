@@ -2,12 +2,12 @@ package io.tenure.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.inmemory.InMemoryStore;
-import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.CoordinationClient;
 import io.tenure.CoordinationEvent;
 import io.tenure.LeaderLatch;
 import io.tenure.SingletonTask;
+import io.tenure.inmemory.InMemoryBackend;
+import io.tenure.inmemory.InMemoryStore;
 import io.tenure.testkit.Eventually;
 import java.time.Duration;
 import java.util.List;

@@ -4,11 +4,11 @@ import static io.tenure.testkit.Eventually.answer;
 import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.verification.InMemoryFixture;
 import io.tenure.Lease;
 import io.tenure.testkit.Clients;
 import io.tenure.testkit.StoreCall;
 import io.tenure.testkit.TestClient;
+import io.tenure.verification.InMemoryFixture;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;

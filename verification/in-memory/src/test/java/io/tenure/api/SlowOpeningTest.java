@@ -2,9 +2,9 @@ package io.tenure.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.testkit.Eventually;
 import io.tenure.testkit.FaultyBackend;
 import io.tenure.testkit.HeldAnswer;

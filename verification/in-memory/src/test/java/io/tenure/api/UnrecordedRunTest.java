@@ -3,11 +3,11 @@ package io.tenure.api;
 import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.CoordinationClient;
 import io.tenure.Health;
 import io.tenure.Schedule;
 import io.tenure.SingletonTask;
+import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.testkit.FaultyBackend;
 import io.tenure.testkit.StoreCall;

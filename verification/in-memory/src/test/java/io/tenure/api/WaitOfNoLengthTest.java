@@ -2,9 +2,9 @@ package io.tenure.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.CoordinationClient;
 import io.tenure.LeaderLatch;
+import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.spi.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.Executors;

@@ -2,10 +2,10 @@ package io.tenure.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.CoordinationClient;
 import io.tenure.LeaderLatch;
 import io.tenure.SingletonTask;
+import io.tenure.inmemory.InMemoryBackend;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;

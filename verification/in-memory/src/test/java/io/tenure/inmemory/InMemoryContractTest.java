@@ -1,9 +1,9 @@
 package io.tenure.inmemory;
 
-import io.tenure.verification.InMemoryFixture;
 import io.tenure.testkit.BackendContract;
 import io.tenure.testkit.BackendFixture;
 import io.tenure.testkit.server.NeedsStore;
+import io.tenure.verification.InMemoryFixture;
 
 /** The in-memory store passes the contract of every backend. */
 @NeedsStore("memory")

@@ -1,6 +1,5 @@
 package io.tenure.inmemory;
 
-import io.tenure.verification.InMemoryFixture;
 import io.tenure.testkit.BackendFixture;
 import io.tenure.testkit.FencingScenarioContract;
 import io.tenure.testkit.HeldCall;
@@ -8,6 +7,7 @@ import io.tenure.testkit.StoreCall;
 import io.tenure.testkit.TestClient;
 import io.tenure.testkit.server.ChildProgram;
 import io.tenure.testkit.server.NeedsStore;
+import io.tenure.verification.InMemoryFixture;
 import java.util.List;
 import java.util.Optional;
 

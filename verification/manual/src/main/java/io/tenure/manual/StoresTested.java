@@ -1,9 +1,12 @@
 package io.tenure.manual;
 
+import static java.util.stream.Collectors.toCollection;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -11,8 +14,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Prints, at the end of a build, the versions of the stores that the build's tests used, and the
- * stores that they did not use. Each module has recorded its versions in a file.
+ * Prints, at the end of a build, the versions of the stores that the build's tests used, the stores
+ * that they did not use, and the tests that the machine could not run. Each module has recorded its
+ * versions in a file.
  */
 public final class StoresTested {
   /**
@@ -32,7 +36,8 @@ public final class StoresTested {
    * which the build started.
    */
   public static void main(String... args) throws IOException {
-    SortedSet<String> stores = since(Instant.parse(args[1]), Path.of(args[0]));
+    List<String> lines = linesSince(Instant.parse(args[1]), Path.of(args[0]));
+    SortedSet<String> stores = used(lines);
     if (!stores.isEmpty()) {
       System.out.println("The tests used:");
       stores.forEach(store -> System.out.println("  " + store));
@@ -43,6 +48,19 @@ public final class StoresTested {
             String.join(", ", untested));
       }
     }
+    SortedSet<String> leftOut = leftOut(lines);
+    if (!leftOut.isEmpty()) {
+      String text = "These tests were left out:\n  " + String.join("\n  ", leftOut);
+      System.out.println(text);
+      repeatAtExit(text);
+    }
+  }
+
+  /** Maven's own summary is longer than a screen, and would hide the text. */
+  private static void repeatAtExit(String text) {
+    // Maven destroys this thread's group when the program returns.
+    ThreadGroup maven = Thread.currentThread().getThreadGroup().getParent();
+    Runtime.getRuntime().addShutdownHook(new Thread(maven, () -> System.out.println(text)));
   }
 
   /** Returns the stores that have a backend, but are not among the servers that the tests used. */
@@ -54,7 +72,7 @@ public final class StoresTested {
    * Reads the files {@code target/stores-tested.txt} below a directory, except for those that an
    * earlier build left behind.
    */
-  static SortedSet<String> since(Instant start, Path root) throws IOException {
+  static List<String> linesSince(Instant start, Path root) throws IOException {
     List<Path> records;
     try (Stream<Path> found =
         Files.find(
@@ -65,16 +83,29 @@ public final class StoresTested {
                     && !attributes.lastModifiedTime().toInstant().isBefore(start))) {
       records = found.toList();
     }
-    SortedSet<String> stores = new TreeSet<>();
+    List<String> lines = new ArrayList<>();
     for (Path record : records) {
-      for (String line : Files.readAllLines(record)) {
-        String list =
-            line.replaceAll("^stores tested: (none)?|; left out on purpose.*|^not tested: .*", "");
-        if (!list.isBlank()) {
-          stores.addAll(List.of(list.split(", ")));
-        }
-      }
+      lines.addAll(Files.readAllLines(record));
     }
-    return stores;
+    return lines;
+  }
+
+  static SortedSet<String> used(List<String> lines) {
+    return after("stores tested: ", lines)
+        .map(list -> list.replaceAll("^none|; left out on purpose.*", ""))
+        .filter(list -> !list.isBlank())
+        .flatMap(list -> Stream.of(list.split(", ")))
+        .collect(toCollection(TreeSet::new));
+  }
+
+  /** Returns the explanations of the tests that the machine could not run. */
+  static SortedSet<String> leftOut(List<String> lines) {
+    return after("not tested: ", lines).collect(toCollection(TreeSet::new));
+  }
+
+  private static Stream<String> after(String prefix, List<String> lines) {
+    return lines.stream()
+        .filter(it -> it.startsWith(prefix))
+        .map(it -> it.substring(prefix.length()));
   }
 }

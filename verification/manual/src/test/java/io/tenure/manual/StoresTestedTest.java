@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,8 +25,10 @@ final class StoresTestedTest {
     write("integrations/kubernetes", START, "stores tested: none\nnot tested: Kubernetes");
     write("backend-consul", START.minusSeconds(1), "stores tested: Consul 1.8.7");
 
-    assertThat(StoresTested.since(START, root))
-        .containsExactly("etcd 3.7.4 (built with Go)", "memory");
+    List<String> lines = StoresTested.linesSince(START, root);
+
+    assertThat(StoresTested.used(lines)).containsExactly("etcd 3.7.4 (built with Go)", "memory");
+    assertThat(StoresTested.leftOut(lines)).containsExactly("Kubernetes");
   }
 
   @Test

@@ -2,9 +2,9 @@ package io.tenure.defects;
 
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectNestedMethod;
 
-import io.tenure.verification.InMemoryFixture;
-import io.tenure.testkit.BackendFixture;
 import io.tenure.testkit.BackendContract;
+import io.tenure.testkit.BackendFixture;
+import io.tenure.verification.InMemoryFixture;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;

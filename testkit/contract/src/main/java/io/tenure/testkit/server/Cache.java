@@ -1,5 +1,6 @@
 package io.tenure.testkit.server;
 
+import io.tenure.internal.testkit.Machine;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -50,7 +51,7 @@ final class Cache {
     return new Cache(
         createIfWritable(home)
             ? home
-            : Files.createDirectories(Directories.servers().resolve(otherwise)));
+            : Files.createDirectories(Machine.serversDirectory().resolve(otherwise)));
   }
 
   /**

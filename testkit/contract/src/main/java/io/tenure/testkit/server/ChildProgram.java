@@ -2,6 +2,7 @@ package io.tenure.testkit.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tenure.internal.testkit.Machine;
 import io.tenure.internal.testkit.Poll;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -80,7 +81,7 @@ public final class ChildProgram implements AutoCloseable {
    * @return the process
    */
   public static ChildProgram start(ProcessBuilder builder) {
-    Path errors = Directories.servers().resolve("child-programs.log");
+    Path errors = Machine.serversDirectory().resolve("child-programs.log");
     try {
       if (builder.redirectError().equals(ProcessBuilder.Redirect.PIPE)) {
         Files.createDirectories(errors.getParent());

@@ -1,5 +1,6 @@
 package io.tenure.testkit.server;
 
+import io.tenure.internal.testkit.Machine;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,9 +37,43 @@ final class ClusterLauncher {
   }
 
   StoreCluster start() {
-    Optional<String> given =
-        Optional.ofNullable(System.getenv(type.store().variable())).filter(text -> !text.isBlank());
-    return given.isPresent() ? external(given.get()) : own();
+    return externalAddresses().map(this::external).orElseGet(this::own);
+  }
+
+  private Optional<String> externalAddresses() {
+    return Optional.ofNullable(System.getenv(type.store().variable()))
+        .filter(text -> !text.isBlank());
+  }
+
+  /**
+   * Returns why there is no server on which the tests are known to pass, and how to provide one.
+   * This method downloads a missing program or image.
+   */
+  Optional<String> whyUnavailable(boolean needsProcesses) {
+    Store store = type.store();
+    if (!needsProcesses && (externalAddresses().isPresent() || image().isPresent())) {
+      return Optional.empty();
+    }
+    if (Machine.isWindows()) {
+      return Optional.of(
+          store.title() + " is not available: the tests send it POSIX signals. Run them in WSL.");
+    }
+    String version;
+    try {
+      version = Programs.of(store, options.version()).version();
+    } catch (IllegalStateException e) {
+      return Optional.ofNullable(e.getMessage());
+    }
+    if (!version.isEmpty() && Versions.isOlderThanTested(store, version)) {
+      return Optional.of(
+          "%s %s is too old: the tests need %s or newer. %s"
+              .formatted(
+                  store.title(),
+                  version,
+                  Versions.oldestLine(store).orElseThrow(),
+                  Programs.install(store)));
+    }
+    return Optional.empty();
   }
 
   /** Starts new servers, even if an environment variable names external servers. */
@@ -92,14 +127,20 @@ final class ClusterLauncher {
   }
 
   /**
-   * Returns the container image to use, if a container engine is available. The engine is probed
-   * only if the store has an image.
+   * Returns the container image to use, if the server is not on the {@code PATH} and a container
+   * engine has the image or can pull it. The engine is probed last, because that is slow.
    */
   private Optional<String> image() {
     return type.image()
-        .filter(usual -> ContainerEngine.answers())
         .map(usual -> System.getenv().getOrDefault(type.store().variable() + "_IMAGE", usual))
-        .filter(image -> isOfVersion(image, options.version()));
+        .filter(image -> isOfVersion(image, options.version()))
+        .filter(image -> namesImage() || !Programs.isInstalled(type.store(), options.version()))
+        .filter(ContainerEngine::provides);
+  }
+
+  /** A user who names an image asks for that version of the store. */
+  private boolean namesImage() {
+    return System.getenv().containsKey(type.store().variable() + "_IMAGE");
   }
 
   /**

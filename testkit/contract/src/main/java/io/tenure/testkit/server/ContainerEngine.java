@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -17,10 +19,27 @@ import java.util.stream.Stream;
 final class ContainerEngine {
   private static final boolean answers = isLibraryThere() && isSocketOpen() && Containers.usable();
 
+  /** Whether each image is available. */
+  private static final Map<String, Boolean> images = new ConcurrentHashMap<>();
+
   private ContainerEngine() {}
 
-  static boolean answers() {
-    return answers;
+  /** Returns whether an engine answers, and has the image or can pull it. */
+  static boolean provides(String image) {
+    return answers && images.computeIfAbsent(image, Containers::pull);
+  }
+
+  /** Says what keeps the servers from running in containers. */
+  static String advice() {
+    if (!isLibraryThere()) {
+      return "A container would also do, but Testcontainers is not on the class path.";
+    }
+    if (!answers) {
+      return "You can also start a container engine, such as Docker.";
+    }
+    return images.containsValue(false)
+        ? "The container engine could not pull the server's image."
+        : "The container engine does not help, because the test needs a process or another version.";
   }
 
   /** Returns whether Testcontainers, which is an optional dependency, is on the class path. */

@@ -18,6 +18,7 @@ import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
 import org.testcontainers.containers.wait.strategy.AbstractWaitStrategy;
+import org.testcontainers.images.RemoteDockerImage;
 import org.testcontainers.images.builder.Transferable;
 import org.testcontainers.utility.DockerImageName;
 
@@ -62,6 +63,18 @@ final class Containers {
       return DockerClientFactory.instance().isDockerAvailable();
     } catch (RuntimeException e) {
       log.warn("Testcontainers cannot use the container engine, so no containers are used", e);
+      return false;
+    }
+  }
+
+  /** Pulls an image unless the engine has it, and returns whether the image is available. */
+  static boolean pull(String image) {
+    RemoteDockerImage remote = new RemoteDockerImage(DockerImageName.parse(image));
+    try {
+      remote.get();
+      return true;
+    } catch (RuntimeException e) {
+      log.warn("the image {} cannot be pulled, so no container of it is used", image, e);
       return false;
     }
   }

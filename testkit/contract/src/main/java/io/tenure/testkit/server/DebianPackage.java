@@ -1,5 +1,6 @@
 package io.tenure.testkit.server;
 
+import io.tenure.internal.testkit.Machine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,14 @@ import java.util.stream.Stream;
  * <p>The cache is never updated.
  */
 final class DebianPackage {
+  /**
+   * A script line that lets the program {@code $0} find the libraries that were unpacked with it.
+   */
+  static final String USE_UNPACKED_LIBRARIES =
+      """
+      export LD_LIBRARY_PATH="$(echo "${0%/*}"/../lib/*-linux-*)"
+      """;
+
   private final String name;
   private final String suite;
   private final List<String> packages;
@@ -60,13 +69,15 @@ final class DebianPackage {
 
   private Cache.Fetched fetch(Path work, Version version) throws IOException {
     for (String tool : List.of("apt-get", "dpkg-deb")) {
-      if (Programs.onPath(tool).isEmpty()) {
-        throw new IOException(name + " is not on the PATH, nor is " + tool);
+      if (Machine.program(tool).isEmpty()) {
+        throw new IOException(
+            "it is not on the PATH, and Debian's package cannot be fetched without " + tool);
       }
     }
     List<AptSources.Mirror> mirrors = AptSources.ofThisMachine().mirrors();
     if (mirrors.isEmpty()) {
-      throw new IOException("this machine's apt sources name no mirror of Debian");
+      throw new IOException(
+          "it is not on the PATH, and this machine's apt sources name no mirror of Debian");
     }
     List<String> failures = new ArrayList<>();
     for (AptSources.Mirror mirror : mirrors) {

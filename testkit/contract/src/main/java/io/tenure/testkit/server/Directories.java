@@ -1,5 +1,6 @@
 package io.tenure.testkit.server;
 
+import io.tenure.internal.testkit.Machine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,18 +16,14 @@ final class Directories {
 
   private Directories() {}
 
-  /** Returns the directory for all servers, {@code target/servers} unless a property is set. */
-  static Path servers() {
-    return Path.of(System.getProperty("tenure.servers.dir", "target/servers")).toAbsolutePath();
-  }
-
   /**
    * Creates a new directory. Its name includes the process id, so that concurrent JVMs do not
    * collide.
    */
   static Path next(String kind) {
     long pid = ProcessHandle.current().pid();
-    Path directory = servers().resolve(kind + "-" + pid + "-" + made.incrementAndGet());
+    Path directory =
+        Machine.serversDirectory().resolve(kind + "-" + pid + "-" + made.incrementAndGet());
     delete(directory);
     try {
       return Files.createDirectories(directory);

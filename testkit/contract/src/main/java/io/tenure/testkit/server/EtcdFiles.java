@@ -1,5 +1,6 @@
 package io.tenure.testkit.server;
 
+import io.tenure.internal.testkit.Machine;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -166,7 +167,9 @@ public final class EtcdFiles implements AutoCloseable {
         ProcessHandle.of(server.pid().orElseThrow())
             .flatMap(process -> process.info().command())
             .orElseThrow();
-    return Path.of(program).resolveSibling("etcdutl");
+    // The tool beside the server has the server's version.
+    Path beside = Path.of(program).resolveSibling("etcdutl");
+    return Files.exists(beside) ? beside : Machine.program("etcdutl").orElse(beside);
   }
 
   private static void copy(Path from, Path to) throws IOException {

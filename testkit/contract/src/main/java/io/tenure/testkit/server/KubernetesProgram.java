@@ -1,5 +1,6 @@
 package io.tenure.testkit.server;
 
+import io.tenure.internal.testkit.Machine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ final class KubernetesProgram {
   }
 
   private static Optional<Path> onPath() {
-    return Programs.onPath(NAME).filter(path -> System.getenv(ALWAYS_BUILD) == null);
+    return Machine.program(NAME).filter(path -> System.getenv(ALWAYS_BUILD) == null);
   }
 
   static synchronized Program get() {

@@ -1,5 +1,6 @@
 package io.tenure.testkit.server;
 
+import io.tenure.internal.testkit.Machine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,15 +14,6 @@ import java.util.regex.Pattern;
  */
 final class MySqlPrograms {
   private static final Pattern VERSION = Pattern.compile(" Ver (\\d+\\.\\d+\\.\\d+)");
-
-  /**
-   * A script line that lets the server from Debian's package find the libraries that were unpacked
-   * with it.
-   */
-  private static final String USE_UNPACKED_LIBRARIES =
-      """
-      export LD_LIBRARY_PATH="$(echo "${0%/*}"/../lib/*-linux-*)"
-      """;
 
   /**
    * Script lines that give a server a new random id whenever it starts without data. A replica
@@ -65,7 +57,7 @@ final class MySqlPrograms {
 
   static Program find(Store store) throws IOException {
     boolean isMariaDb = store == Store.MARIADB;
-    Optional<Path> onPath = Programs.onPath(programName(store));
+    Optional<Path> onPath = Machine.program(programName(store));
     if (onPath.isPresent()) {
       Path server = onPath.get().toRealPath();
       String answer = Command.run(server.toString(), "--version");
@@ -84,7 +76,7 @@ final class MySqlPrograms {
     Cache.Item item =
         new DebianPackage("mariadb", "bookworm", packages).unpacked(MySqlPrograms::debianVersion);
     return program(
-        USE_UNPACKED_LIBRARIES + START_MARIADB,
+        DebianPackage.USE_UNPACKED_LIBRARIES + START_MARIADB,
         debianServer(item.home()),
         item.version(),
         "Debian package");
@@ -104,7 +96,7 @@ final class MySqlPrograms {
   }
 
   private static String debianVersion(Path home) throws IOException {
-    String script = USE_UNPACKED_LIBRARIES + "exec \"$0\" --version";
+    String script = DebianPackage.USE_UNPACKED_LIBRARIES + "exec \"$0\" --version";
     return version(Command.run("sh", "-ec", script, debianServer(home).toString()));
   }
 

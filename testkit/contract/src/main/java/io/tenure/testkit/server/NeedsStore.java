@@ -11,9 +11,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Marks tests that need one or more stores. The tests run unless the run is restricted to other
- * stores (see {@link Stores#isSelected}), and they fail if a store is not available. The only
- * exception is the Kubernetes API server, which may be missing in a run that builds no servers. The
- * summary at the end of the run then says so.
+ * stores (see {@link Stores#isSelected}), and they fail if a store is not available. There are two
+ * exceptions, which the summary at the end of the run reports: the Kubernetes API server may be
+ * missing in a run that builds no servers, and any server may be missing if the system property
+ * {@code tenure.leaveOutUnavailable} is true.
  *
  * <p>The tests get the JUnit tag {@code store}.
  */

@@ -2,23 +2,22 @@ package io.tenure.testkit.server;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tenure.internal.testkit.Machine;
 import io.tenure.internal.testkit.Poll;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
- * Runs PgBouncer from Debian's package, in transaction pooling mode and on the loopback interface.
+ * Runs PgBouncer from the {@code PATH} or else from Debian's package, in transaction pooling mode
+ * and on the loopback interface.
  */
 public final class PgBouncer implements AutoCloseable {
   /** The start script. Like PostgreSQL, PgBouncer refuses to run as root. */
-  private static final String START =
-      PostgresType.WITHOUT_ROOT
-          + """
-          exec $run env "LD_LIBRARY_PATH=$(echo "$0"/usr/lib/*-linux-*)" "$0/usr/sbin/pgbouncer" pgbouncer.ini
-          """;
+  private static final String START = PostgresType.WITHOUT_ROOT + "exec $run \"$0\" pgbouncer.ini";
 
   private final ProcessRuntime process;
   private final String address;
@@ -37,13 +36,7 @@ public final class PgBouncer implements AutoCloseable {
    * @throws IOException if the package cannot be fetched
    */
   public static PgBouncer before(StoreServer server) throws IOException {
-    Cache.Item item = unpacked();
-    Program program =
-        new Program(
-            Path.of("sh"),
-            List.of("-ec", START, item.home().toString()),
-            item.version(),
-            "Debian package");
+    Program program = program();
     int port = requireNonNull(Ports.free(Set.of(Port.CLIENT)).get(Port.CLIENT));
 
     ProcessRuntime process =
@@ -73,17 +66,32 @@ public final class PgBouncer implements AutoCloseable {
   }
 
   /**
-   * Downloads the package unless it is in the cache, for a process that will have no network.
+   * Downloads the package unless the program is on the {@code PATH} or in the cache, for a process
+   * that will have no network.
    *
    * @throws IOException if the package cannot be fetched
    */
   public static void fetch() throws IOException {
-    unpacked();
+    program();
   }
 
-  private static Cache.Item unpacked() throws IOException {
+  private static Program program() throws IOException {
+    Optional<Path> installed = Machine.program("pgbouncer");
+    if (installed.isPresent()) {
+      return program(START, installed.get(), "on the PATH");
+    }
     List<String> packages = List.of("pgbouncer", "libc-ares2", "libevent-2.1-7", "libssl3");
-    return new DebianPackage("pgbouncer", "bookworm", packages).unpacked(home -> "bookworm");
+    Cache.Item item =
+        new DebianPackage("pgbouncer", "bookworm", packages).unpacked(home -> "bookworm");
+    return program(
+        DebianPackage.USE_UNPACKED_LIBRARIES + START,
+        item.home().resolve("usr/sbin/pgbouncer"),
+        "Debian package");
+  }
+
+  private static Program program(String script, Path pooler, String origin) {
+    return new Program(
+        Path.of("sh"), List.of("-ec", script, pooler.toString()), Versions.ANY, origin);
   }
 
   private static String settings(StoreServer server, int port) {

@@ -1,5 +1,6 @@
 package io.tenure.testkit.server;
 
+import io.tenure.internal.testkit.Machine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -51,7 +52,15 @@ final class PostgresType implements StoreType {
    */
   static Program program(Path postgres, String version, String origin) throws IOException {
     Path shell =
-        Programs.onPath("sh").orElseThrow(() -> new IOException("there is no sh on the PATH"));
+        Machine.program("sh").orElseThrow(() -> new IOException("there is no sh on the PATH"));
+    try {
+      Command.run(shell.toString(), "-ec", WITHOUT_ROOT + "$run true");
+    } catch (IOException e) {
+      throw new IOException(
+          "it does not run as root, and root cannot create a user namespace here, so run the tests"
+              + " as another user",
+          e);
+    }
     String directory = postgres.resolveSibling("").toString();
     return new Program(shell, List.of("-ec", START, directory), version, origin);
   }

@@ -2,6 +2,7 @@ package io.tenure.testkit.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tenure.internal.testkit.Machine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -63,7 +64,7 @@ final class ProgramBuild {
 
   private Cache.Fetched build(Path work) throws IOException {
     String tool = command.get(0);
-    if (Programs.onPath(tool).isEmpty()) {
+    if (Machine.program(tool).isEmpty()) {
       throw new IOException(name + " is built with " + tool + ", which is not on the PATH");
     }
     for (Map.Entry<String, String> file : files.entrySet()) {

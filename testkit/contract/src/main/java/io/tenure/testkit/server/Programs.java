@@ -1,11 +1,9 @@
 package io.tenure.testkit.server;
 
-import java.io.File;
+import io.tenure.internal.testkit.Machine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +11,6 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Finds the program that runs a store's server, once per JVM. */
 final class Programs {
@@ -80,16 +77,38 @@ final class Programs {
       return version.equals(Versions.ANY) ? installed(store) : exactly(store, version);
     } catch (IOException e) {
       throw new IllegalStateException(
-          ("%1$s is not available: %2$s is not set; no container engine answers, or Testcontainers is"
-                  + " not on the class path%5$s; and %4$s. Set %2$s=host:port, or put %3$s on the PATH,"
-                  + " or start a container engine.")
-              .formatted(
-                  (store.title() + " " + version).strip(),
-                  store.variable(),
-                  programName(store),
-                  e.getMessage(),
-                  version.equals(Versions.ANY) ? "" : ", or its image is of another version"),
+          "%s is not available: %s. %s"
+              .formatted((store.title() + " " + version).strip(), e.getMessage(), advice(store)),
           e);
+    }
+  }
+
+  private static String advice(Store store) {
+    boolean hasImage = store == Store.ETCD || store == Store.CONSUL;
+    return install(store) + (hasImage ? " " + ContainerEngine.advice() : "");
+  }
+
+  /** Says how to install a store's server. */
+  static String install(Store store) {
+    String source =
+        switch (store) {
+          case ETCD -> "from etcd.io, or with 'brew install etcd'";
+          case CONSUL -> "from HashiCorp's downloads, or with 'brew install hashicorp/tap/consul'";
+          default -> "from your system's packages";
+        };
+    return "Install %s %s, and put the program %s on the PATH, or set %s=host:port."
+        .formatted(store.title(), source, programName(store), store.variable());
+  }
+
+  /** Returns whether the store's program is on the {@code PATH}, in the given version. */
+  static boolean isInstalled(Store store, String version) {
+    try {
+      return installedOnPath(store)
+          .filter(program -> version.equals(Versions.ANY) || program.version().equals(version))
+          .isPresent();
+    } catch (IOException e) {
+      // The program does not run. If no container replaces it, starting the server says why.
+      return false;
     }
   }
 
@@ -117,7 +136,7 @@ final class Programs {
   }
 
   private static Optional<Program> installedOnPath(Store store) throws IOException {
-    Optional<Path> path = onPath(programName(store));
+    Optional<Path> path = Machine.program(programName(store));
     return path.isEmpty()
         ? Optional.empty()
         : Optional.of(program(store, path.get(), version(store, path.get()), "on the PATH"));
@@ -142,9 +161,17 @@ final class Programs {
     if (onPath.isPresent()) {
       return onPath.get();
     }
+    if (store == Store.POSTGRESQL
+        && !(Machine.isLinux() && System.getProperty("os.arch").equals("amd64"))) {
+      throw new IOException("the test kit downloads it only for Linux on amd64");
+    }
     Optional<ProgramBuild> build = ServerBuilds.of(store, version);
     if (build.isPresent()) {
       Path program = ServerBuilds.program(store, build.get().get());
+      if (store == Store.POSTGRESQL) {
+        // These programs were built elsewhere, and need libraries that a system may lack.
+        version(store, program);
+      }
       String origin = store == Store.POSTGRESQL ? "from Maven's repository" : "built with Go";
       return program(store, program, version, origin);
     }
@@ -157,35 +184,26 @@ final class Programs {
   }
 
   /**
-   * Returns the versions that need neither a build nor a download. The list is empty for ZooKeeper,
-   * which by default runs from the class path.
+   * Returns the version that needs neither a build nor a download: that of the program on the
+   * {@code PATH}, or else the newest that was built before. It is {@link Versions#ANY} if there is
+   * none, and for ZooKeeper, which by default runs from the class path.
    */
-  static List<String> ready(Store store) {
-    List<String> ready = new ArrayList<>();
-    if (store == Store.ZOOKEEPER) {
-      return ready;
+  static String ready(Store store) {
+    if (store == Store.ZOOKEEPER || Machine.program(programName(store)).isPresent()) {
+      return Versions.ANY;
     }
+    String newest = Versions.ANY;
     try {
-      installedOnPath(store).map(Program::version).ifPresent(ready::add);
       for (String version : Versions.tested(store)) {
         Optional<ProgramBuild> build = ServerBuilds.of(store, version);
         if (build.isPresent() && build.get().find().isPresent()) {
-          ready.add(version);
+          newest = version;
         }
       }
-      return ready;
+      return newest;
     } catch (IOException e) {
       throw new UncheckedIOException("cannot find out which " + store.title() + " there is", e);
     }
-  }
-
-  static Optional<Path> onPath(String name) {
-    String path = System.getenv("PATH");
-    return Stream.of((path == null ? "" : path).split(Pattern.quote(File.pathSeparator)))
-        .filter(directory -> !directory.isEmpty())
-        .map(directory -> Path.of(directory, name))
-        .filter(Files::isExecutable)
-        .findFirst();
   }
 
   /** Reads the program's version, which also shows that it runs on this machine. */

@@ -29,15 +29,6 @@ final class RedisType implements StoreType {
       exec "$0" ./redis.conf "$@"
       """;
 
-  /**
-   * A script line that lets the server from Debian's package find the libraries that were unpacked
-   * with it.
-   */
-  private static final String USE_UNPACKED_LIBRARIES =
-      """
-      export LD_LIBRARY_PATH="$(echo "${0%/*}"/../lib/*-linux-*)"
-      """;
-
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** Returns the program for a server that is installed on this machine. */
@@ -52,13 +43,13 @@ final class RedisType implements StoreType {
     Cache.Item item = new DebianPackage("redis", "bookworm", packages).unpacked(RedisType::version);
     return new Program(
         Path.of("sh"),
-        List.of("-ec", USE_UNPACKED_LIBRARIES + START, server(item.home())),
+        List.of("-ec", DebianPackage.USE_UNPACKED_LIBRARIES + START, server(item.home())),
         item.version(),
         "Debian package");
   }
 
   private static String version(Path home) throws IOException {
-    String script = USE_UNPACKED_LIBRARIES + "exec \"$0\" --version";
+    String script = DebianPackage.USE_UNPACKED_LIBRARIES + "exec \"$0\" --version";
     return Command.run("sh", "-ec", script, server(home)).replaceFirst("(?s).* v=(\\S+).*", "$1");
   }
 

@@ -110,8 +110,8 @@ public final class ServerSetup {
    *
    * @param asked a complete version such as {@code 3.6.17}, a prefix of one of the {@link
    *     Store#testedVersions()} such as {@code 3.6}, {@code oldest}, {@code newest}, or {@code
-   *     ready}. {@code ready} selects the newest version that needs neither a build nor a download,
-   *     or any version if no version qualifies
+   *     ready}. {@code ready} selects the program on the {@code PATH}, or else the newest version
+   *     that was built before, or else any version
    * @return this setup
    * @throws IllegalArgumentException if the text has none of these forms
    */
@@ -171,6 +171,23 @@ public final class ServerSetup {
     return version == null ? Versions.ofThisRun(type.store()) : version;
   }
 
+  /** Returns why {@link #start()} would find no usable server, and how to provide one. */
+  Optional<String> whyUnavailable() {
+    return new ClusterLauncher(type, options(), 1, Ports::free).whyUnavailable(processes);
+  }
+
+  private Options options() {
+    return new Options(
+        List.copyOf(arguments),
+        List.copyOf(configuration),
+        Optional.ofNullable(tls),
+        Optional.ofNullable(token),
+        tick,
+        fsync,
+        isolatable,
+        version());
+  }
+
   StoreType type() {
     return type;
   }
@@ -211,16 +228,7 @@ public final class ServerSetup {
       throw new IllegalArgumentException(
           "a cluster must have at least one node, but the size is " + size);
     }
-    Options options =
-        new Options(
-            List.copyOf(arguments),
-            List.copyOf(configuration),
-            Optional.ofNullable(tls),
-            Optional.ofNullable(token),
-            tick,
-            fsync,
-            isolatable,
-            version());
+    Options options = options();
     type.check(options);
     ClusterLauncher starting = new ClusterLauncher(type, options, size, Ports::free);
     if (apart) {

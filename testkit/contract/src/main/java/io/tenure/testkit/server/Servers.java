@@ -13,10 +13,12 @@ package io.tenure.testkit.server;
  *
  * <p>Servers come from the first available of these sources: external servers named by the
  * environment variable {@code TENURE_ETCD}, {@code TENURE_CONSUL}, {@code TENURE_ZOOKEEPER} or
- * {@code TENURE_POSTGRESQL}; containers, if Testcontainers is on the class path and an engine
- * answers; a program on the {@code PATH}; Debian's package, unpacked into a cache without being
- * installed. ZooKeeper runs from the class path of this JVM instead of the last three. If a store
- * is not available, the exception says what to do; nothing is skipped.
+ * {@code TENURE_POSTGRESQL}; a program on the {@code PATH}; for etcd and Consul a container, if
+ * Testcontainers is on the class path and an engine has the image or can pull it; Debian's package,
+ * unpacked into a cache without being installed. ZooKeeper runs from the class path of this JVM
+ * instead of the last three. A variable such as {@code TENURE_ETCD_IMAGE} names another image,
+ * which then takes precedence over the {@code PATH}. If a store is not available, the exception
+ * says what to do.
  *
  * <p>If a test asks for a {@linkplain ServerSetup#version version}, a container or a program is
  * used only if it has that version. A missing version is built with Go, or, for ZooKeeper and

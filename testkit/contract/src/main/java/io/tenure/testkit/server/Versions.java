@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.module.ModuleDescriptor.Version;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.regex.Pattern;
 
@@ -66,10 +67,7 @@ final class Versions {
       case ANY -> ANY;
       case "oldest" -> tested.get(0);
       case "newest" -> tested.get(tested.size() - 1);
-      case READY ->
-          Programs.ready(store).stream()
-              .max((one, other) -> Version.parse(one).compareTo(Version.parse(other)))
-              .orElse(ANY);
+      case READY -> Programs.ready(store);
       default ->
           COMPLETE.matcher(asked).matches() || tested.contains(asked)
               ? asked
@@ -78,6 +76,18 @@ final class Versions {
                   .findFirst()
                   .orElseThrow(() -> unknown(store, asked, tested));
     };
+  }
+
+  /** Returns whether a complete version is from an earlier release line than all tested ones. */
+  static boolean isOlderThanTested(Store store, String version) {
+    return oldestLine(store)
+        .filter(line -> Version.parse(version).compareTo(Version.parse(line)) < 0)
+        .isPresent();
+  }
+
+  /** Returns the oldest tested release line, such as 3.5 for etcd or 15 for PostgreSQL. */
+  static Optional<String> oldestLine(Store store) {
+    return tested(store).stream().findFirst().map(it -> it.substring(0, it.lastIndexOf('.')));
   }
 
   private static IllegalArgumentException unknown(Store store, String asked, List<String> tested) {

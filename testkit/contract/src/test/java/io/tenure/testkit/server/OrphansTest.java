@@ -4,6 +4,7 @@ import static io.tenure.testkit.Eventually.eventually;
 import static io.tenure.testkit.Eventually.throughout;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.testkit.Machine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +29,7 @@ class OrphansTest {
       ProcessHandle server = server(jvm);
       throughout(Duration.ofMillis(300), () -> assertThat(server.isAlive()).isTrue());
       jvm.close();
-      if (Programs.onPath("setpriv").isPresent()) {
+      if (Machine.program("setpriv").isPresent()) {
         assertEnds(server);
       } else {
         assertThat(server.destroyForcibly()).isTrue();
@@ -45,7 +46,7 @@ class OrphansTest {
   }
 
   private static ChildProgram jvm() throws Exception {
-    Path servers = Directories.servers().resolve("orphans");
+    Path servers = Machine.serversDirectory().resolve("orphans");
     List<String> options = List.of("-Dtenure.servers.dir=" + servers);
     return ChildProgram.start(
         new ProcessBuilder(ChildProgram.command(options, Main.class, List.of())));

@@ -3,10 +3,12 @@ package io.tenure.testkit.server;
 import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.testkit.NeedsSystem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
+@NeedsSystem(linux = true)
 class SignalsTest {
   /** As one that ends while PostgreSQL is being paused: its parent does not take notice. */
   @Test

@@ -23,34 +23,4 @@ class StoresTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("-Dstores names no store: \"zookeper\"");
   }
-
-  @Test
-  void theSummaryNamesTheOriginOfEachStoreAndTheExcludedOnes() {
-    Stores.Report report = new Stores.Report();
-    assertThat(report.line()).isEqualTo("stores tested: none");
-
-    assertThat(report.leaveOut("consul")).isTrue();
-    assertThat(report.line()).isEqualTo("stores tested: none; left out on purpose: consul");
-
-    assertThat(report.use("etcd 3.5.16 (Debian package)")).isFalse();
-    report.use("ZooKeeper 3.9.5 (in this JVM)");
-    report.use("ZooKeeper 3.9.5 (in this JVM)");
-    report.leaveOut("memory");
-    report.leaveOut("consul");
-    assertThat(report.line())
-        .isEqualTo(
-            "stores tested: etcd 3.5.16 (Debian package), ZooKeeper 3.9.5 (in this JVM);"
-                + " left out on purpose: consul, memory");
-  }
-
-  @Test
-  void theSummaryEndsWithTheStoreThatHasNoServer() {
-    Stores.Report report = new Stores.Report();
-    assertThat(report.miss("Kubernetes API server")).isTrue();
-    report.use("etcd 3.5.16 (Debian package)");
-
-    assertThat(report.line())
-        .isEqualTo(
-            "stores tested: etcd 3.5.16 (Debian package)\nnot tested: Kubernetes API server");
-  }
 }
