@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import org.postgresql.Driver;
 
 /**
  * Runs the real compare-and-swap engine in the simulation. Only the driver's threads are replaced:
