@@ -584,8 +584,8 @@
             <archive>
               <manifestEntries>
                 <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
-                <Tenure-Commit>${git.commit.id.abbrev}</Tenure-Commit>
-                <Tenure-Commit-Date>${git.commit.time}</Tenure-Commit-Date>
+                <Tenure-Commit>${commit.id}</Tenure-Commit>
+                <Tenure-Commit-Date>${commit.date}</Tenure-Commit-Date>
               </manifestEntries>
             </archive>
           </configuration>
@@ -617,6 +617,11 @@
               <version>1.12.1</version>
             </dependency>
           </dependencies>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <version>3.1.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
@@ -665,6 +670,42 @@
                   <findAllDuplicates>true</findAllDuplicates>
                 </banDuplicateClasses>
               </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!--
+        This step finds the commit that the jars name, and yields "unknown" if Git or the repository is missing. The plugin
+        git-commit-id fails the build without Git, or else downloads 16 MB and names the wrong commit in a worktree.
+      -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>commit</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <exportAntProperties>true</exportAntProperties>
+              <target>
+                <exec executable="git" failifexecutionfails="false" outputproperty="git.id" errorproperty="git.error">
+                  <arg value="--git-dir=${maven.multiModuleProjectDirectory}/.git"/>
+                  <arg line="log -1 --no-show-signature --format=%H"/>
+                </exec>
+                <condition property="commit.id" value="${git.id}" else="unknown">
+                  <matches string="${git.id}" pattern="^[0-9a-f-]+$"/>
+                </condition>
+                <exec executable="git" failifexecutionfails="false" outputproperty="git.date" errorproperty="git.error">
+                  <arg value="--git-dir=${maven.multiModuleProjectDirectory}/.git"/>
+                  <arg line="log -1 --no-show-signature --format=%cd --date=short"/>
+                </exec>
+                <condition property="commit.date" value="${git.date}" else="unknown">
+                  <matches string="${git.date}" pattern="^[0-9a-f-]+$"/>
+                </condition>
+              </target>
             </configuration>
           </execution>
         </executions>
@@ -813,59 +854,6 @@
                 <goals>
                   <goal>jar-no-fork</goal>
                 </goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-
-    <!-- In a checkout, the jars name their commit. A copy of the sources must not name that of an enclosing repository. -->
-    <profile>
-      <id>git</id>
-      <activation>
-        <file>
-          <exists>${maven.multiModuleProjectDirectory}/.git</exists>
-        </file>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>io.github.git-commit-id</groupId>
-            <artifactId>git-commit-id-maven-plugin</artifactId>
-            <version>9.2.0</version>
-            <dependencies>
-              <!-- The build calls the program git, so it need not download JGit and its 16 MB of libraries. -->
-              <dependency>
-                <groupId>io.github.git-commit-id</groupId>
-                <artifactId>git-commit-id-plugin-core</artifactId>
-                <version>6.2.0</version>
-                <exclusions>
-                  <exclusion>
-                    <groupId>org.eclipse.jgit</groupId>
-                    <artifactId>*</artifactId>
-                  </exclusion>
-                </exclusions>
-              </dependency>
-            </dependencies>
-            <executions>
-              <execution>
-                <id>commit</id>
-                <goals>
-                  <goal>revision</goal>
-                </goals>
-                <configuration>
-                  <abbrevLength>8</abbrevLength>
-                  <dateFormat>yyyy-MM-dd</dateFormat>
-                  <dateFormatTimeZone>UTC</dateFormatTimeZone>
-                  <dotGitDirectory>${maven.multiModuleProjectDirectory}/.git</dotGitDirectory>
-                  <failOnNoGitDirectory>false</failOnNoGitDirectory>
-                  <failOnUnableToExtractRepoInfo>false</failOnUnableToExtractRepoInfo>
-                  <includeOnlyProperties>
-                    <property>^git.commit.(id.abbrev|time)$</property>
-                  </includeOnlyProperties>
-                  <useNativeGit>true</useNativeGit>
-                </configuration>
               </execution>
             </executions>
           </plugin>

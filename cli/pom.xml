@@ -168,8 +168,8 @@
                   <mainClass>io.tenure.cli.TenureCommand</mainClass>
                   <manifestEntries>
                     <Implementation-Version>${project.version}</Implementation-Version>
-                    <Tenure-Commit>${git.commit.id.abbrev}</Tenure-Commit>
-                    <Tenure-Commit-Date>${git.commit.time}</Tenure-Commit-Date>
+                    <Tenure-Commit>${commit.id}</Tenure-Commit>
+                    <Tenure-Commit-Date>${commit.date}</Tenure-Commit-Date>
                     <Multi-Release>true</Multi-Release>
                     <!-- Netty uses native code, and without this entry a newer JVM prints a warning on every start. -->
                     <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
@@ -183,7 +183,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
         <executions>
           <execution>
             <id>executable</id>

@@ -3,6 +3,7 @@ package io.tenure.jdbc;
 import static io.tenure.jdbc.DriverContract.assertFails;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.tenure.internal.testkit.NeedsSystem;
 import io.tenure.spi.StoreException.Outcome;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** These tests imitate a container's list of mounts, because mounting needs privileges. */
+@NeedsSystem(linux = true)
 class SqliteFilesTest {
   private static final Path DATABASE = Path.of("/my data/tenure.db");
   private static final String AS_LISTED = "/my\\040data/tenure.db";

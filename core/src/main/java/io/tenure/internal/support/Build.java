@@ -18,6 +18,7 @@ import java.util.Properties;
 public record Build(String version, String commit, String date) {
   private static final String UNKNOWN = "unknown";
   private static final String NONE = "none";
+  private static final int DIGITS = 8;
 
   private static final ClientLog log = ClientLog.of("io.tenure.Artifacts");
 
@@ -25,13 +26,12 @@ public record Build(String version, String commit, String date) {
   public static Optional<Build> of(String artifact) {
     Properties git = read(artifact, "commit.properties");
     String commit = git.getProperty("commit", NONE);
-    boolean isPlaceholder = commit.startsWith("${");
     return Optional.ofNullable(read(artifact, "pom.properties").getProperty("version"))
         .map(
             version ->
                 new Build(
                     Printable.line(version),
-                    isPlaceholder ? UNKNOWN : Printable.line(commit),
+                    Printable.line(commit.substring(0, Math.min(commit.length(), DIGITS))),
                     Printable.line(git.getProperty("date", ""))));
   }
 

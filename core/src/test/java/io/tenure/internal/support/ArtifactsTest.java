@@ -66,8 +66,7 @@ class ArtifactsTest {
 
   @Test
   void aBuildWithoutGitFitsEveryCommit() throws Throwable {
-    assertThat(withVersions("1.0.0 aaaa", "1.0.0 ${git.commit.id.abbrev}", "problems"))
-        .isEqualTo(List.of());
+    assertThat(withVersions("1.0.0 aaaa", "1.0.0 unknown", "problems")).isEqualTo(List.of());
   }
 
   @ParameterizedTest

@@ -25,7 +25,7 @@ final class OutageTable {
   private static String row(Outages outages) {
     return String.format(
         Locale.ROOT,
-        "| %s | %s s | %s | %d | %s | %s | %s | %s | %s |%n",
+        "| %s | %s s | %s | %d | %s | %s | %s | %s | %s |\n",
         outages.store(),
         BigDecimal.valueOf(outages.ttl().toMillis(), 3).stripTrailingZeros().toPlainString(),
         outages.what(),

@@ -2,6 +2,7 @@ package io.tenure.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -31,7 +32,12 @@ final class LinksTest {
     try (Stream<Path> files = Files.walk(ROOT)) {
       return files
           .filter(file -> Stream.of(extensions).anyMatch(file.toString()::endsWith))
-          .filter(file -> !ROOT.relativize(file).toString().matches("(.*/)?(target|\\.git)/.*"))
+          .filter(
+              file ->
+                  !ROOT.relativize(file)
+                      .toString()
+                      .replace(File.separatorChar, '/')
+                      .matches("(.*/)?(target|\\.git)/.*"))
           .toList();
     }
   }

@@ -23,7 +23,7 @@ public final class Machine {
 
   private static Optional<Path> programIn(String directory, String name) {
     try {
-      return Optional.of(Path.of(directory, name).toAbsolutePath())
+      return Optional.of(Path.of(directory, isWindows() ? name + ".exe" : name).toAbsolutePath())
           .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file));
     } catch (InvalidPathException e) {
       // On Windows, an entry of the PATH may have quotation marks.

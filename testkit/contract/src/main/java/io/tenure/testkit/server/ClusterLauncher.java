@@ -134,11 +134,15 @@ final class ClusterLauncher {
     return type.image()
         .map(usual -> System.getenv().getOrDefault(type.store().variable() + "_IMAGE", usual))
         .filter(image -> isOfVersion(image, options.version()))
-        .filter(image -> namesImage() || !Programs.isInstalled(type.store(), options.version()))
-        .filter(ContainerEngine::provides);
+        .filter(
+            image ->
+                namesImage()
+                    ? ContainerEngine.answers()
+                    : !Programs.isInstalled(type.store(), options.version())
+                        && ContainerEngine.provides(image));
   }
 
-  /** A user who names an image asks for that version of the store. */
+  /** A user who names an image gets that image or an error, if an engine answers. */
   private boolean namesImage() {
     return System.getenv().containsKey(type.store().variable() + "_IMAGE");
   }

@@ -24,6 +24,10 @@ final class ContainerEngine {
 
   private ContainerEngine() {}
 
+  static boolean answers() {
+    return answers;
+  }
+
   /** Returns whether an engine answers, and has the image or can pull it. */
   static boolean provides(String image) {
     return answers && images.computeIfAbsent(image, Containers::pull);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * stores (see {@link Stores#isSelected}), and they fail if a store is not available. There are two
  * exceptions, which the summary at the end of the run reports: the Kubernetes API server may be
  * missing in a run that builds no servers, and any server may be missing if the system property
- * {@code tenure.leaveOutUnavailable} is true.
+ * {@code tenure.leaveOutUnavailable} is true in such a run.
  *
  * <p>The tests get the JUnit tag {@code store}.
  */

@@ -96,15 +96,23 @@ final class Programs {
           case CONSUL -> "from HashiCorp's downloads, or with 'brew install hashicorp/tap/consul'";
           default -> "from your system's packages";
         };
-    return "Install %s %s, and put the program %s on the PATH, or set %s=host:port."
-        .formatted(store.title(), source, programName(store), store.variable());
+    return "Install %s %s, and put the program %s on the PATH."
+        .formatted(store.title(), source, programName(store));
   }
 
-  /** Returns whether the store's program is on the {@code PATH}, in the given version. */
+  /**
+   * Returns whether the store's program is on the {@code PATH} in the given version, or, for {@link
+   * Versions#ANY}, in a version that is not older than the tested ones.
+   */
   static boolean isInstalled(Store store, String version) {
     try {
       return installedOnPath(store)
-          .filter(program -> version.equals(Versions.ANY) || program.version().equals(version))
+          .map(Program::version)
+          .filter(
+              it ->
+                  version.equals(Versions.ANY)
+                      ? !Versions.isOlderThanTested(store, it)
+                      : it.equals(version))
           .isPresent();
     } catch (IOException e) {
       // The program does not run. If no container replaces it, starting the server says why.
@@ -189,7 +197,7 @@ final class Programs {
    * none, and for ZooKeeper, which by default runs from the class path.
    */
   static String ready(Store store) {
-    if (store == Store.ZOOKEEPER || Machine.program(programName(store)).isPresent()) {
+    if (store == Store.ZOOKEEPER || isInstalled(store, Versions.ANY)) {
       return Versions.ANY;
     }
     String newest = Versions.ANY;

@@ -47,7 +47,8 @@ final class StoreCondition implements ExecutionCondition {
           "Kubernetes is not available: kube-apiserver is not on the PATH. Install it, for example"
               + " as conda-forge's kubernetes-server, or let -Pfull build it with Go.");
     }
-    if (!Machine.mayLeaveOutTests()) {
+    // A run that asks for a version must test that version.
+    if (!Machine.mayLeaveOutTests() || Versions.mayBuild()) {
       return Optional.empty();
     }
     return switch (store) {

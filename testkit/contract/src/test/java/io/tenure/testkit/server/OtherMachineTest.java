@@ -29,6 +29,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 class OtherMachineTest {
   @TempDir Path home;
   private Path programs;
+  private String version = "ready";
   private final Map<String, String> environment = new HashMap<>();
   private final List<String> engineRequests = new CopyOnWriteArrayList<>();
 
@@ -51,6 +52,13 @@ class OtherMachineTest {
     assertThat(run(OnEtcd.class, false))
         .contains("0 passed, 1 failed")
         .doesNotContain("not tested");
+  }
+
+  @Test
+  void aRequestedVersionIsNeverLeftOut() throws Exception {
+    version = "3.6";
+
+    assertThat(run(OnEtcd.class, true)).contains("0 passed, 1 failed");
   }
 
   @Test
@@ -110,9 +118,9 @@ class OtherMachineTest {
   }
 
   /** Installs a script that only reports a version, which is enough to be chosen. */
-  private void installEtcd(String version) throws IOException {
+  private void installEtcd(String release) throws IOException {
     Path etcd =
-        Files.writeString(programs.resolve("etcd"), "#!/bin/sh\necho etcd Version: " + version);
+        Files.writeString(programs.resolve("etcd"), "#!/bin/sh\necho etcd Version: " + release);
     assertThat(etcd.toFile().setExecutable(true)).isTrue();
   }
 
@@ -121,7 +129,7 @@ class OtherMachineTest {
         List.of(
             "-Duser.home=" + home,
             "-Dtenure.servers.dir=" + home.resolve("servers"),
-            "-Dtenure.servers.version=ready",
+            "-Dtenure.servers.version=" + version,
             "-Dtenure.leaveOutUnavailable=" + mayLeaveOut);
     Path output = home.resolve("output");
     ProcessBuilder builder =
