@@ -690,15 +690,24 @@
             </goals>
             <configuration>
               <exportAntProperties>true</exportAntProperties>
-              <target>
-                <exec executable="git" failifexecutionfails="false" outputproperty="git.id" errorproperty="git.error">
+              <target xmlns:if="ant:if">
+                <condition property="git.exists">
+                  <and>
+                    <available file="${maven.multiModuleProjectDirectory}/.git"/>
+                    <or>
+                      <available file="git" filepath="${env.PATH}"/>
+                      <os family="windows"/>
+                    </or>
+                  </and>
+                </condition>
+                <exec if:set="git.exists" executable="git" failifexecutionfails="false" outputproperty="git.id" errorproperty="git.error">
                   <arg value="--git-dir=${maven.multiModuleProjectDirectory}/.git"/>
                   <arg line="log -1 --no-show-signature --format=%H"/>
                 </exec>
                 <condition property="commit.id" value="${git.id}" else="unknown">
                   <matches string="${git.id}" pattern="^[0-9a-f-]+$"/>
                 </condition>
-                <exec executable="git" failifexecutionfails="false" outputproperty="git.date" errorproperty="git.error">
+                <exec if:set="git.exists" executable="git" failifexecutionfails="false" outputproperty="git.date" errorproperty="git.error">
                   <arg value="--git-dir=${maven.multiModuleProjectDirectory}/.git"/>
                   <arg line="log -1 --no-show-signature --format=%cd --date=short"/>
                 </exec>
