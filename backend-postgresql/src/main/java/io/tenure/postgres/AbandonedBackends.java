@@ -10,10 +10,12 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 
 /**
  * Keeps a client within its five connections while the server makes its transactions wait. In this
@@ -23,8 +25,8 @@ import java.util.concurrent.locks.ReentrantLock;
  * has given up and closed the socket. Such a backend therefore still counts toward the limit, until
  * a check shows that it no longer waits. Requests and renewals share four connections. The fifth
  * connection runs the check, and then replaces a backend that the check has found finished.
- * Recovery from a partition or a failover therefore costs at most one extra round trip. This class
- * is thread-safe.
+ * Recovery from a partition or a failover therefore costs at most one extra round trip. {@link
+ * AddressCheck} borrows the fifth connection in between. This class is thread-safe.
  */
 final class AbandonedBackends {
   /**
@@ -33,6 +35,12 @@ final class AbandonedBackends {
    * is stalled.
    */
   private static final long RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  /**
+   * How long a recovery waits for a borrower of the fifth connection. One that takes longer is
+   * probably trying to reach a dead host, and must not cost the client its leases.
+   */
+  private static final long MAX_LOAN_MILLIS = 1_000;
 
   private static final Sql STILL_WAITING =
       Sql.transaction(
@@ -53,6 +61,9 @@ final class AbandonedBackends {
   @GuardedBy("fifthConnection")
   private long checkedAtNanos = System.nanoTime() - RECHECK_NANOS;
 
+  @GuardedBy("fifthConnection")
+  private CompletableFuture<Boolean> loan = CompletableFuture.completedFuture(true);
+
   /** Opens a connection. */
   interface Opener {
     OpenConnection open() throws SQLException;
@@ -60,6 +71,22 @@ final class AbandonedBackends {
 
   Quota quota(int connections) {
     return new Quota(connections);
+  }
+
+  /** Runs work that opens one connection at a time, and has closed it when it returns. */
+  <T> T withFifthConnection(Supplier<T> work) {
+    CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    fifthConnection.lock();
+    try {
+      loan = ended.completeOnTimeout(false, MAX_LOAN_MILLIS, TimeUnit.MILLISECONDS);
+    } finally {
+      fifthConnection.unlock();
+    }
+    try {
+      return work.get();
+    } finally {
+      ended.complete(true);
+    }
   }
 
   /**
@@ -108,6 +135,7 @@ final class AbandonedBackends {
           return Optional.empty();
         }
         if (System.nanoTime() - checkedAtNanos >= RECHECK_NANOS) {
+          loan.join();
           OpenConnection connection = opener.open();
           boolean reserved = false;
           try {

@@ -7,23 +7,37 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionSlot {
   private final AbandonedBackends.Quota quota;
   private final AbandonedBackends.Opener opener;
+  private final Checks checks;
+  private final boolean isLent;
   private @Nullable OpenConnection connection;
 
-  ConnectionSlot(AbandonedBackends.Quota quota, AbandonedBackends.Opener opener) {
+  /** Decides whether the connections of a client still lead to the right database. */
+  record Checks(ReadOnlyDefault readOnly, AddressCheck address) {}
+
+  ConnectionSlot(
+      AbandonedBackends.Quota quota,
+      AbandonedBackends.Opener opener,
+      Checks checks,
+      boolean isLent) {
     this.quota = quota;
     this.opener = opener;
+    this.checks = checks;
+    this.isLent = isLent;
   }
 
   boolean isEmpty() {
     return connection == null;
   }
 
-  /** Returns the present connection, or opens a new connection. */
+  /** Returns the present connection unless it is outdated, or opens a new connection. */
   Db open() throws SQLException {
+    if (connection != null && checks.address().isOutdated(connection)) {
+      discard();
+    }
     if (connection == null) {
       connection = quota.open(opener);
     }
-    return connection.db();
+    return connection.db().guardedBy(checks.readOnly());
   }
 
   void closeIfEndedByServer() {
@@ -40,6 +54,22 @@ final class ConnectionSlot {
       quota.abandoned(used);
       used.close();
     }
+  }
+
+  /**
+   * Discards a connection on which a transaction was refused as read-only. It may keep the setting
+   * from its login after an administrator has turned it off again.
+   */
+  void refusedAsReadOnly() {
+    checks.readOnly().refused();
+    discard();
+  }
+
+  private void discard() {
+    if (connection != null && isLent) {
+      connection.abort();
+    }
+    close();
   }
 
   void close() {

@@ -14,6 +14,18 @@ interface Connector {
   Connection open(Duration timeout) throws SQLException;
 
   /**
+   * Connects as a client would that has just started, shows the visitor each host that accepts the
+   * login until one is the primary, and closes the connections. A pool cannot do that, and shows
+   * nothing.
+   */
+  default void visitAsNewClient(Duration timeout, Visitor visitor) throws SQLException {}
+
+  /** Looks at a connection, and leaves it open. */
+  interface Visitor {
+    void visit(Connection connection) throws SQLException;
+  }
+
+  /**
    * Returns whether the connections belong to the application's pool, and so are returned after
    * each request.
    */

@@ -190,11 +190,7 @@ record DatabaseAddress(
     return millis.map(Long::valueOf).map(Duration::ofMillis);
   }
 
-  /** Returns the driver's URL for a database on this server. */
-  String url(String encodedName) {
-    return url(hosts, encodedName);
-  }
-
+  /** Returns the driver's URL for a database. */
   static String url(String hosts, String encodedName) {
     return "jdbc:postgresql://" + hosts + "/" + encodedName;
   }

@@ -13,6 +13,9 @@ import org.postgresql.util.ServerErrorMessage;
 final class Failures {
   static final String DROPPED = "Tenure's tables have been dropped";
 
+  /** The SQL state of a write in a transaction that {@link ReadOnlyDefault} has made read-only. */
+  static final String READ_ONLY = "25006";
+
   private static final String FOREIGN_KEY = "23503";
   private static final String LOCK_TIMEOUT = "55P03";
   private static final String NO_SCHEMA = "3F000";
@@ -45,11 +48,28 @@ final class Failures {
           "another transaction holds a lock on Tenure's tables: " + e.getMessage());
     }
     String state = e.getSQLState() == null ? "" : e.getSQLState();
-    String server =
-        isStandby(e)
-            ? "PostgreSQL seems to be a read-only standby, and Tenure needs the primary: "
-            : "PostgreSQL: ";
-    return new StoreException(outcome(state, sent), server + e.getMessage(), e);
+    return new StoreException(outcome(state, sent), introduction(e) + e.getMessage(), e);
+  }
+
+  private static String introduction(SQLException e) {
+    if (isReadOnly(e)) {
+      return "PostgreSQL has been made read-only, so Tenure grants and renews nothing until"
+          + " default_transaction_read_only is off again: ";
+    }
+    return isStandby(e)
+        ? "PostgreSQL seems to be a read-only standby, and Tenure needs the primary: "
+        : "PostgreSQL: ";
+  }
+
+  static boolean isReadOnly(SQLException e) {
+    return READ_ONLY.equals(e.getSQLState());
+  }
+
+  /** PgBouncer reports a wrong password with the state of a protocol violation. */
+  static boolean isRefusedLogin(SQLException e) {
+    String state = String.valueOf(e.getSQLState());
+    return state.startsWith("28")
+        || (state.equals("08P01") && String.valueOf(e.getMessage()).contains("authentication"));
   }
 
   /**

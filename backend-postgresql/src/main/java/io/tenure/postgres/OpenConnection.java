@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A connection that is set up for Tenure's requests. Closing it restores its settings, because not
@@ -23,6 +24,8 @@ final class OpenConnection {
   private final Db db;
   private final boolean formerAutoCommit;
   private final int formerNetworkMillis;
+  private final long openedAtNanos = System.nanoTime();
+  private @Nullable String serverIdentity;
 
   private OpenConnection(Connection connection, Duration timeout) throws SQLException {
     this.connection = connection;
@@ -50,6 +53,19 @@ final class OpenConnection {
     return db;
   }
 
+  /** Returns when the connection was opened, or borrowed from its pool. */
+  long openedAtNanos() {
+    return openedAtNanos;
+  }
+
+  /** Returns the {@linkplain Server#identity() identity}. Only the first call asks the server. */
+  String serverIdentity() throws SQLException {
+    if (serverIdentity == null) {
+      serverIdentity = Server.of(connection).identity();
+    }
+    return serverIdentity;
+  }
+
   /** Tells without a round trip whether the server has ended the idle connection. */
   boolean isEndedByServer() {
     try {
@@ -75,6 +91,15 @@ final class OpenConnection {
   void rollBackAndClose() {
     rollBack();
     close();
+  }
+
+  /** Breaks the connection, so that its pool cannot provide it again after {@link #close}. */
+  void abort() {
+    try {
+      connection.abort(Runnable::run);
+    } catch (SQLException e) {
+      log.debug("a connection to PostgreSQL could not be aborted", e);
+    }
   }
 
   void close() {

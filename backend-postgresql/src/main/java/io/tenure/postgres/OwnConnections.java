@@ -3,6 +3,7 @@ package io.tenure.postgres;
 import static java.util.Objects.requireNonNull;
 
 import io.tenure.internal.postgres.PemSocketFactory;
+import io.tenure.internal.support.RefusedPasswords;
 import io.tenure.internal.support.Warnings;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -31,6 +32,9 @@ final class OwnConnections implements Connector {
   private final Optional<Supplier<char[]>> password;
   private final Warnings warnings;
   private final PrimaryFinder primary;
+
+  /** All hosts count as one server here, because they share their roles. */
+  private final RefusedPasswords refused = new RefusedPasswords();
 
   /** The encoded name of the database, once it is chosen. */
   private final AtomicReference<@Nullable String> database = new AtomicReference<>();
@@ -93,6 +97,62 @@ final class OwnConnections implements Connector {
   }
 
   private Connection open(String name, Duration timeout) throws SQLException {
+    Properties properties = properties(timeout);
+    return takeOverChoiceOfHost(properties)
+        ? primary.open(host -> logIn(host, name, properties))
+        : logIn(address.hosts(), name, properties);
+  }
+
+  /**
+   * Never sends a refused password again. The open connections outlive a change of the password,
+   * and a server that limits failed logins would block the role for everyone.
+   */
+  @Override
+  public void visitAsNewClient(Duration timeout, Visitor visitor) throws SQLException {
+    Properties properties = properties(timeout);
+    PrimaryFinder.Opener visiting =
+        host -> {
+          refused.requireNotRefused(address.hosts(), password(properties));
+          Connection connection = logIn(host, requireNonNull(database.get()), properties);
+          try {
+            visitor.visit(connection);
+            return connection;
+          } catch (SQLException | RuntimeException e) {
+            connection.close();
+            throw e;
+          }
+        };
+    Connection last =
+        takeOverChoiceOfHost(properties)
+            ? primary.openAsNewClient(visiting)
+            : visiting.open(address.hosts());
+    last.close();
+  }
+
+  private Connection logIn(String hosts, String name, Properties properties) throws SQLException {
+    try {
+      Connection connection =
+          requireNonNull(new Driver().connect(DatabaseAddress.url(hosts, name), properties));
+      refused.accepted(address.hosts());
+      return connection;
+    } catch (SQLException e) {
+      if (Failures.isRefusedLogin(e)) {
+        refused.refused(address.hosts(), password(properties));
+      }
+      throw e;
+    }
+  }
+
+  private static String password(Properties properties) {
+    return properties.getProperty("password", "");
+  }
+
+  /** Returns whether {@link PrimaryFinder} chooses the host, and then tells the driver not to. */
+  private boolean takeOverChoiceOfHost(Properties properties) {
+    return address.hosts().contains(",") && properties.remove("targetServerType", "primary");
+  }
+
+  private Properties properties(Duration timeout) {
     Properties properties = new Properties();
     String seconds = Long.toString(Math.max(1, timeout.toSeconds()));
     properties.setProperty("connectTimeout", seconds);
@@ -105,11 +165,7 @@ final class OwnConnections implements Connector {
             properties.setProperty(
                 "password", new String(Settings.callSupplier(source, "PostgreSQL password"))));
     PemSocketFactory.useIfNeeded(properties);
-    if (!address.hosts().contains(",") || !properties.remove("targetServerType", "primary")) {
-      return requireNonNull(new Driver().connect(address.url(name), properties));
-    }
-    return primary.open(
-        host -> requireNonNull(new Driver().connect(DatabaseAddress.url(host, name), properties)));
+    return properties;
   }
 
   @Override

@@ -40,10 +40,13 @@ import javax.sql.DataSource;
  * schema.
  *
  * <p>Each client has at most five connections: one for renewals and notifications, up to three for
- * requests, and one to check on requests that the server has left unanswered.
+ * requests, and one to check on requests that the server has left unanswered, and on where the
+ * address leads.
  *
  * <p>After a restart, a failover or a restore, a session continues only if the server still has all
- * of the session's writes. Tokens continue to grow in any case.
+ * of the session's writes. Tokens continue to grow in any case. If {@code
+ * default_transaction_read_only} is turned on while a client runs, the client grants and renews
+ * nothing until it is turned off.
  */
 public final class PostgresBackend implements Backend {
   static {
@@ -226,6 +229,7 @@ public final class PostgresBackend implements Backend {
     private boolean listens = true;
     private Optional<String> schema = Optional.empty();
     private Duration pollEvery = Expiry.POLL_INTERVAL;
+    private Optional<Duration> checkEvery = Optional.empty();
     private Function<String, ThreadFactory> threads =
         job -> task -> DaemonThread.of("tenure-postgresql-" + job, task);
 
@@ -305,6 +309,12 @@ public final class PostgresBackend implements Backend {
       return this;
     }
 
+    /** Sets the interval of the {@link AddressCheck}, so that a test needs no short TTL. */
+    Builder checkEvery(Duration interval) {
+      this.checkEvery = Optional.of(interval);
+      return this;
+    }
+
     /** Sets a parameter of the driver. */
     void property(String name, String value) {
       address.orElseThrow().properties().setProperty(name, value);
@@ -333,7 +343,7 @@ public final class PostgresBackend implements Backend {
       SchemaChoice choice =
           new SchemaChoice(schema, address.flatMap(DatabaseAddress::schema), warnings);
       return new PostgresBackend(
-          new Settings(connector, choice, warnings, listens, pollEvery, threads));
+          new Settings(connector, choice, warnings, listens, pollEvery, checkEvery, threads));
     }
   }
 }

@@ -32,8 +32,16 @@ final class PrimaryFinder {
   }
 
   Connection open(Opener opener) throws SQLException {
+    return open(preferred, opener);
+  }
+
+  /** Unlike {@link #open}, prefers a primary that is listed before the most recent one. */
+  Connection openAsNewClient(Opener opener) throws SQLException {
+    return open(0, opener);
+  }
+
+  private Connection open(int first, Opener opener) throws SQLException {
     List<SQLException> failures = new ArrayList<>();
-    int first = preferred;
     for (int i = 0; i < hosts.size(); i++) {
       int position = (first + i) % hosts.size();
       try {

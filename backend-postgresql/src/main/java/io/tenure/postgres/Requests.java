@@ -28,6 +28,7 @@ final class Requests {
 
   private final Connector connector;
   private final AbandonedBackends.Quota quota;
+  private final ConnectionSlot.Checks checks;
   private final int maxThreads;
   private final BooleanSupplier pinned;
   private final ThreadFactory threads;
@@ -81,12 +82,14 @@ final class Requests {
   Requests(
       Connector connector,
       AbandonedBackends abandoned,
+      ConnectionSlot.Checks checks,
       int maxThreads,
       BooleanSupplier pinned,
       ThreadFactory threads,
       Duration timeout) {
     this.connector = connector;
     this.quota = abandoned.quota(maxThreads);
+    this.checks = checks;
     this.maxThreads = maxThreads;
     this.pinned = pinned;
     this.threads = threads;
@@ -173,7 +176,7 @@ final class Requests {
 
   /** The main loop of a worker thread. */
   private void work() {
-    ConnectionSlot slot = new ConnectionSlot(quota, this::open);
+    ConnectionSlot slot = new ConnectionSlot(quota, this::open, checks, connector.isLent());
     for (Optional<Request<?>> next = next(slot); next.isPresent(); next = next(slot)) {
       run(next.get(), slot);
     }
@@ -248,6 +251,9 @@ final class Requests {
       fail(request, sent, Failures.of(e, sent));
       slot.rollBack();
       wrongServer = Failures.isStandby(e);
+      if (Failures.isReadOnly(e)) {
+        slot.refusedAsReadOnly();
+      }
     } catch (RuntimeException | Error e) {
       if (!(e instanceof NoConnectionException && isSharing())) {
         fail(request, sent, e);

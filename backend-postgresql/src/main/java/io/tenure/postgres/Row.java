@@ -28,6 +28,19 @@ record Row(@Nullable Object[] values) {
     return answers;
   }
 
+  /**
+   * Moves to the first result set, and reads the first column of its first row. Afterwards, {@link
+   * #all} has to skip that set.
+   */
+  static Optional<String> firstText(PreparedStatement executed) throws SQLException {
+    while (executed.getResultSet() == null && executed.getUpdateCount() >= 0) {
+      executed.getMoreResults();
+    }
+    ResultSet set = executed.getResultSet();
+    set.next();
+    return Optional.ofNullable(set.getString(1));
+  }
+
   private static List<Row> read(ResultSet set) throws SQLException {
     List<Row> rows = new ArrayList<>();
     int columns = set.getMetaData().getColumnCount();

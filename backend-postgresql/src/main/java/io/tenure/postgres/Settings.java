@@ -6,6 +6,7 @@ import io.tenure.internal.support.Warnings;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
  * @param warnings the problems of the settings, which all clients of the backend report
  * @param listens whether to wait for notifications
  * @param pollEvery how often to read the watched entries and queues
+ * @param checkEvery replaces the interval of the {@link AddressCheck} in tests
  * @param threads returns the thread factory for each group of threads
  */
 record Settings(
@@ -26,6 +28,7 @@ record Settings(
     Warnings warnings,
     boolean listens,
     Duration pollEvery,
+    Optional<Duration> checkEvery,
     Function<String, ThreadFactory> threads) {
   /** Calls a user's supplier. */
   static <T> T callSupplier(Supplier<T> source, String what) {

@@ -5,6 +5,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.postgresql.PGConnection;
@@ -25,6 +26,7 @@ final class Sql {
    *
    * <ul>
    *   <li>A standby refuses READ WRITE, so even a read cannot return stale data.
+   *   <li>{@link ReadOnlyDefault} refuses a database that has been made read-only.
    *   <li>At a stricter isolation, a statement that follows a lock would not see what was committed
    *       before the lock was free.
    *   <li>Without a synchronous commit, a crash could undo an acknowledged write.
@@ -41,7 +43,8 @@ final class Sql {
   private static final String BEGIN =
       """
       BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE;
-      SELECT set_config('statement_timeout', '10000', true),
+      SELECT %s,
+        set_config('statement_timeout', '10000', true),
         set_config('lock_timeout', :patience, true),
         set_config('client_min_messages', 'warning', true),
         set_config('plan_cache_mode', 'force_generic_plan', true),
@@ -53,7 +56,11 @@ final class Sql {
             || set_config('tcp_keepalives_interval', '1', true)
           ELSE set_config('transaction_timeout', '15000', true) END,
         pg_advisory_xact_lock_shared(:tag), pg_advisory_xact_lock_shared(nullif(:owner, 0))
-      """;
+      """
+          .formatted(ReadOnlyDefault.GUARD);
+
+  private static final ReadOnlyDefault.Question UNGUARDED =
+      new ReadOnlyDefault.Question("off", false);
 
   private static final Pattern PARAMETER = Pattern.compile("(each\\()?(?<!:):([a-z]+)");
 
@@ -61,16 +68,21 @@ final class Sql {
   private final String forOne;
   private final List<Parameter> parameters;
 
-  /** The number of leading result sets that callers do not need. */
+  /**
+   * The number of leading result sets that callers do not need. The first one, if any, is that of
+   * {@link #BEGIN}.
+   */
   private final int skipped;
 
   private record Parameter(String name, boolean isEach) {
-    Object in(Db db, Map<String, ?> values) {
+    Object in(Db db, ReadOnlyDefault.Question question, Map<String, ?> values) {
       Object value =
           switch (name) {
             case "patience" -> Long.toString(Math.max(1, db.lockTimeout().toMillis()));
             case "tag" -> db.tag();
             case "owner" -> db.session();
+            case "expected" -> question.expected();
+            case "writable" -> question.wasWritable();
             default -> values.get(name);
           };
       if (value == null) {
@@ -139,26 +151,34 @@ final class Sql {
 
   /** Runs the statements, and returns the rows of each statement that has a result set. */
   List<List<Row>> run(Db db, Map<String, ?> values) throws SQLException {
-    boolean isOne = isOne(db, values);
+    ReadOnlyDefault.Question question =
+        db.readOnly().map(ReadOnlyDefault::question).orElse(UNGUARDED);
+    boolean isOne = isOne(db, question, values);
     String text = isOne ? forOne : forMany;
     Connection connection = db.connection();
     try (PreparedStatement statement =
         connection.prepareStatement(db.schema().map(schema -> schema.qualify(text)).orElse(text))) {
       for (int i = 0; i < parameters.size(); i++) {
-        Object value = parameters.get(i).in(db, values);
+        Object value = parameters.get(i).in(db, question, values);
         boolean isElement = isOne && parameters.get(i).isEach;
         statement.setObject(
             i + 1, converted(connection, isElement ? ((Object[]) value)[0] : value));
       }
       statement.execute();
       Failures.requireReplicated(statement.getWarnings());
+      if (skipped > 0 && db.readOnly().isPresent()) {
+        Optional<String> value = Row.firstText(statement);
+        if (value.isPresent()) {
+          db.readOnly().get().answer(question, ReadOnlyDefault.Value.parse(value.get()));
+        }
+      }
       return Row.all(statement, skipped);
     }
   }
 
-  private boolean isOne(Db db, Map<String, ?> values) {
+  private boolean isOne(Db db, ReadOnlyDefault.Question question, Map<String, ?> values) {
     for (Parameter parameter : parameters) {
-      if (parameter.isEach && ((Object[]) parameter.in(db, values)).length != 1) {
+      if (parameter.isEach && ((Object[]) parameter.in(db, question, values)).length != 1) {
         return false;
       }
     }

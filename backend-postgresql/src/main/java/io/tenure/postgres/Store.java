@@ -48,7 +48,7 @@ final class Store implements StoreConnection {
 
   /**
    * Requests use three of a client's five connections. The fourth is for renewals and watches, and
-   * {@link AbandonedBackends} needs the fifth to check on lost connections.
+   * {@link AbandonedBackends} and {@link AddressCheck} share the fifth.
    */
   private static final int MAX_CONCURRENT_REQUESTS = 3;
 
@@ -59,6 +59,7 @@ final class Store implements StoreConnection {
   private final ClientSpec spec;
   private final Tables tables;
   private final Warnings warnings = new Warnings(PostgresBackend.class);
+  private final ConnectionSlot.Checks checks;
   private final Requests requests;
 
   /**
@@ -91,6 +92,11 @@ final class Store implements StoreConnection {
     this.spec = spec;
     this.tables = new Tables(settings.schema());
     AbandonedBackends abandoned = new AbandonedBackends();
+    ReadOnlyDefault readOnly = new ReadOnlyDefault(warnings);
+    this.checks =
+        new ConnectionSlot.Checks(
+            readOnly,
+            new AddressCheck(settings, readOnly, abandoned, spec.ttl(), spec.requestTimeout()));
     this.requests = threads("request", abandoned, MAX_CONCURRENT_REQUESTS, () -> false);
     this.keeper = threads("keeper", abandoned, 1, this::needsKeeper);
     this.expiry = new Expiry(requests, tables, warnings);
@@ -103,7 +109,7 @@ final class Store implements StoreConnection {
       String job, AbandonedBackends abandoned, int count, BooleanSupplier pinned) {
     ThreadFactory factory = settings.threads().apply(job);
     return new Requests(
-        settings.connector(), abandoned, count, pinned, factory, spec.requestTimeout());
+        settings.connector(), abandoned, checks, count, pinned, factory, spec.requestTimeout());
   }
 
   /** A shared connection is kept between two sessions too, because it might never come back. */
@@ -318,7 +324,9 @@ final class Store implements StoreConnection {
 
   @Override
   public List<String> problems() {
-    return Stream.concat(settings.warnings().sentences().stream(), warnings.sentences().stream())
+    return Stream.of(
+            settings.warnings().sentences(), warnings.sentences(), checks.address().problems())
+        .flatMap(List::stream)
         .toList();
   }
 

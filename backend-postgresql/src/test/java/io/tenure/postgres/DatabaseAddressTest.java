@@ -34,7 +34,7 @@ class DatabaseAddressTest {
           """)
   void addressesWorkAsPeopleHaveThem(String address, String url) {
     DatabaseAddress parsed = DatabaseAddress.parse(address);
-    assertThat(parsed.url(parsed.database())).isEqualTo(url);
+    assertThat(DatabaseAddress.url(parsed.hosts(), parsed.database())).isEqualTo(url);
     assertThat(parsed.warnings()).isEmpty();
   }
 

@@ -45,12 +45,6 @@ class OthersSettingsTest extends WithDatabase {
     }
   }
 
-  @Test
-  void transactionsThatAreReadOnlyByDefaultDoNotMatter() {
-    setDefault("default_transaction_read_only = on");
-    assertThat(answer(patient.client(url).lock("x").acquireAsync()).isHeld()).isTrue();
-  }
-
   /** No other timeout ends a transaction of which only the first packets have arrived. */
   @Test
   @Tag("safety")

@@ -38,6 +38,7 @@ class OwnConnectionsTest extends WithDatabase {
             warnings,
             true,
             Duration.ofSeconds(1),
+            Optional.empty(),
             job -> task -> DaemonThread.of(job, task));
     Duration patience = Duration.ofMinutes(10);
     try (Store store =

@@ -1,0 +1,162 @@
+package io.tenure.postgres;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.tenure.internal.support.Causes;
+import io.tenure.internal.support.Warnings;
+import io.tenure.spi.ClientLog;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadFactory;
+
+/**
+ * Finds the connections of one client that no longer lead where a new connection would. Open
+ * connections stay with a replaced primary for as long as it lives, while new clients already use
+ * its successor. Such connections are only dropped, and {@link Renewals} then decides about the
+ * leases.
+ *
+ * <p>The use of an old connection starts each check, so a client without connections checks
+ * nothing. A pool is not checked, because it provides no new connection on demand. This class is
+ * thread-safe.
+ */
+final class AddressCheck {
+  private static final ClientLog log = ClientLog.of(PostgresBackend.class);
+  private static final Duration MIN_INTERVAL = Duration.ofSeconds(5);
+  private static final String FAILED = "failed";
+
+  private final Connector connector;
+  private final ReadOnlyDefault readOnly;
+  private final AbandonedBackends abandoned;
+  private final ThreadFactory threads;
+  private final Duration timeout;
+  private final long intervalNanos;
+  private final Warnings warnings = new Warnings(PostgresBackend.class);
+  private volatile Finding latest = new Finding(System.nanoTime(), List.of());
+
+  @GuardedBy("this")
+  private long dueAtNanos = System.nanoTime();
+
+  @GuardedBy("this")
+  private boolean running;
+
+  /** The servers that a check has reached, up to the first primary. */
+  private record Finding(long begunAtNanos, List<Server> servers) {}
+
+  AddressCheck(
+      Settings settings,
+      ReadOnlyDefault readOnly,
+      AbandonedBackends abandoned,
+      Duration ttl,
+      Duration timeout) {
+    this.connector = settings.connector();
+    this.readOnly = readOnly;
+    this.abandoned = abandoned;
+    this.threads = settings.threads().apply("check");
+    this.timeout = timeout;
+    this.intervalNanos = settings.checkEvery().orElse(interval(ttl)).toNanos();
+  }
+
+  static Duration interval(Duration ttl) {
+    return ttl.compareTo(MIN_INTERVAL) < 0 ? MIN_INTERVAL : ttl;
+  }
+
+  /**
+   * Returns whether a connection has to be replaced before its next request, and starts a check if
+   * one is due. Only the connection's thread calls this method.
+   */
+  boolean isOutdated(OpenConnection connection) throws SQLException {
+    if (readOnly.hasRefusedSince(connection.openedAtNanos())) {
+      return true;
+    }
+    if (!connector.isLent() && System.nanoTime() - connection.openedAtNanos() >= intervalNanos) {
+      startIfDue();
+    }
+    Finding found = latest;
+    if (found.begunAtNanos() - connection.openedAtNanos() > 0) {
+      for (Server server : found.servers()) {
+        boolean isSame = server.identity().equals(connection.serverIdentity());
+        if (isSame ? !isUsable(server) : isUsable(server)) {
+          log.info(
+              "replacing a connection, because {} {}",
+              connector,
+              isSame ? "has been made read-only" : "now leads to another primary");
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private boolean isUsable(Server server) {
+    return !server.isStandby() && !readOnly.refuses(server.readOnly());
+  }
+
+  private void startIfDue() {
+    boolean isStuck;
+    synchronized (this) {
+      long nowNanos = System.nanoTime();
+      if (nowNanos - dueAtNanos < 0) {
+        return;
+      }
+      dueAtNanos = nowNanos + intervalNanos;
+      isStuck = running;
+      running = true;
+    }
+    if (isStuck) {
+      // A lookup in the DNS, for example, ignores the driver's timeout.
+      failed("the previous check has not ended");
+    } else {
+      threads.newThread(this::run).start();
+    }
+  }
+
+  private void run() {
+    try {
+      abandoned.withFifthConnection(this::check).ifPresentOrElse(this::failed, this::succeeded);
+    } finally {
+      synchronized (this) {
+        running = false;
+      }
+    }
+  }
+
+  /** Returns why the check has found no primary, if so. */
+  private Optional<String> check() {
+    long begunAtNanos = System.nanoTime();
+    List<Server> servers = new ArrayList<>();
+    try {
+      connector.visitAsNewClient(timeout, connection -> servers.add(Server.of(connection)));
+      return servers.stream().anyMatch(this::isUsable)
+          ? Optional.empty()
+          : Optional.of("the address leads to a standby or a read-only database");
+    } catch (SQLException | RuntimeException e) {
+      return Optional.of(Causes.message(e));
+    } finally {
+      // A failed check must not hide an earlier finding from connections that have been idle.
+      if (!servers.isEmpty()) {
+        latest = new Finding(begunAtNanos, List.copyOf(servers));
+      }
+    }
+  }
+
+  private void succeeded() {
+    warnings.clear(FAILED);
+  }
+
+  private void failed(String cause) {
+    warnings.report(
+        FAILED,
+        ("The client cannot check whether the address of PostgreSQL still leads to the same"
+                + " primary, so it may miss a failover. Cause: %s")
+            .formatted(cause));
+  }
+
+  /** Returns the failure of the latest check, unless the client no longer needs checks. */
+  synchronized List<String> problems() {
+    return System.nanoTime() - dueAtNanos > Math.max(intervalNanos, MIN_INTERVAL.toNanos())
+        ? List.of()
+        : warnings.sentences();
+  }
+}
