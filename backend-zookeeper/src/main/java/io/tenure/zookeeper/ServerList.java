@@ -18,8 +18,9 @@ import org.apache.zookeeper.client.HostProvider;
  * The servers that one ZooKeeper client may connect to, in random order.
  *
  * <p>This list differs from ZooKeeper's own in three ways. It retries a failed server within {@link
- * #PAUSE_MILLIS}. It can leave a server that does not answer. It never does a reverse DNS lookup,
- * which with TLS would let DNS decide which certificate is accepted.
+ * #PAUSE_MILLIS} while there is a session to save. It can leave a server that does not answer. It
+ * never does a reverse DNS lookup, which with TLS would let DNS decide which certificate is
+ * accepted.
  */
 final class ServerList implements HostProvider {
   private static final long PAUSE_MILLIS = 200;
@@ -81,9 +82,10 @@ final class ServerList implements HostProvider {
 
   @Override
   public InetSocketAddress next(long spinDelay) {
-    if (spinDelay > 0 && pauseIsDue()) {
+    long pauseMillis = pauseMillis(spinDelay);
+    if (pauseMillis > 0) {
       try {
-        Thread.sleep(Math.min(spinDelay, PAUSE_MILLIS));
+        Thread.sleep(pauseMillis);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
@@ -91,8 +93,17 @@ final class ServerList implements HostProvider {
     return resolve(take());
   }
 
-  private synchronized boolean pauseIsDue() {
-    return triedSinceConnected > 0 && triedSinceConnected % servers.size() == 0;
+  /**
+   * Returns the pause before the next attempt, which follows each round over all servers. A client
+   * that has never connected has no session to save, so it gets the whole pause that it asks for.
+   * It would otherwise log a stack trace several times a second, because it skips its own random
+   * delay. Such a client is also what Curator creates when a session has timed out.
+   */
+  synchronized long pauseMillis(long spinDelay) {
+    if (triedSinceConnected == 0 || triedSinceConnected % servers.size() != 0) {
+      return 0;
+    }
+    return provedAt.isPresent() ? Math.min(spinDelay, PAUSE_MILLIS) : spinDelay;
   }
 
   private synchronized InetSocketAddress take() {

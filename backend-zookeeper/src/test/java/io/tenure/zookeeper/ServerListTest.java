@@ -2,6 +2,7 @@ package io.tenure.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ServerListTest {
@@ -10,5 +11,22 @@ class ServerListTest {
   void theOnlyServerIsAlsoTriedSeveralTimesBeforeASessionIsOver() {
     assertThat(new ServerList("only:2181", 1, System::nanoTime).size()).isEqualTo(3);
     assertThat(new ServerList("only:2181", 5, System::nanoTime).size()).isEqualTo(5);
+  }
+
+  /** ZooKeeper's client logs a warning with a stack trace for each failed attempt. */
+  @Test
+  void roundsFollowQuicklyOnlyIfThereIsASessionToSave() {
+    ServerList servers = new ServerList("127.0.0.1:1,127.0.0.1:2", 1, System::nanoTime);
+    assertThat(pausesOfARound(servers)).containsExactly(0L, 0L, 1_000L);
+    servers.onConnected();
+    assertThat(pausesOfARound(servers)).containsExactly(0L, 0L, 200L);
+  }
+
+  private static List<Long> pausesOfARound(ServerList servers) {
+    long beforeFirst = servers.pauseMillis(1_000);
+    servers.next(0);
+    long beforeSecond = servers.pauseMillis(1_000);
+    servers.next(0);
+    return List.of(beforeFirst, beforeSecond, servers.pauseMillis(1_000));
   }
 }
