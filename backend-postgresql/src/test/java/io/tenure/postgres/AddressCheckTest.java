@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
@@ -136,8 +135,8 @@ class AddressCheckTest extends WithDatabase {
   @Test
   void aClientWithoutASessionMovesToo() throws Exception {
     try (StoreServer other = Servers.postgresql().unsafeNoFsync().start();
-        StoreServer old = Servers.postgresql().unsafeNoFsync().start();
         patient) {
+      StoreServer old = SharedServer.SERVER;
       MovingName name = new MovingName(old.port());
       patient.client(other.url()).cells().compareAndSwap("k", Expected.absent(), new byte[1]);
       CoordinationClient client = checking(name.address(old.url()));
@@ -153,9 +152,10 @@ class AddressCheckTest extends WithDatabase {
         TcpProxy closing = TcpProxy.to(SharedServer.SERVER.host(), SharedServer.SERVER.port());
         patient) {
       MovingName name = new MovingName(SharedServer.SERVER.port());
-      CoordinationClient client = checking(name.address(url) + "&prepareThreshold=0&pollMillis=50");
+      CoordinationClient client = checking(name.address(url) + "&prepareThreshold=0");
       Lease lease = client.lock("x").acquire();
-      long keeper = connections().get(0);
+      client.election("e").observe(leader -> {});
+      long keeper = keeper();
 
       name.moveTo(Integer.parseInt(pooler.address().replaceFirst(".*:", "")));
       awaitChecks(name);
@@ -164,7 +164,7 @@ class AddressCheckTest extends WithDatabase {
       awaitProblem(client, "has not ended");
       database.awaitHeartbeat();
 
-      assertThat(connections()).contains(keeper);
+      assertThat(keeper()).isEqualTo(keeper);
       assertThat(lease.isHeld()).isTrue();
       name.moveTo(SharedServer.SERVER.port());
       closing.heal();
@@ -172,16 +172,13 @@ class AddressCheckTest extends WithDatabase {
     }
   }
 
-  /** The keeper's connection is the oldest. */
-  private List<Long> connections() {
-    return database
-        .query(
-            "SELECT pid FROM pg_stat_activity WHERE datname = current_database()"
-                + " AND application_name LIKE 'tenure%' ORDER BY backend_start",
-            Map.of())
-        .stream()
-        .map(row -> row.number(0))
-        .toList();
+  /** Returns the server process that renews, which is the one that also listens. */
+  private long keeper() {
+    String listener =
+        " FROM pg_stat_activity WHERE datname = current_database()"
+            + " AND application_name = 'tenure (listens)'";
+    database.await("SELECT count(*) = 1" + listener);
+    return database.number("SELECT pid" + listener);
   }
 
   @Test
@@ -192,12 +189,14 @@ class AddressCheckTest extends WithDatabase {
       CoordinationClient client =
           checking(name.address(url) + "&connectTimeout=600&socketTimeout=600");
       client.lock("x").acquire();
+      client.election("e").observe(leader -> {});
+      long keeper = keeper();
       dead.cut();
       name.moveTo(dead.port());
       awaitProblem(client, "has not ended");
       name.moveTo(SharedServer.SERVER.port());
 
-      database.execute("SELECT pg_terminate_backend(" + connections().get(0) + ", 60000)");
+      database.execute("SELECT pg_terminate_backend(" + keeper + ", 60000)");
       database.awaitHeartbeat();
     }
   }

@@ -106,8 +106,9 @@ class ReadOnlyTest extends WithDatabase {
     Lease lease = client.lock("x").acquire();
     setDefault(ON);
     eventually(
-        () -> assertThat(client.health().sinceRenewal()).isGreaterThan(Duration.ofSeconds(2)));
-    assertThat(client.health().problems()).anyMatch(it -> it.contains("read-only"));
+        () ->
+            assertThat(client.health().problems())
+                .anyMatch(it -> it.contains("cannot be renewed") && it.contains("read-only")));
 
     setDefault(OFF);
     database.awaitHeartbeat();
@@ -138,15 +139,12 @@ class ReadOnlyTest extends WithDatabase {
   }
 
   @Test
-  void aRefusedRequestAlsoTakesTheOlderConnectionFromTheRenewals() throws Exception {
-    CoordinationClient client =
-        patient.client(PostgresBackend.using(DataSources.of(() -> Database.connect(url))));
-    client.lock("x").acquire();
+  void aRefusedRequestAlsoTakesTheOlderConnectionFromTheRenewals() {
+    StoreConnection store = patient.store(url);
+    StoreSession session = answer(store.openSession());
     setDefault(ON);
-    assertThat(failure(client.cells().getAsync("k"))).hasMessageContaining(REFUSAL);
-    eventually(
-        () -> assertThat(client.health().sinceRenewal()).isGreaterThan(Duration.ofSeconds(2)));
-    setDefault(OFF);
+    assertThat(failure(store.get("k"))).hasMessageContaining(REFUSAL);
+    awaitRefusedRenewal(session);
   }
 
   @ParameterizedTest
