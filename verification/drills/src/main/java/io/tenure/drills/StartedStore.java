@@ -10,16 +10,18 @@ import java.util.function.Supplier;
  */
 final class StartedStore implements ReplicatedStore {
   private final Stores kind;
+  private final Supplier<ServerSetup> setup;
   private final StoreCluster cluster;
 
-  private StartedStore(Stores kind, StoreCluster cluster) {
+  private StartedStore(Stores kind, Supplier<ServerSetup> setup, StoreCluster cluster) {
     this.kind = kind;
+    this.setup = setup;
     this.cluster = cluster;
   }
 
   static StartedStore start(Stores kind, Supplier<ServerSetup> setup, int size) {
     try {
-      return new StartedStore(kind, setup.get().startCluster(size));
+      return new StartedStore(kind, setup, setup.get().startCluster(size));
     } catch (IllegalStateException e) {
       throw new DrillFailure(String.valueOf(e.getMessage()), e);
     }
@@ -45,7 +47,7 @@ final class StartedStore implements ReplicatedStore {
 
   @Override
   public ReplicatedStore another() {
-    return kind.start(cluster.nodes().size());
+    return start(kind, setup, cluster.nodes().size());
   }
 
   @Override

@@ -34,6 +34,11 @@ enum Stores {
 
   private static final int QUORUM_SIZE = 3;
 
+  /** Undoes the test kit's tuning, so that the measured times are those of an untuned cluster. */
+  private static final String CONSUL_DEFAULTS =
+      """
+      {"performance": {"raft_multiplier": 5}, "autopilot": {"server_stabilization_time": "10s"}}""";
+
   private final Supplier<ServerSetup> servers;
 
   Stores(Supplier<ServerSetup> servers) {
@@ -120,6 +125,10 @@ enum Stores {
       case REDIS, MARIADB, SQLITE -> List.of(startOne());
       case POSTGRESQL -> List.of(StartedDatabase.start(false), StartedDatabase.start(true));
       case KUBERNETES -> List.of(StartedControlPlane.start(QUORUM_SIZE));
+      case CONSUL ->
+          List.of(
+              StartedStore.start(
+                  this, () -> servers.get().configuration(CONSUL_DEFAULTS), QUORUM_SIZE));
       default -> List.of(start(QUORUM_SIZE));
     };
   }

@@ -85,7 +85,8 @@ final class ConsulType implements StoreType {
     // The host-based node id is disabled, because it would be the same for all nodes. With this
     // configuration, Consul removes a node that is unavailable for some seconds, as it does by
     // default. The short server_stabilization_time lets a returning node vote after 1 s instead of
-    // 10 s.
+    // 10 s, and raft_multiplier makes elections five times faster than by default. A measurement of
+    // failovers has to undo both.
     return """
         {
           "node_name": "%s",
