@@ -1,5 +1,7 @@
 package io.tenure.cas;
 
+import io.tenure.internal.cas.WrappedDrivers;
+import io.tenure.internal.cas.ChangingIdentity;
 import static java.util.Objects.requireNonNull;
 
 import io.tenure.internal.cas.CasConnection;
@@ -75,7 +77,9 @@ public final class CasBackend implements Backend {
    * @return a new backend
    */
   public CasBackend withDrivers(UnaryOperator<CasDriver.Factory> wrapper) {
-    return new CasBackend(settings, requireNonNull(wrapper.apply(drivers), "the wrapped factory"));
+    CasDriver.Factory next = requireNonNull(wrapper.apply(drivers), "the wrapped factory");
+    return new CasBackend(
+        settings, drivers instanceof ChangingIdentity it ? new WrappedDrivers(next, it) : next);
   }
 
   @Override

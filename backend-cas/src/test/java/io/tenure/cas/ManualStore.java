@@ -1,5 +1,6 @@
 package io.tenure.cas;
 
+import io.tenure.internal.cas.ChangingIdentity;
 import static io.tenure.cas.Answers.answer;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.concurrent.CompletableFuture.completedFuture;
@@ -152,8 +153,8 @@ final class ManualStore {
     }
 
     @Override
-    public boolean isSameServer(String earlier, String later) {
-      return later.equals(earlier) || later.equals(earlier + RENAMED);
+    public ChangingIdentity identities() {
+      return (earlier, later) -> later.equals(earlier) || later.equals(earlier + RENAMED);
     }
 
     @Override

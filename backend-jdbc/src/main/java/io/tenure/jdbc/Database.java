@@ -1,5 +1,6 @@
 package io.tenure.jdbc;
 
+import io.tenure.internal.cas.ChangingIdentity;
 import io.tenure.cas.CasDriver;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.StoreException;
@@ -17,10 +18,11 @@ import java.util.function.BiFunction;
  * Opens the drivers of one backend. It also holds the state that must survive when a client
  * replaces its driver, such as the chosen schema. Thread-safe.
  */
-final class Database implements CasDriver.Factory {
+final class Database implements CasDriver.Factory, ChangingIdentity {
   private final BiFunction<Duration, IdleCheck, Connections> connections;
   private final SchemaChoice schema;
   private final boolean createsTable;
+  private final Successors successors;
 
   /**
    * For each client, the tracker of its failed statements that may still be running on the server.
@@ -35,10 +37,22 @@ final class Database implements CasDriver.Factory {
   Database(
       BiFunction<Duration, IdleCheck, Connections> connections,
       SchemaChoice schema,
-      boolean createsTable) {
+      boolean createsTable,
+      Successors successors) {
     this.connections = connections;
     this.schema = schema;
     this.createsTable = createsTable;
+    this.successors = successors;
+  }
+
+  @Override
+  public boolean isSameServer(String earlier, String later) {
+    return earlier.equals(later);
+  }
+
+  @Override
+  public Successors successors() {
+    return successors;
   }
 
   @Override

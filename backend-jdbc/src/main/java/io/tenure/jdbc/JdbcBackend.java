@@ -1,5 +1,6 @@
 package io.tenure.jdbc;
 
+import io.tenure.internal.cas.ChangingIdentity.Successors;
 import static java.util.Objects.requireNonNull;
 
 import io.tenure.cas.CasBackend;
@@ -239,7 +240,8 @@ public final class JdbcBackend implements Backend {
      * Turns off the quarantine, which is the wait after a failover, and the limit on the TTL. After
      * the database has lost writes, a client can then get a lock while its earlier holder still
      * considers itself the holder. Fencing tokens keep growing, so guards still refuse the earlier
-     * holder.
+     * holder. A client that has lost nothing keeps its leases, unless a client with a quarantine has
+     * used the table.
      *
      * @return this builder
      */
@@ -272,7 +274,9 @@ public final class JdbcBackend implements Backend {
      * @throws IllegalArgumentException if a duration is out of range
      */
     public JdbcBackend build() {
-      Database database = new Database(connections(), new SchemaChoice(schema), createsTable);
+      Successors successors = hasFailovers && allowsTwoHolders ? Successors.ALL : Successors.NONE;
+      Database database =
+          new Database(connections(), new SchemaChoice(schema), createsTable, successors);
       CasBackend.Builder engine =
           CasBackend.builder(
               address == null ? "SQL database" : address.product().title(), database);

@@ -120,6 +120,27 @@ abstract class FailoverContract {
   }
 
   @Test
+  void withTheUsersWordALeaseSurvivesASwitchoverThatLosesNothing() throws Exception {
+    MySqlPair servers = closing(MySqlPair.start(store));
+    String hosts = servers.replica().address() + "," + servers.primary().address();
+    JdbcBackend backend =
+        JdbcBackend.builder(MySqlCommands.url(store, hosts, "tenure"))
+            .allowTwoHoldersAfterDataLoss()
+            .build();
+    CoordinationClient client =
+        closing(CoordinationClient.builder(backend).leaseTtl(Duration.ofMinutes(5)).build());
+    Lease lease = client.lock("x").acquire();
+
+    asRoot(servers.primary(), "SET GLOBAL read_only = ON");
+    servers.awaitReplication();
+    servers.promote();
+
+    answer(client.lock("y").acquireAsync()).close();
+    assertThat(lease.isHeld()).isTrue();
+    assertThat(closing(CoordinationClient.create(backend)).lock("x").tryAcquire()).isEmpty();
+  }
+
+  @Test
   void everyStatementNoticesAFailoverThatAProxyHides() throws Exception {
     MySqlPair servers = closing(MySqlPair.start(store));
     Connection primary = connect(servers.primary());

@@ -10,14 +10,16 @@ import java.util.List;
 /** Prepares one new connection for requests, and refuses a server on which Tenure cannot work. */
 final class Handshake {
   private final Settings settings;
+  private final Logins logins;
   private final Endpoint server;
   private final Deadline deadline;
 
   /** A new connection to a primary, and what that server has said about itself. */
   record Found(ServerConnection connection, String identity, ServerInfo info) {}
 
-  Handshake(Settings settings, Endpoint server, Deadline deadline) {
+  Handshake(Settings settings, Logins logins, Endpoint server, Deadline deadline) {
     this.settings = settings;
+    this.logins = logins;
     this.server = server;
     this.deadline = deadline;
   }
@@ -57,7 +59,7 @@ final class Handshake {
   }
 
   private ServerInfo logInAndAsk(ServerConnection connection) {
-    settings.login().ifPresent(login -> connection.logIn(login, deadline));
+    settings.login().ifPresent(login -> logins.logIn(connection, login, deadline));
     return ServerInfo.of(connection, deadline);
   }
 

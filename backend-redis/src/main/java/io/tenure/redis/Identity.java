@@ -13,9 +13,19 @@ final class Identity {
   /** The identity of every server whose scripts cannot read the two fields. */
   static final String UNKNOWN = "unknown";
 
-  private static final String CLEARED = "-" + "0".repeat(20);
+  private static final int DIGITS = 20;
+  private static final String CLEARED = "-" + "0".repeat(DIGITS);
 
   private Identity() {}
+
+  /** Returns the identity that a script would have computed from this answer to INFO. */
+  static String of(ServerInfo info) {
+    return start(info.runId()) + "-" + start(info.formerHistory());
+  }
+
+  private static String start(String id) {
+    return id.substring(0, Math.min(DIGITS, id.length()));
+  }
 
   /**
    * Tells whether a later identity belongs to the same server, with all of its writes. A primary

@@ -52,7 +52,7 @@ final class Primary implements AutoCloseable {
 
   /** Returns the identity of the server that a new client would meet. */
   String identityAtAddress() {
-    Handshake.Found found = finder.connect(Deadline.after(timeout));
+    Handshake.Found found = finder.connectForCheck(Deadline.after(timeout));
     found.connection().close();
     return found.identity();
   }

@@ -1,5 +1,6 @@
 package io.tenure.redis;
 
+import io.tenure.internal.support.RefusedPasswords;
 import static io.tenure.redis.ServerConnection.items;
 import static io.tenure.redis.ServerConnection.text;
 
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class PrimaryFinder {
   private final Settings settings;
+  private final Logins forRequests = new Logins(new RefusedPasswords(), false);
+  private final Handovers handovers;
 
   /**
    * The index of the server to try first. It advances to the next server after a failure, because
@@ -28,6 +31,12 @@ final class PrimaryFinder {
 
   PrimaryFinder(Settings settings) {
     this.settings = settings;
+    this.handovers = new Handovers(settings, forRequests);
+  }
+
+  /** Returns what all handshakes so far have shown about the primaries. */
+  Handovers handovers() {
+    return handovers;
   }
 
   /**
@@ -36,12 +45,21 @@ final class PrimaryFinder {
    * @throws StoreException with the outcome {@code REFUSED} or {@code NOT_DONE}
    */
   Found connect(Deadline deadline) {
+    return connect(forRequests, deadline);
+  }
+
+  /** Like {@link #connect(Deadline)}, but sends no password that has been refused. */
+  Found connectForCheck(Deadline deadline) {
+    return connect(forRequests.forCheck(), deadline);
+  }
+
+  private Found connect(Logins logins, Deadline deadline) {
     List<Endpoint> servers = settings.servers();
     int first = preferred.get();
     for (int tried = 1; ; tried++) {
       int index = (first + tried - 1) % servers.size();
       try {
-        return connectThrough(servers.get(index), deadline);
+        return connectThrough(servers.get(index), logins, deadline);
       } catch (StoreException e) {
         preferred.compareAndSet(index, (index + 1) % servers.size());
         if (tried == servers.size() || deadline.hasPassed()) {
@@ -55,11 +73,11 @@ final class PrimaryFinder {
     }
   }
 
-  private Found connectThrough(Endpoint known, Deadline deadline) {
+  private Found connectThrough(Endpoint known, Logins logins, Deadline deadline) {
     Endpoint server =
-        settings.sentinelMaster().map(name -> askSentinel(known, name, deadline)).orElse(known);
+        settings.sentinelMaster().map(name -> askSentinel(known, name, logins, deadline)).orElse(known);
     try {
-      return connectTo(server, deadline);
+      return connectTo(server, logins, deadline);
     } catch (ErrorReply e) {
       if (!e.code().equals("MOVED")) {
         throw e;
@@ -68,12 +86,13 @@ final class PrimaryFinder {
       // that sent it.
       Endpoint owner = Endpoint.parse(e.lastWord());
       return connectTo(
-          owner.host().isEmpty() ? new Endpoint(server.host(), owner.port()) : owner, deadline);
+          owner.host().isEmpty() ? new Endpoint(server.host(), owner.port()) : owner, logins, deadline);
     }
   }
 
-  private Found connectTo(Endpoint server, Deadline deadline) {
-    Found found = new Handshake(settings, server, deadline).run();
+  private Found connectTo(Endpoint server, Logins logins, Deadline deadline) {
+    Found found = new Handshake(settings, logins, server, deadline).run();
+    handovers.note(found);
     noteReplicas(found.info());
     return found;
   }
@@ -89,10 +108,10 @@ final class PrimaryFinder {
     return hasSeenReplicas;
   }
 
-  private Endpoint askSentinel(Endpoint sentinel, String name, Deadline deadline) {
+  private Endpoint askSentinel(Endpoint sentinel, String name, Logins logins, Deadline deadline) {
     try (ServerConnection connection = ServerConnection.open(sentinel, settings.tls(), deadline)) {
-      settings.sentinelLogin().ifPresent(login -> connection.logIn(login, deadline));
-      List<?> primary = items(askForPrimary(connection, name, deadline));
+      settings.sentinelLogin().ifPresent(login -> logins.logIn(connection, login, deadline));
+      List<?> primary = items(askForPrimary(connection, name, logins, deadline));
       if (primary.isEmpty()) {
         throw sentinel.refusal("monitors no primary named '" + name + "': check sentinelMaster");
       }
@@ -101,14 +120,14 @@ final class PrimaryFinder {
   }
 
   private @Nullable Object askForPrimary(
-      ServerConnection sentinel, String name, Deadline deadline) {
+      ServerConnection sentinel, String name, Logins logins, Deadline deadline) {
     try {
       return sentinel.call(deadline, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", name);
     } catch (ErrorReply e) {
       if (!e.code().equals("NOAUTH") || settings.login().isEmpty()) {
         throw e;
       }
-      sentinel.logIn(settings.login().get(), deadline);
+      logins.logIn(sentinel, settings.login().get(), deadline);
       return sentinel.call(deadline, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", name);
     }
   }

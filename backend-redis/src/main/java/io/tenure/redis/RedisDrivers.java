@@ -23,4 +23,14 @@ final class RedisDrivers implements CasDriver.Factory, ChangingIdentity {
   public boolean isSameServer(String earlier, String later) {
     return Identity.isSameServer(earlier, later);
   }
+
+  @Override
+  public Successors successors() {
+    return settings.oldPrimaryTimeout().isPresent() ? Successors.PROVED : Successors.ALL;
+  }
+
+  @Override
+  public boolean hasHandedOver(String former, String successor) {
+    return finder.handovers().isProved(former, successor);
+  }
 }

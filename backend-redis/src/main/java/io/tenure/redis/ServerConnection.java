@@ -52,9 +52,17 @@ final class ServerConnection implements AutoCloseable {
   }
 
   static ServerConnection open(Endpoint server, Optional<SSLContext> tls, Deadline deadline) {
+    return open(server, null, tls, deadline);
+  }
+
+  /** Connects to the given IP address if there is one. TLS verifies the server's name anyway. */
+  static ServerConnection open(
+      Endpoint server, @Nullable InetAddress ip, Optional<SSLContext> tls, Deadline deadline) {
     Socket tcp = null;
     try {
-      tcp = connect(server, deadline);
+      InetAddress[] addresses =
+          ip == null ? InetAddress.getAllByName(server.host()) : new InetAddress[] {ip};
+      tcp = connect(addresses, server.port(), deadline);
       tcp.setTcpNoDelay(true);
       tcp.setKeepAlive(true);
       tcp.setSoTimeout(deadline.remainingMillis());
@@ -76,13 +84,13 @@ final class ServerConnection implements AutoCloseable {
    * "localhost" often resolves to an IPv4 and an IPv6 address, of which the server listens on only
    * one.
    */
-  private static Socket connect(Endpoint server, Deadline deadline) throws IOException {
-    InetAddress[] addresses = InetAddress.getAllByName(server.host());
+  private static Socket connect(InetAddress[] addresses, int port, Deadline deadline)
+      throws IOException {
     for (int i = 0; ; i++) {
       Socket socket = new Socket();
       try {
         int timeoutMillis = Math.max(1, deadline.remainingMillis() / (addresses.length - i));
-        socket.connect(new InetSocketAddress(addresses[i], server.port()), timeoutMillis);
+        socket.connect(new InetSocketAddress(addresses[i], port), timeoutMillis);
         return socket;
       } catch (IOException e) {
         close(socket);
@@ -109,6 +117,10 @@ final class ServerConnection implements AutoCloseable {
     return server;
   }
 
+  InetAddress ip() {
+    return tcp.getInetAddress();
+  }
+
   Dialect dialect() {
     return dialect;
   }
@@ -118,9 +130,9 @@ final class ServerConnection implements AutoCloseable {
   }
 
   @SuppressWarnings("UnusedException") // Some errors repeat the command with its password.
-  void logIn(Credentials login, Deadline deadline) {
+  void logIn(String user, String password, Deadline deadline) {
     try {
-      call(deadline, "AUTH", login.user(), login.password());
+      call(deadline, "AUTH", user, password);
     } catch (ErrorReply e) {
       // A server that is full or in protected mode sends its error before it has seen the login.
       if (e.isTemporary() || e.code().equals("DENIED")) {

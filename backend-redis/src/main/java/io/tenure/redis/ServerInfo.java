@@ -40,6 +40,25 @@ record ServerInfo(Map<String, String> fields) {
     return field("role").matches("slave|replica");
   }
 
+  /** Returns the id of the server's process. */
+  String runId() {
+    return field("run_id");
+  }
+
+  /** Returns the id of the stream of writes that the server produces, or follows as a replica. */
+  String history() {
+    return field("master_replid");
+  }
+
+  /** Returns the id of the stream that the present one continues, or zeros. */
+  String formerHistory() {
+    return field("master_replid2");
+  }
+
+  String endOfFormerHistory() {
+    return field("second_repl_offset");
+  }
+
   boolean isSentinel() {
     return field("redis_mode").equals("sentinel") || field("server_mode").equals("sentinel");
   }

@@ -49,8 +49,9 @@ class ChangingPrimaryTest {
   void aClientLeavesAPrimaryToWhichItsAddressNoLongerLeads() throws IOException {
     try (Imitation address = new Imitation(old, UnaryOperator.identity());
         CoordinationClient client = client(address.url())) {
-      Lease before = answer(client.lock("x").acquireAsync());
+      answer(client.lock("y").acquireAsync()).close();
       promote(next);
+      Lease before = answer(client.lock("x").acquireAsync());
       address.moveTo(next);
 
       assertThat(answer(before.lost())).isEqualTo(LossReason.STORE_REGRESSED);

@@ -1,5 +1,6 @@
 package io.tenure.redis;
 
+import io.tenure.LossReason;
 import static io.tenure.internal.testkit.RedisCommands.run;
 import static io.tenure.redis.Drivers.volatileServer;
 import static io.tenure.testkit.Eventually.answer;
@@ -48,6 +49,43 @@ class RedisClusterModeTest {
         assertThat(run(owner, "DBSIZE")).isEqualTo("0");
       }
     }
+  }
+
+  @Test
+  void aPlannedFailoverKeepsLeasesAndAForcedOneThatLosesAWriteDoesNot() {
+    try (StoreCluster cluster =
+        volatileServer().configuration("cluster-enabled yes").startCluster(2)) {
+      StoreServer first = cluster.nodes().get(0);
+      StoreServer second = cluster.nodes().get(1);
+      form(first, second);
+      run(second, "CLUSTER", "REPLICATE", run(first, "CLUSTER", "MYID"));
+      awaitReplica(first);
+      String address = "redis://" + cluster.addresses() + "?maxTtl=15s&oldPrimaryTimeout=0s";
+
+      try (CoordinationClient holder = client(address)) {
+        Lease lease = answer(holder.lock("x").acquireAsync());
+        for (StoreServer successor : List.of(second, first)) {
+          run(successor, "CLUSTER", "FAILOVER");
+          awaitReplica(successor);
+          answer(holder.lock("y").acquireAsync()).close();
+          try (CoordinationClient newcomer = client(address)) {
+            answer(newcomer.lock("y").acquireAsync()).close();
+          }
+          assertThat(lease.isHeld()).isTrue();
+        }
+
+        run(second, "CONFIG", "SET", "masteruser", "nobody", "masterauth", "wrong");
+        run(first, "CLIENT", "KILL", "TYPE", "replica");
+        run(first, "SET", "lost", "write");
+        run(second, "CLUSTER", "FAILOVER", "TAKEOVER");
+
+        assertThat(answer(lease.lost())).isEqualTo(LossReason.STORE_REGRESSED);
+      }
+    }
+  }
+
+  private static void awaitReplica(StoreServer primary) {
+    eventually(() -> assertThat(run(primary, "INFO", "replication")).contains("state=online"));
   }
 
   private static CoordinationClient client(String address) {

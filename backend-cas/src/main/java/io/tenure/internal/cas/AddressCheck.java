@@ -27,6 +27,7 @@ final class AddressCheck {
   private final ChangingIdentity identities;
   private final Scheduler timer;
   private final Executor thread;
+  private final Runnable onAnotherServer;
   private final Warnings warnings = new Warnings(CasBackend.class);
   private final AtomicBoolean running = new AtomicBoolean();
   private volatile @Nullable String evidence;
@@ -42,12 +43,14 @@ final class AddressCheck {
       CasDriver driver,
       ChangingIdentity identities,
       Scheduler timer,
-      Executor thread) {
+      Executor thread,
+      Runnable onAnotherServer) {
     this.store = store;
     this.driver = driver;
     this.identities = identities;
     this.timer = timer;
     this.thread = thread;
+    this.onAnotherServer = onAnotherServer;
   }
 
   /** Begins to compare with the identity of the server that the driver met first. */
@@ -99,6 +102,7 @@ final class AddressCheck {
   private void replaced(String message) {
     evidence = message;
     stop();
+    onAnotherServer.run();
   }
 
   private void failed(String cause) {

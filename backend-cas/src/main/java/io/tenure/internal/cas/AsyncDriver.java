@@ -18,10 +18,13 @@ public interface AsyncDriver {
   /** Closes the present driver. Later calls go to a new driver. */
   void reopen();
 
-  /** Compares two identities as {@link ChangingIdentity} does. By default, they must be equal. */
-  default boolean isSameServer(String earlier, String later) {
-    return earlier.equals(later);
+  /** Returns how identities are compared. By default, they must be equal. */
+  default ChangingIdentity identities() {
+    return String::equals;
   }
+
+  /** Sets what runs, on any thread, when the driver has found another server between two calls. */
+  default void onAnotherServer(Runnable listener) {}
 
   /** Returns the problems of the present driver. Any thread may call this method. */
   List<String> problems();

@@ -52,6 +52,8 @@ public final class CasConnection implements StoreConnection, DataLossReports {
     this.context = new Context(settings, spec, ticker, scheduler);
     this.driver = driver;
     this.engine = new Engine(context, driver);
+    // An idle client must ask the old server for its proof before that server is shut down.
+    driver.onAnotherServer(() -> context.lane.execute(engine::look));
     engine.start();
   }
 

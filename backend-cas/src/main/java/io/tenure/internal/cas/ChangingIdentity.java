@@ -1,14 +1,36 @@
 package io.tenure.internal.cas;
 
 /**
- * A factory of drivers implements this interface if a server can take another identity without
- * losing a write. The engine then stores the new identity in the layout, and begins no pause.
+ * A factory of drivers implements this interface if the store can take another identity without
+ * losing a write. The engine then stores the new identity in the layout, and begins no pause. The
+ * drivers still talk only to the server that they met first.
  */
 @FunctionalInterface
 public interface ChangingIdentity {
+  /** The servers on which a client carries on after its own server has been replaced. */
+  enum Successors {
+    NONE,
+    /** Those to which the old server {@linkplain #hasHandedOver has handed over}. */
+    PROVED,
+    /** Also the others, because the user has accepted two holders after a loss of data. */
+    ALL
+  }
+
   /**
    * Tells whether two identities are equal, or the later one proves that the server has kept all
    * writes since it had the earlier one. Any thread may call this method, and it must not block.
    */
   boolean isSameServer(String earlier, String later);
+
+  default Successors successors() {
+    return Successors.NONE;
+  }
+
+  /**
+   * Tells whether a server proves that it has stopped for good, and that its successor has all of
+   * its writes. A driver's thread calls this method, which may block for a few seconds.
+   */
+  default boolean hasHandedOver(String former, String successor) {
+    return false;
+  }
 }

@@ -52,7 +52,13 @@ final class Engine {
   }
 
   void start() {
+    requests.followWith(() -> layout.switchover(this));
     context.lane.execute(() -> context.after(CLEANUP_NANOS, this::cleanUp));
+  }
+
+  /** Reads the layout now. A failure needs no report, because the next request reports it. */
+  void look() {
+    Stages.afterwards(layout.look(), () -> {});
   }
 
   private void notified(String key) {
@@ -83,8 +89,7 @@ final class Engine {
     watches.forgetUnwatched();
     cache.evictUnusedSince(lastRequestAtCleanup, watches::isWatched);
     lastRequestAtCleanup = cache.lastRequest();
-    // A failure needs no report, because the client's next request or heartbeat reports an outage.
-    Stages.afterwards(layout.look(), () -> {});
+    look();
     if (live.isEmpty()) {
       return;
     }

@@ -160,6 +160,12 @@ final class Quarantine {
     return layout.pause().isPresent() || (layout.stamp() != 0 && layout.stamp() != usedStamp);
   }
 
+  /** Returns the layout with a pause that has begun now, and that each client waits out alone. */
+  LayoutRecord stamped(LayoutRecord layout, long storeMicros) {
+    long minStamp = Math.max(storeMicros, Math.max(layout.stamp(), usedStamp) + 1);
+    return layout.after(new LastPause(newId(minStamp, false), Duration.ZERO));
+  }
+
   /** Notes that this client uses the store with this layout. */
   void used(long tag, LayoutRecord layout) {
     usedTag = tag;

@@ -1,5 +1,6 @@
 package io.tenure.internal.cas;
 
+import io.tenure.internal.cas.ChangingIdentity.Successors;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
@@ -76,6 +77,11 @@ final class StoreLayout {
    */
   long storeMicros() {
     return clockMicros + (context.ticker.read() - clockReadNanos) / 1_000;
+  }
+
+  void setClock(Instant storeTime) {
+    clockMicros = ChronoUnit.MICROS.between(Instant.EPOCH, storeTime);
+    clockReadNanos = context.ticker.read();
   }
 
   /** Tells whether the store wakes waiters, so that they need to poll only as a fallback. */
@@ -168,8 +174,7 @@ final class StoreLayout {
         .thenCompose(
             answer -> {
               String id = Printable.escape(answer.id());
-              clockMicros = ChronoUnit.MICROS.between(Instant.EPOCH, answer.time());
-              clockReadNanos = context.ticker.read();
+              setClock(answer.time());
               if (server == null) {
                 return subscribe(id);
               }
@@ -183,13 +188,31 @@ final class StoreLayout {
 
   private CompletableFuture<Boolean> subscribe(String id) {
     return requests
-        .subscribe(key -> context.lane.execute(() -> onNotification.accept(key)))
+        .subscribe(notifications())
         .thenApply(
             subscribed -> {
               notifies = subscribed;
               server = id;
               return true;
             });
+  }
+
+  Consumer<String> notifications() {
+    return key -> context.lane.execute(() -> onNotification.accept(key));
+  }
+
+  /** Prepares the move to another server, if this client is using the store and may follow one. */
+  Optional<Switchover> switchover(Engine engine) {
+    return usable == null || requests.identities().successors() == Successors.NONE
+        ? Optional.empty()
+        : Optional.of(new Switchover(engine, quarantine, requireNonNull(server), usable.layout()));
+  }
+
+  /** Uses the store on the server to which a {@link Switchover} has led. */
+  void moveTo(String successor, boolean isSubscribed, long tag, LayoutRecord layout) {
+    server = successor;
+    notifies = isSubscribed;
+    use(tag, layout);
   }
 
   private CompletableFuture<Boolean> check() {
@@ -251,7 +274,7 @@ final class StoreLayout {
     return usable;
   }
 
-  private LayoutRecord decode(Stored stored) {
+  LayoutRecord decode(Stored stored) {
     LayoutRecord layout = LayoutRecord.decode(stored.value());
     if (!layout.buckets().equals(context.keys.counts())) {
       throw new StoreException(
@@ -322,7 +345,7 @@ final class StoreLayout {
     }
     if (stored.tag() != askedTag) {
       LayoutRecord layout = decode(stored);
-      if (quarantine.isInterrupted(layout) || !isOfThisServer(layout)) {
+      if (quarantine.isInterrupted(layout) || !names(layout, requireNonNull(server))) {
         throw requests.reportDataLoss("its layout shows a new server or another quarantine");
       }
       return use(stored.tag(), layout);
@@ -331,8 +354,7 @@ final class StoreLayout {
   }
 
   /** Another client may have noticed a changed identity before this client, or not yet. */
-  private boolean isOfThisServer(LayoutRecord layout) {
-    String id = requireNonNull(server);
+  boolean names(LayoutRecord layout, String id) {
     return requests.isSameServer(layout.server(), id) || requests.isSameServer(id, layout.server());
   }
 

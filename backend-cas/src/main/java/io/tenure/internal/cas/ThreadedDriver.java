@@ -41,6 +41,7 @@ final class ThreadedDriver implements AsyncDriver {
   private final ExecutorService sessions =
       startThread("tenure-cas-sessions", new LinkedBlockingQueue<>());
   private volatile Handle handle = new Handle();
+  private volatile Runnable onAnotherServer = () -> {};
 
   private record Opened(CasDriver driver, AddressCheck address) {}
 
@@ -105,10 +106,13 @@ final class ThreadedDriver implements AsyncDriver {
   }
 
   @Override
-  public boolean isSameServer(String earlier, String later) {
-    return factory instanceof ChangingIdentity identities
-        ? identities.isSameServer(earlier, later)
-        : earlier.equals(later);
+  public ChangingIdentity identities() {
+    return factory instanceof ChangingIdentity identities ? identities : String::equals;
+  }
+
+  @Override
+  public void onAnotherServer(Runnable listener) {
+    onAnotherServer = listener;
   }
 
   @Override
@@ -162,7 +166,7 @@ final class ThreadedDriver implements AsyncDriver {
       try {
         driver = requireNonNull(factory.open(spec), "the factory returned no driver");
         AddressCheck address =
-            new AddressCheck(store, driver, ThreadedDriver.this::isSameServer, timer, checks);
+            new AddressCheck(store, driver, identities(), timer, checks, onAnotherServer);
         address.start(driver.server().id());
         return new Opened(driver, address);
       } catch (Exception e) {

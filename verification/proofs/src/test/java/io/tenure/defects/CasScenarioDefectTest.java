@@ -69,7 +69,31 @@ class CasScenarioDefectTest {
         new Defect(
             "AN_OLD_COPY_IS_SWAPPED_WITHOUT_THE_LAYOUT",
             engine("BucketCache", "checks.put(Keys.LAYOUT, layout.knownTag());", ""),
-            "CasOldCopyTest.anOldTagThatMatchesAgainGrantsNothingDuringAnotherClientsPause"));
+            "CasOldCopyTest.anOldTagThatMatchesAgainGrantsNothingDuringAnotherClientsPause"),
+        new Defect(
+            "THE_OLD_SERVER_IS_NOT_ASKED",
+            engine("Switchover", "identities.hasHandedOver(former, id)", "true"),
+            "CasHandoverTest.withoutAProofNothingIsGrantedWhileAForgottenLeaseIsHeld"),
+        new Defect(
+            "THE_EARLIER_IDENTITY_IS_STORED",
+            engine("Switchover", "found.withServer(id)", "found.withServer(former)"),
+            "CasHandoverTest.provedHandoversKeepLeasesAndWaitersAndBeginNoPause"),
+        new Defect(
+            "THE_EARLIER_IDENTITY_IS_KEPT",
+            engine("StoreLayout", "server = successor;", ""),
+            "CasHandoverTest.provedHandoversKeepLeasesAndWaitersAndBeginNoPause"),
+        new Defect(
+            "A_SWITCHOVER_WITHOUT_PROOF_LEAVES_NO_STAMP",
+            engine("Switchover", "quarantine.stamped(renamed, layout.storeMicros())", "renamed"),
+            "CasHandoverTest.aClientWithoutAProofLeavesAStampForClientsWithAQuarantine"),
+        new Defect(
+            "A_STAMP_REPLACES_A_LONGER_QUARANTINE",
+            engine("Switchover", "&& record.quarantine().isZero()", ""),
+            "CasHandoverTest.aClientWithoutAProofDoesNotShortenARecordedQuarantine"),
+        new Defect(
+            "A_STAMP_REPLACES_THE_PAUSE_OF_THE_OLDEST_CLIENTS",
+            engine("Switchover", "&& record.quarantine().isZero()", ""),
+            "CasHandoverTest.aClientWithoutAProofBeginsAPauseThatTheOldestClientsUnderstand"));
   }
 
   private static SourceChange engine(String type, String find, String replacement) {

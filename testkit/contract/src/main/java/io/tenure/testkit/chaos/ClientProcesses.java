@@ -1,5 +1,7 @@
 package io.tenure.testkit.chaos;
 
+import java.util.Optional;
+import java.io.File;
 import io.tenure.testkit.server.ChildProgram;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,6 +17,9 @@ final class ClientProcesses implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ClientProcesses.class);
 
   private static final int MAX_SILENCE_MINUTES = 3;
+
+  /** This variable may hold the class path of an earlier release, which every third client uses. */
+  private static final String OLDER_RELEASE = "TENURE_CHAOS_OLDER";
 
   private final Class<?> main;
   private final boolean oneIsDistant;
@@ -40,10 +45,17 @@ final class ClientProcesses implements AutoCloseable {
     int number = all.size();
     boolean isDistant =
         oneIsDistant && running.keySet().stream().noneMatch(it -> it.startsWith(Workload.DISTANT));
-    String name = (isDistant ? Workload.DISTANT : "client-") + (number + 1);
+    Optional<String> older =
+        Optional.ofNullable(System.getenv(OLDER_RELEASE)).filter(path -> number % 3 == 1);
+    String kind = (isDistant ? Workload.DISTANT : "") + (older.isPresent() ? "older-" : "");
+    String name = (kind.isEmpty() ? "client-" : kind) + (number + 1);
     List<String> given = new ArrayList<>(arguments.apply(number));
     given.add(1, name);
-    ChildProgram program = ChildProgram.start(main, given);
+    List<String> command = new ArrayList<>(ChildProgram.command(List.of(), main, given));
+    int classPath = command.indexOf("-cp") + 1;
+    older.ifPresent(
+        path -> command.set(classPath, path + File.pathSeparator + command.get(classPath)));
+    ChildProgram program = ChildProgram.start(new ProcessBuilder(command));
     running.put(name, program);
     all.add(name);
     await(program, Workload.STARTED);

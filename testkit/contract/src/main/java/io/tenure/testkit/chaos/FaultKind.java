@@ -15,7 +15,9 @@ enum FaultKind {
   CLIENT_KILLED("holder killed"),
   CLIENT_STOPPED("holder stopped for longer than its lease"),
   FAILOVER("primary killed, standby promoted"),
-  POOLER_KILLED("PgBouncer killed and restarted");
+  POOLER_KILLED("PgBouncer killed and restarted"),
+  HANDOVER("primary hands over to a replica"),
+  LOSSY_SWITCHOVER("replica promoted, primary demoted after further writes");
 
   /** The faults of a cluster that elects its leader. */
   static final List<FaultKind> OF_QUORUM = List.copyOf(EnumSet.range(NODE_KILLED, CLIENT_STOPPED));
@@ -27,7 +29,7 @@ enum FaultKind {
   }
 
   boolean alwaysHitsLeader() {
-    return this == FAILOVER || this == POOLER_KILLED;
+    return this == FAILOVER || this == POOLER_KILLED || this == HANDOVER || this == LOSSY_SWITCHOVER;
   }
 
   boolean concernsClient() {

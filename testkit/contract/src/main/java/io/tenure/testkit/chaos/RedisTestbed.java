@@ -1,5 +1,10 @@
 package io.tenure.testkit.chaos;
 
+import java.util.concurrent.locks.LockSupport;
+import java.util.Collections;
+import java.util.ArrayList;
+import io.tenure.internal.testkit.Poll;
+import static io.tenure.internal.testkit.RedisCommands.run;
 import io.tenure.internal.testkit.SentinelGroup;
 import io.tenure.testkit.server.NodeNetwork;
 import io.tenure.testkit.server.ServerSetup;
@@ -14,11 +19,22 @@ import java.util.List;
  * processes of a host. The servers save nothing, so a killed server returns without its data.
  */
 final class RedisTestbed implements Testbed {
+  /** For this long, the old primary accepts writes that its successor never gets. */
+  private static final Duration LOST_TIME = Duration.ofMillis(300);
+
+  private static final int SWITCHOVERS_PER_ROUND = 3;
+
   private final SentinelGroup group = SentinelGroup.start(ServerSetup::apart);
   private final QuorumTestbed hosts;
 
   RedisTestbed(NodeNetwork network) {
     hosts = new QuorumTestbed(Store.REDIS, group.servers(), network);
+    // The Sentinels then prefer the first replica, so a switchover knows which one they will name.
+    List<StoreServer> nodes = cluster().nodes();
+    for (StoreServer node : nodes) {
+      run(node, "CONFIG", "SET", "replica-priority", Integer.toString(nodes.indexOf(node) + 1));
+      run(node, "CONFIG", "REWRITE");
+    }
   }
 
   @Override
@@ -28,7 +44,10 @@ final class RedisTestbed implements Testbed {
 
   @Override
   public List<FaultKind> faults() {
-    return hosts.faults();
+    List<FaultKind> faults = new ArrayList<>(hosts.faults());
+    faults.addAll(Collections.nCopies(SWITCHOVERS_PER_ROUND, FaultKind.HANDOVER));
+    faults.addAll(Collections.nCopies(SWITCHOVERS_PER_ROUND, FaultKind.LOSSY_SWITCHOVER));
+    return faults;
   }
 
   @Override
@@ -43,7 +62,33 @@ final class RedisTestbed implements Testbed {
 
   @Override
   public void inject(FaultKind kind, StoreServer node) {
-    hosts.inject(kind, node);
+    switch (kind) {
+      case HANDOVER, LOSSY_SWITCHOVER -> switchOver(kind == FaultKind.HANDOVER);
+      default -> hosts.inject(kind, node);
+    }
+  }
+
+  /**
+   * Exchanges the roles of two servers, and only then tells the Sentinels. So clients find the old
+   * primary as a replica of the new one, whether or not writes were lost.
+   */
+  private void switchOver(boolean handsOver) {
+    group.awaitSettled();
+    StoreServer old = cluster().leader();
+    StoreServer next = cluster().followers().get(0);
+    String port = Integer.toString(next.port());
+    if (handsOver) {
+      run(old, "FAILOVER", "TO", next.host(), port);
+      Poll.holds(
+          Poll.BOUND,
+          () -> old.name() + " has not handed over",
+          () -> run(old, "INFO", "replication").contains("master_failover_state:no-failover"));
+    } else {
+      run(next, "REPLICAOF", "NO", "ONE");
+      LockSupport.parkNanos(LOST_TIME.toNanos());
+      run(old, "REPLICAOF", next.host(), port);
+    }
+    run(group.sentinels().nodes().get(0), "SENTINEL", "FAILOVER", SentinelGroup.NAME);
   }
 
   @Override

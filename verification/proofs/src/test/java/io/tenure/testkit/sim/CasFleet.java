@@ -1,5 +1,8 @@
 package io.tenure.testkit.sim;
 
+import io.tenure.internal.cas.ChangingIdentity.Successors;
+import java.util.HashSet;
+import java.util.Set;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -43,6 +46,10 @@ final class CasFleet {
   private int servers;
 
   Checks checks = Checks.NONE;
+  final Set<List<String>> proofs = new HashSet<>();
+
+  /** The ids of all pauses that clients have written into the layout with a swap. */
+  final Set<String> pauses = new HashSet<>();
 
   /** What the drivers of this store can do about {@link CasDriver#swapChecked}. */
   enum Checks {
@@ -83,7 +90,11 @@ final class CasFleet {
   }
 
   FleetClient client(Duration roundTrip, Settings settings) {
-    return new FleetClient(this, roundTrip, settings);
+    return client(roundTrip, settings, Successors.NONE);
+  }
+
+  FleetClient client(Duration roundTrip, Settings settings, Successors successors) {
+    return new FleetClient(this, roundTrip, settings, successors);
   }
 
   Duration now() {
@@ -130,6 +141,17 @@ final class CasFleet {
     restore(new Snapshot(++servers, replica.records()));
   }
 
+  /** Moves all records to a new server, which the old server confirms. */
+  void handOver() {
+    String former = identity();
+    failOverTo(snapshot());
+    proofs.add(List.of(former, identity()));
+  }
+
+  String identity() {
+    return "server-" + server;
+  }
+
   void restartEmpty() {
     failOverTo(new Snapshot(server, Map.of()));
   }
@@ -137,6 +159,14 @@ final class CasFleet {
   /** One client's driver. Each method is a request at the moment of its arrival. */
   final class Driver implements CasDriver {
     private int boundServer = -1;
+
+    /** Imitates the first release with a quarantine, which knows nothing of the last pause. */
+    boolean ignoresStamps;
+
+    private static Stored withoutLastPause(Stored layout) {
+      String text = new String(layout.value(), UTF_8).replaceAll("lastPause.*\n", "");
+      return new Stored(layout.tag(), text.getBytes(UTF_8));
+    }
 
     private Map<String, Stored> reach() {
       boundServer = boundServer < 0 ? server : boundServer;
@@ -154,7 +184,7 @@ final class CasFleet {
     @Override
     public Server server() {
       reach();
-      return new Server("server-" + server, World.START.plus(now()));
+      return new Server(identity(), World.START.plus(now()));
     }
 
     @Override
@@ -162,6 +192,9 @@ final class CasFleet {
       Map<String, Stored> found = new HashMap<>();
       Map<String, Stored> all = reach();
       knownTags.keySet().forEach(key -> found.compute(key, (same, none) -> all.get(key)));
+      if (ignoresStamps) {
+        found.computeIfPresent(Keys.LAYOUT, (key, layout) -> withoutLastPause(layout));
+      }
       return found;
     }
 
@@ -170,6 +203,9 @@ final class CasFleet {
       boolean matches = swaps.stream().allMatch(swap -> has(swap.key(), swap.expectedTag()));
       if (matches) {
         swaps.forEach(swap -> records.put(swap.key(), swap.next()));
+        if (swaps.get(0).key().equals(Keys.LAYOUT)) {
+          text(Keys.LAYOUT).lines().filter(it -> it.startsWith("pause=")).forEach(pauses::add);
+        }
       }
       return matches;
     }

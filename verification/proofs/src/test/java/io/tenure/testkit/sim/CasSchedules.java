@@ -1,5 +1,7 @@
 package io.tenure.testkit.sim;
 
+import io.tenure.internal.cas.ChangingIdentity;
+import io.tenure.internal.cas.ChangingIdentity.Successors;
 import io.tenure.cas.CasDriver;
 import io.tenure.internal.cas.AsyncDriver;
 import io.tenure.internal.cas.CasConnection;
@@ -40,22 +42,33 @@ final class CasSchedules {
   private CasSchedules() {}
 
   static Setup setup(Set<FaultKind> faults, boolean failsOver) {
+    return setup(faults, new Hooks(failsOver, false));
+  }
+
+  /** Returns schedules with planned handovers beside the failovers that lose writes. */
+  static Setup withHandovers(Set<FaultKind> faults) {
+    return setup(faults, new Hooks(true, true));
+  }
+
+  private static Setup setup(Set<FaultKind> faults, Hooks hooks) {
     Set<FaultKind> allowed = EnumSet.copyOf(faults);
     allowed.removeAll(UNSUPPORTED);
     return Simulation.on(StoreProfile.POSTGRESQL)
         .allowing(allowed)
         .lasting(FAULTY_TIME)
-        .hooks(new Hooks(failsOver));
+        .hooks(hooks);
   }
 
   /** Keeps one store for the schedule that is running, so it serves one thread at a time. */
   private static final class Hooks implements DefectHooks {
     private final boolean failsOver;
+    private final boolean handsOver;
     private World world;
     private SimulatedRecords records;
     private Settings settings;
 
-    Hooks(boolean failsOver) {
+    Hooks(boolean failsOver, boolean handsOver) {
+      this.handsOver = handsOver;
       this.failsOver = failsOver;
     }
 
@@ -76,8 +89,12 @@ final class CasSchedules {
           // This sets the timeout of the replica's network link.
           real.open(spec);
           Ticker ticker = new InterruptedTicker(world, replica, replica.link().activeFaults());
+          // A client that follows no successor acts like the releases before the handover.
+          boolean follows = handsOver && replica.random().nextInt(8) > 0;
+          Network network =
+              new Network(replica, records, follows ? Successors.PROVED : Successors.NONE);
           return new CasConnection(
-              settings, spec, new Network(replica, records), ticker, new Timers(replica, world));
+              settings, spec, network, ticker, new Timers(replica, world));
         }
       };
     }
@@ -100,15 +117,21 @@ final class CasSchedules {
                 ttl.toNanos() + random.nextLong(FAULTY_TIME.toNanos() / 2),
                 () -> store.failOver(lostWrites));
       }
+      for (int i = 0; handsOver && i < 3; i++) {
+        long delayNanos = ttl.toNanos() + random.nextLong(FAULTY_TIME.toNanos() / 2);
+        world.eventLoop().after(delayNanos, store::handOver);
+      }
     }
   }
 
   private static final class Network implements AsyncDriver {
     private final Replica replica;
     private final SimulatedRecords records;
+    private final Successors successors;
     private CasDriver driver;
 
-    Network(Replica replica, SimulatedRecords records) {
+    Network(Replica replica, SimulatedRecords records, Successors successors) {
+      this.successors = successors;
       this.replica = replica;
       this.records = records;
       reopen();
@@ -134,6 +157,11 @@ final class CasSchedules {
     @Override
     public void reopen() {
       driver = records.new Driver(replica);
+    }
+
+    @Override
+    public ChangingIdentity identities() {
+      return new SimulatedHandovers(successors, records.proofs);
     }
 
     @Override

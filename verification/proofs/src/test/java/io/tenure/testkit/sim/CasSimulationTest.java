@@ -73,6 +73,13 @@ class CasSimulationTest {
         .containsKeys("grants", "failovers", "lost: STORE_REGRESSED");
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"LOCK", "SHARED"})
+  void locksStayExclusiveWhenHandoversAndLossyFailoversAlternate(Program program) {
+    assertThat(run(CasSchedules.withHandovers(FAULTS), program::begin))
+        .containsKeys("grants", "failovers", "handovers without a pause");
+  }
+
   @Test
   void theSameSeedGivesTheSameSchedule() {
     Setup setup = CasSchedules.setup(FAULTS, false);

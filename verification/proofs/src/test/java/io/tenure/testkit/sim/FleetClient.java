@@ -1,5 +1,7 @@
 package io.tenure.testkit.sim;
 
+import io.tenure.internal.cas.ChangingIdentity;
+import io.tenure.internal.cas.ChangingIdentity.Successors;
 import io.tenure.CoordinationClient;
 import io.tenure.DistributedLock;
 import io.tenure.Lease;
@@ -24,13 +26,17 @@ final class FleetClient implements Backend {
   final CoordinationClient client;
   Duration roundTrip;
   boolean isCutOff;
+  boolean ignoresStamps;
   long requests;
+  int reopenings;
   StoreConnection connection;
   private final CasFleet fleet;
   private final Settings settings;
+  private final Successors successors;
   private boolean crashed;
 
-  FleetClient(CasFleet fleet, Duration roundTrip, Settings settings) {
+  FleetClient(CasFleet fleet, Duration roundTrip, Settings settings, Successors successors) {
+    this.successors = successors;
     this.fleet = fleet;
     this.roundTrip = roundTrip;
     this.settings = settings;
@@ -101,7 +107,7 @@ final class FleetClient implements Backend {
   /** Sends one request at a time on each of two connections, as the real driver's threads do. */
   private final class Link implements AsyncDriver {
     private final long[] freeNanos = new long[2];
-    private CasDriver driver = fleet.new Driver();
+    private CasFleet.Driver driver = fleet.new Driver();
 
     @Override
     public <T> CompletableFuture<T> call(boolean urgent, Call<T> call) {
@@ -111,6 +117,7 @@ final class FleetClient implements Backend {
       long halfNanos = (long) (roundTrip.toNanos() * fleet.random.nextDouble(0.45, 0.55));
       long arrivalNanos = Math.max(nowNanos, freeNanos[thread]) + halfNanos;
       freeNanos[thread] = arrivalNanos + halfNanos;
+      driver.ignoresStamps = ignoresStamps;
       CasDriver present = driver;
       CompletableFuture<T> answer = new CompletableFuture<>();
       fleet.loop.after(
@@ -133,7 +140,13 @@ final class FleetClient implements Backend {
 
     @Override
     public void reopen() {
+      reopenings++;
       driver = fleet.new Driver();
+    }
+
+    @Override
+    public ChangingIdentity identities() {
+      return new SimulatedHandovers(successors, fleet.proofs);
     }
 
     @Override

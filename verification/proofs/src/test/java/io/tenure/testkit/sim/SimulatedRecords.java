@@ -1,5 +1,7 @@
 package io.tenure.testkit.sim;
 
+import java.util.HashSet;
+import java.util.Set;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.tenure.cas.CasDriver;
@@ -36,6 +38,8 @@ final class SimulatedRecords {
   private final boolean notifies;
   private int server;
 
+  final Set<List<String>> proofs = new HashSet<>();
+
   SimulatedRecords(World world, boolean notifies) {
     this.world = world;
     this.mirror = new RecordMirror(world);
@@ -53,6 +57,15 @@ final class SimulatedRecords {
     server++;
     subscribers.clear();
     mirror.failedOver();
+  }
+
+  /** Replaces the server by a replica with all writes, which the old server confirms. */
+  void handOver() {
+    world.note("HANDOVER");
+    world.count("handovers");
+    proofs.add(List.of("server-" + server, "server-" + (server + 1)));
+    server++;
+    subscribers.clear();
   }
 
   /**
@@ -149,6 +162,10 @@ final class SimulatedRecords {
           if (text(records.get(Keys.LAYOUT)).contains("pause=")
               && !text(swap.next()).contains("pause=")) {
             mirror.quarantineEnded(replica);
+          }
+          if (!text(records.get(Keys.LAYOUT)).contains("server-" + server + "\n")
+              && !text(swap.next()).contains("pause=")) {
+            world.count("handovers without a pause");
           }
         } else if (!swap.key().startsWith(Keys.SESSIONS)) {
           before.addAll(Bucket.decode(swap.key(), records.get(swap.key()).value()).rows());

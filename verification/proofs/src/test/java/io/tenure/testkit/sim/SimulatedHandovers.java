@@ -1,0 +1,23 @@
+package io.tenure.testkit.sim;
+
+import java.util.List;
+import io.tenure.internal.cas.ChangingIdentity;
+import java.util.Set;
+
+/**
+ * What one client can learn from the former servers of a simulated store.
+ *
+ * @param proofs the pairs of a former server and its successor that the former one confirms
+ */
+record SimulatedHandovers(Successors successors, Set<List<String>> proofs)
+    implements ChangingIdentity {
+  @Override
+  public boolean isSameServer(String earlier, String later) {
+    return earlier.equals(later);
+  }
+
+  @Override
+  public boolean hasHandedOver(String former, String successor) {
+    return proofs.contains(List.of(former, successor));
+  }
+}
