@@ -66,6 +66,25 @@ class QuarantineTest {
   }
 
   @Test
+  void theAdviceOfTheMessagesLeadsToALock() {
+    ManualStore.Client first = store.client(ManualStore.quarantined(SHORT));
+    assertThat(failure(first.connection.openSession()))
+        .hasMessageContainingAll("set allowTwoHoldersAfterDataLoss=true", "delete Tenure's keys");
+    store.advance(Duration.ofSeconds(5));
+    first.crash();
+
+    ManualStore.Client second = store.client();
+    assertThat(failure(second.connection.openSession()))
+        .hasMessageContainingAll(
+            "15 more seconds", "A client without", "of 20 seconds", "delete Tenure's keys")
+        .hasMessageNotContaining("set allowTwoHoldersAfterDataLoss");
+    second.crash();
+
+    store.records.restore(Map.of());
+    assertThat(canUse(store.client())).isTrue();
+  }
+
+  @Test
   void aFailoverEndsTheSessionsAndTheTokensKeepGrowing() {
     Contender before = new Contender(admitted(SHORT));
     String bucket = Keys.of(false).bucketOf(Row.nameOf(Contender.QUEUE));

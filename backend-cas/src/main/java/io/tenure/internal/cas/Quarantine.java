@@ -52,7 +52,7 @@ final class Quarantine {
   record Begin(LayoutRecord next) implements Verdict {}
 
   /** The client waits, and notes its progress in the layout if there is any. */
-  record Wait(Duration left, Optional<LayoutRecord> noted) implements Verdict {}
+  record Wait(Duration length, Duration left, Optional<LayoutRecord> noted) implements Verdict {}
 
   /** The client creates the missing buckets, and writes a layout that ends the pause. */
   record End(LayoutRecord next) implements Verdict {}
@@ -118,7 +118,7 @@ final class Quarantine {
     witnessed = Optional.of(pause.id());
     boolean isNews = length.compareTo(pause.length()) > 0 || isProgress(elapsed, pause.elapsed());
     LayoutRecord noted = layout.during(new Pause(pause.id(), length, elapsed));
-    return new Wait(length.minus(elapsed), isNews ? Optional.of(noted) : Optional.empty());
+    return new Wait(length, length.minus(elapsed), isNews ? Optional.of(noted) : Optional.empty());
   }
 
   private Verdict waitAlone(LayoutRecord layout) {
@@ -135,6 +135,7 @@ final class Quarantine {
     requiredStamp = Math.max(requiredStamp, layout.stamp());
     witnessed = id;
     return new Wait(
+        own,
         own.minus(age),
         last.filter(it -> isProgress(age, noted))
             .map(it -> layout.after(new LastPause(it.id(), age))));

@@ -254,7 +254,7 @@ final class StoreLayout {
       return wait.noted()
           .map(noted -> replace(tag, noted))
           .orElse(completedFuture(true))
-          .thenCompose(done -> failedFuture(new Paused(context.settings, wait.left())));
+          .thenCompose(done -> failedFuture(new Paused(context.settings, wait.length(), wait.left())));
     }
     if (verdict instanceof Quarantine.End end) {
       return createBuckets(0)
