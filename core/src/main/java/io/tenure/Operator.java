@@ -1,5 +1,6 @@
 package io.tenure;
 
+import io.tenure.internal.support.RecordsQuarantine;
 import static io.tenure.internal.session.BlockingStore.request;
 import static java.util.Objects.requireNonNull;
 
@@ -388,6 +389,33 @@ public final class Operator implements AutoCloseable {
 
   private String generationName() {
     return "the generation of namespace '" + namespace + "'";
+  }
+
+  /**
+   * Lowers the quarantine that Redis, MySQL or MariaDB has recorded for all of its namespaces. The
+   * store records the longest quarantine that any client has asked for, and the next loss of data
+   * pauses all clients for that long.
+   *
+   * <p><b>Stop every client with a longer quarantine first.</b> Such a client may not notice the
+   * change, and another client could get its lock after a loss of data. This method is idempotent,
+   * and does not shorten a quarantine that has begun.
+   *
+   * @param limit the sum of {@code maxTtl} and {@code oldPrimaryTimeout}, for the client in use
+   *     whose sum is greatest
+   * @return the value that was recorded before, which stays if it is not above the limit
+   * @throws IllegalArgumentException if the limit is negative
+   * @throws IllegalStateException if this kind of store has no quarantine
+   * @throws InterruptedException if the thread is interrupted; the value may have been lowered
+   */
+  public Duration lowerQuarantine(Duration limit) throws InterruptedException {
+    if (requireNonNull(limit, "limit").isNegative()) {
+      throw new IllegalArgumentException("a quarantine must not be negative, but is " + limit);
+    }
+    if (!(store instanceof RecordsQuarantine recording)) {
+      throw new IllegalStateException("this kind of store has no quarantine");
+    }
+    return request(
+        "lowering the quarantine", () -> requests.await(() -> recording.lowerQuarantine(limit)));
   }
 
   /** Closes the connection. */

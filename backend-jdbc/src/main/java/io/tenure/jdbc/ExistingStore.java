@@ -1,5 +1,6 @@
 package io.tenure.jdbc;
 
+import io.tenure.internal.support.RecordsQuarantine;
 import io.tenure.Subscription;
 import io.tenure.Versioned;
 import io.tenure.internal.support.Causes;
@@ -27,7 +28,7 @@ import java.util.function.Consumer;
  * A connection that {@linkplain io.tenure.spi.StoreAccess#mayCreateTables creates nothing}. While
  * the table is missing, reads find nothing, and all other requests are refused.
  */
-record ExistingStore(StoreConnection engine) implements StoreConnection, DataLossReports {
+record ExistingStore(StoreConnection engine) implements StoreConnection, DataLossReports, RecordsQuarantine {
   private static final class NoTable extends StoreException {
     private static final long serialVersionUID = 1L;
 
@@ -76,6 +77,11 @@ record ExistingStore(StoreConnection engine) implements StoreConnection, DataLos
   @Override
   public void onDataLoss(Runnable listener) {
     ((DataLossReports) engine).onDataLoss(listener);
+  }
+
+  @Override
+  public CompletionStage<Duration> lowerQuarantine(Duration limit) {
+    return orElse(((RecordsQuarantine) engine).lowerQuarantine(limit), Duration.ZERO);
   }
 
   @Override

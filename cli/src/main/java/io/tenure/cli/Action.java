@@ -1,5 +1,6 @@
 package io.tenure.cli;
 
+import static io.tenure.cli.Option.CONFIRM;
 import static io.tenure.cli.Option.DUE;
 import static io.tenure.cli.Option.FORCE;
 import static io.tenure.cli.Option.JSON;
@@ -35,6 +36,7 @@ enum Action {
   REVOKE("revoke", "NAME", TOKEN, FORCE, JSON),
   GENERATION_SHOW("generation show", "", JSON),
   GENERATION_RAISE("generation raise", "", TO, JSON),
+  QUARANTINE_LOWER("quarantine lower", "TIME", CONFIRM, JSON),
   EXEC("exec", "NAME", WAIT, TTL, KILL_AFTER),
   SIDECAR("sidecar", "DIR");
 

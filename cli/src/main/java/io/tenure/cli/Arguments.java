@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
  * @param watch whether to keep the overview up to date
  * @param namesOnly whether to list only names
  * @param minGeneration the minimum to raise the generation to, or empty to raise it by one
+ * @param quarantine the time to which the recorded quarantine is lowered; empty for other actions
  * @param waitTimeout how long to wait for the lock or for a job's run. If it is empty, {@code exec}
  *     waits without a limit and {@code job run} does not wait
  * @param due the due time of the run to cancel, or empty for the current runs
@@ -41,6 +42,7 @@ record Arguments(
     boolean watch,
     boolean namesOnly,
     Optional<Integer> minGeneration,
+    Optional<Duration> quarantine,
     Optional<Duration> waitTimeout,
     Optional<Instant> due,
     Optional<Duration> ttl,
@@ -85,6 +87,7 @@ record Arguments(
         line.has(Option.WATCH),
         line.has(Option.NAMES),
         number(line, Option.TO, FencingToken.MAX_GENERATION).map(Long::intValue),
+        action == Action.QUARANTINE_LOWER ? Optional.of(quarantine(line, operand)) : Optional.empty(),
         duration(line, Option.WAIT),
         line.value(Option.DUE).map(Arguments::dueTime),
         duration(line, Option.TTL),
@@ -107,6 +110,22 @@ record Arguments(
     return action.isForJob() || word.startsWith(LOCK) || word.startsWith("election/")
         ? word
         : LOCK + word;
+  }
+
+  private static Duration quarantine(CommandLine line, Optional<String> operand) {
+    Duration limit;
+    try {
+      limit = Durations.parse(operand.orElse(""));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "give the clients' maxTtl plus oldPrimaryTimeout, as in: tenure quarantine lower 42s", e);
+    }
+    if (!line.has(Option.CONFIRM)) {
+      throw new IllegalArgumentException(
+          "stop every client with a longer quarantine, in all namespaces, and then add --confirm."
+              + " After a loss of data, another client could get a lock that such a client holds");
+    }
+    return limit;
   }
 
   private static Instant dueTime(String text) {

@@ -78,6 +78,17 @@ record HelpPage(String summary, String details, String example) {
               ever used. The command needs an explicit namespace.
               """,
               "generation raise --namespace default --to 1");
+      case QUARANTINE_LOWER ->
+          new HelpPage(
+              "Lower the quarantine that Redis or MySQL records.",
+              """
+              The store records the longest quarantine that any client has asked for, and the
+              next failover pauses all clients for that long. TIME is the greatest sum of
+              maxTtl and oldPrimaryTimeout among the clients that are still in use, in all
+              namespaces. Stop every client with a longer quarantine first, because it may not
+              notice the change. The command does not shorten a quarantine that has begun.
+              """,
+              "quarantine lower 42s --confirm");
       case EXEC ->
           new HelpPage(
               "Run a program while holding a lock.",

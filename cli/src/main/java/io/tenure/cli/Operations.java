@@ -75,6 +75,7 @@ final class Operations {
       case REVOKE -> revoke(arguments.token().orElseThrow());
       case GENERATION_SHOW -> generation();
       case GENERATION_RAISE -> raiseGeneration();
+      case QUARANTINE_LOWER -> lowerQuarantine(arguments.quarantine().orElseThrow());
       case STATUS, EXEC, SIDECAR ->
           throw new IllegalArgumentException(arguments.action() + " prints its own output");
     };
@@ -220,6 +221,19 @@ final class Operations {
     json.put("generation", raised.now());
     json.put("before", raised.before());
     return new Answer(List.of(generationName() + did), json);
+  }
+
+  private Answer lowerQuarantine(Duration limit) throws InterruptedException {
+    Duration before = operator.lowerQuarantine(limit);
+    boolean isLowered = before.compareTo(limit) > 0;
+    String did =
+        isLowered
+            ? "was lowered from " + seconds(before) + " to " + seconds(limit)
+            : "is " + seconds(before) + "; nothing was changed";
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("quarantineMillis", (isLowered ? limit : before).toMillis());
+    json.put("beforeMillis", before.toMillis());
+    return new Answer(List.of("the recorded quarantine " + did), json);
   }
 
   private String generationName() {

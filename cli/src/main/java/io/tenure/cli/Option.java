@@ -19,6 +19,7 @@ enum Option {
       "N",
       "Raise the generation to at least N (0 to 255) instead of by one. Repeating this changes"
           + " nothing."),
+  CONFIRM("--confirm", "", "Confirm that every client with a longer quarantine has stopped."),
   WAIT("--wait", "TIME", "How long to wait, such as 500ms, 10s or 1h30m."),
   DUE("--due", "TIME", "Cancel only the run for this due time, as \"job show\" prints it."),
   TTL("--ttl", "TIME", "How long the lock stays blocked after a crash of this machine."),

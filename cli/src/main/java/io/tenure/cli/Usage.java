@@ -17,9 +17,9 @@ final class Usage {
 
       Commands:
       %s\
-        completion          Set up Bash or Zsh: source <(tenure completion)
-        help [COMMAND]      Show a command's options and an example; so does -h.
-        version             Show the version; so does --version.
+        completion             Set up Bash or Zsh: source <(tenure completion)
+        help [COMMAND]         Show a command's options and an example; so does -h.
+        version                Show the version; so does --version.
 
       Common options:
       %s
@@ -126,6 +126,7 @@ final class Usage {
     String ending =
         switch (action) {
           case REVOKE -> " --token N [OPTIONS]";
+          case QUARANTINE_LOWER -> " --confirm [OPTIONS]";
           case EXEC -> " [OPTIONS] -- PROGRAM [ARGUMENT...]";
           default -> " [OPTIONS]";
         };
@@ -144,7 +145,7 @@ final class Usage {
 
   private static String commands(Stream<Action> actions) {
     return actions
-        .map(action -> "  %-20s%s\n".formatted(withOperand(action), HelpPage.of(action).summary()))
+        .map(action -> "  %-23s%s\n".formatted(withOperand(action), HelpPage.of(action).summary()))
         .collect(Collectors.joining());
   }
 

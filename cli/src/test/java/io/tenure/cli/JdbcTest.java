@@ -1,5 +1,6 @@
 package io.tenure.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
@@ -23,6 +24,9 @@ class JdbcTest {
     try (StoreServer server = Servers.mariadb().unsafeNoFsync().start()) {
       DatabaseTest.assertEveryCommandRuns(
           "mysql://tenure@" + server.address() + "/tenure", "billing");
+      String store = " --store mysql://tenure@" + server.address() + "/tenure";
+      assertThat(CommandResult.command("quarantine lower 20s --confirm" + store).out())
+          .contains("lowered from 42.0 s to 20.0 s");
     }
   }
 }

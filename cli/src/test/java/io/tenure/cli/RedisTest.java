@@ -1,5 +1,6 @@
 package io.tenure.cli;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.internal.testkit.RedisCommands;
@@ -38,6 +39,27 @@ class RedisTest {
       assertThat(ran.out()).containsPattern("^Redis is in quarantine for \\d+ more seconds");
       assertThat(CommandResult.command(status + " --json").out())
           .contains("\"problems\":[\"Redis is in quarantine");
+    }
+  }
+
+  @Test
+  void theStatusShowsALongerRecordedQuarantineUntilItIsLowered() {
+    try (StoreServer server = Servers.redis().start()) {
+      String store = " --store " + server.url() + "?allowTwoHoldersAfterDataLoss=true";
+      CommandResult.command("list" + store);
+      String layout = RedisCommands.run(server, "GET", "{tenure}:layout");
+      String longer = layout.replace("quarantineMillis=0", "quarantineMillis=3600000");
+      RedisCommands.run(server, "SET", "{tenure}:layout", longer);
+      assertThat(CommandResult.command("status" + store).out()).contains("3600s");
+
+      for (String mistake : List.of("0s", "--confirm", "soon --confirm")) {
+        assertThat(CommandResult.command("quarantine lower " + mistake + store).code()).isEqualTo(2);
+      }
+      assertThat(CommandResult.command("quarantine lower 42s --confirm" + store).out())
+          .contains("lowered from 3600.0 s to 42.0 s");
+      assertThat(CommandResult.command("quarantine lower 0s --confirm --json" + store).out())
+          .contains("{\"quarantineMillis\":0,\"beforeMillis\":42000}");
+      assertThat(CommandResult.command("status" + store).out()).doesNotContain("quarantine");
     }
   }
 

@@ -1,5 +1,6 @@
 package io.tenure.internal.cas;
 
+import io.tenure.internal.support.RecordsQuarantine;
 import io.tenure.Subscription;
 import io.tenure.Versioned;
 import io.tenure.cas.CasBackend;
@@ -32,10 +33,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** One client's connection, with the requests that need no session. */
-public final class CasConnection implements StoreConnection, DataLossReports {
+public final class CasConnection implements StoreConnection, DataLossReports, RecordsQuarantine {
   private static final ClientLog log = ClientLog.of(CasBackend.class);
 
   private final Engine engine;
@@ -140,7 +140,17 @@ public final class CasConnection implements StoreConnection, DataLossReports {
 
   @Override
   public List<String> problems() {
-    return Stream.concat(engine.layout.problems().stream(), driver.problems().stream()).toList();
+    List<String> problems = new ArrayList<>(engine.layout.problems());
+    engine.recorded.problem().ifPresent(problems::add);
+    problems.addAll(driver.problems());
+    return List.copyOf(problems);
+  }
+
+  @Override
+  public CompletionStage<Duration> lowerQuarantine(Duration limit) {
+    CompletableFuture<Duration> answer = new CompletableFuture<>();
+    context.lane.execute(() -> engine.recorded.lower(limit, answer));
+    return answer;
   }
 
   /**

@@ -60,7 +60,7 @@ final class CasSession implements StoreSession {
         engine
             .committer
             .onNames(List.of(name), change -> true)
-            .thenCompose(usable -> engine.layout.recordQuarantine())
+            .thenCompose(usable -> engine.recorded.raise())
             .thenCompose(recorded -> createRecord())
             .thenCompose(created -> whileLive(List.of(name), change -> register(change, name)));
     Stages.whenDone(

@@ -21,6 +21,7 @@ final class Engine {
   final Context context;
   final Requests requests;
   final StoreLayout layout;
+  final RecordedQuarantine recorded;
   final Peers peers;
   final BucketCache cache;
   final Committer committer;
@@ -42,6 +43,7 @@ final class Engine {
     this.context = context;
     this.requests = new Requests(context, driver, this::dataLost);
     this.layout = new StoreLayout(context, requests, this::notified);
+    this.recorded = new RecordedQuarantine(context, layout);
     this.peers = new Peers(context, requests, layout);
     Turns turns = new Turns(context, requests);
     this.cache = new BucketCache(context, requests, layout, peers, turns, live);
@@ -93,6 +95,8 @@ final class Engine {
     if (live.isEmpty()) {
       return;
     }
+    // An operator may have lowered the record although this client is running.
+    Stages.afterwards(recorded.raise(), () -> {});
     List<String> all = context.keys.buckets();
     List<String> keys = new ArrayList<>();
     for (int i = 0; i < Math.min(Committer.MAX_BUCKETS, all.size()); i++) {

@@ -1,5 +1,6 @@
 package io.tenure.internal.cas;
 
+import java.util.function.UnaryOperator;
 import io.tenure.internal.cas.ChangingIdentity.Successors;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
@@ -50,9 +51,9 @@ final class StoreLayout {
 
   /**
    * The layout record as this client last read it, or null if the store is not known to be set up
-   * and out of quarantine.
+   * and out of quarantine. Only the lane writes it.
    */
-  private @Nullable Tagged usable;
+  private volatile @Nullable Tagged usable;
 
   /**
    * The key of one bucket that is read together with the layout record when the store is next
@@ -301,23 +302,26 @@ final class StoreLayout {
     return requests.swap(false, List.of(context.swap(Keys.LAYOUT, tag, next.encode())));
   }
 
-  /**
-   * Writes this client's quarantine duration into the layout record before its session is opened,
-   * unless a duration at least as long is recorded. After a failover, clients with a shorter
-   * setting then also wait until this client's leases have ended.
-   */
-  CompletableFuture<Boolean> recordQuarantine() {
-    Duration own = context.settings.quarantine();
-    if (usable != null && usable.layout().quarantine().compareTo(own) >= 0) {
-      return completedFuture(true);
-    }
+  /** Returns the layout as this client last read it, while it is usable. Any thread may ask. */
+  Optional<LayoutRecord> known() {
+    return Optional.ofNullable(usable).map(Tagged::layout);
+  }
+
+  /** Changes the layout of a store that may be used, and completes with the layout before that. */
+  CompletableFuture<LayoutRecord> update(UnaryOperator<LayoutRecord> change) {
     return readUsable()
         .thenCompose(
-            present ->
-                present.layout().quarantine().compareTo(own) >= 0
-                    ? completedFuture(true)
-                    : replace(present.tag(), present.layout().withQuarantine(own))
-                        .thenCompose(done -> recordQuarantine()));
+            present -> {
+              LayoutRecord next = change.apply(present.layout());
+              return next.equals(present.layout())
+                  ? completedFuture(next)
+                  : replace(present.tag(), next)
+                      .thenCompose(
+                          done ->
+                              done
+                                  ? readUsable().thenApply(read -> present.layout())
+                                  : update(change));
+            });
   }
 
   long knownTag() {
