@@ -293,8 +293,9 @@ public final class JdbcBackend implements Backend {
     private BiFunction<Duration, IdleCheck, Connections> connections() {
       if (address == null) {
         DataSource pool = requireNonNull(source);
+        Discards discards = new Discards(Ticker.system());
         return (timeout, idleCheck) ->
-            new PoolConnection(pool, timeout, idleCheck, Ticker.system());
+            new PoolConnection(pool, timeout, idleCheck, discards, Ticker.system());
       }
       Connector connector = new Connector(address, login, createsTable);
       return (timeout, idleCheck) -> new OwnConnections(connector, timeout, idleCheck);

@@ -59,7 +59,7 @@ final class MySql implements Dialect {
     MySqlSetup setup = MySqlSetup.read(connection);
     MySqlServer server = setup.check(connection);
     if (server.isReadOnly()) {
-      throw readOnly(hasMetPrimary ? Outcome.NOT_DONE : Outcome.REFUSED, server);
+      throw new ReadOnlyServer(hasMetPrimary ? Outcome.NOT_DONE : Outcome.REFUSED, server);
     }
     String schema = schemas.inMySql(connection);
     MySql dialect = new MySql("`" + schema + "`." + TABLE, abandoned, setup, server);
@@ -179,7 +179,7 @@ final class MySql implements Dialect {
     // primary restarts. That is only an outage and not a loss of data, unless the replica is
     // promoted.
     if (server.isReadOnly()) {
-      throw readOnly(Outcome.NOT_DONE, server);
+      throw new ReadOnlyServer(Outcome.NOT_DONE, server);
     }
     if (!server.identity().equals(identity)) {
       throw new StoreException(
@@ -198,16 +198,9 @@ final class MySql implements Dialect {
   static String identifyPrimary(Connection connection) throws SQLException {
     MySqlServer server = MySqlServer.ask(connection, MySqlSetup.read(connection).isMariaDb(), "");
     if (server.isReadOnly()) {
-      throw readOnly(Outcome.NOT_DONE, server);
+      throw new ReadOnlyServer(Outcome.NOT_DONE, server);
     }
     return server.identity();
-  }
-
-  private static StoreException readOnly(Outcome outcome, MySqlServer server) {
-    return new StoreException(
-        outcome,
-        "the database server (%s) is read-only, so it is probably a replica: Tenure needs the primary"
-            .formatted(server.identity()));
   }
 
   @Override

@@ -38,6 +38,7 @@ final class PoolConnection implements Connections {
   private final DataSource pool;
   private final Duration timeout;
   private final IdleCheck idleCheck;
+  private final Discards discards;
   private final Ticker ticker;
   private volatile OptionalLong waitsSinceNanos = OptionalLong.empty();
   private volatile boolean closed;
@@ -58,7 +59,8 @@ final class PoolConnection implements Connections {
   private final Backoff spareChecks =
       Backoff.withoutJitter(Duration.ofSeconds(1), Duration.ofMinutes(10));
 
-  PoolConnection(DataSource pool, Duration timeout, IdleCheck idleCheck, Ticker ticker) {
+  PoolConnection(DataSource pool, Duration timeout, IdleCheck idleCheck, Discards discards, Ticker ticker) {
+    this.discards = discards;
     this.pool = pool;
     this.timeout = timeout;
     this.idleCheck = idleCheck;
@@ -80,6 +82,9 @@ final class PoolConnection implements Connections {
         return result;
       } catch (SQLException e) {
         kept = mayKeep && isLockConflict(e) ? borrowed : null;
+        throw e;
+      } catch (ReadOnlyServer e) {
+        discards.discard(borrowed.connection());
         throw e;
       } finally {
         if (kept == null) {

@@ -1,5 +1,10 @@
 package io.tenure.jdbc;
 
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.Set;
+import java.util.HashSet;
+import java.time.Duration;
+import java.sql.SQLException;
 import static io.tenure.internal.testkit.MySqlCommands.asRoot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -49,6 +54,35 @@ abstract class AdministrationContract extends ServerContract {
 
     assertThat(refusal(JdbcBackend.connect(url))).containsIgnoringCase(reason);
     assertThat(refusal(JdbcBackend.using(pool(1)))).containsIgnoringCase(reason);
+  }
+
+  @Test
+  void aPoolLosesAConnectionToAReadOnlyServerButOnlyOneAtATime() throws Exception {
+    HikariDataSource pool = pool(1);
+    AtomicLong nanos = new AtomicLong();
+    PoolConnection client =
+        new PoolConnection(
+            pool, Duration.ofMinutes(1), new IdleCheck(), new Discards(nanos::get), nanos::get);
+    closing(client::close);
+    setGlobal("read_only", "ON");
+    Set<String> ids = new HashSet<>();
+    Runnable requests =
+        () -> {
+          for (int i = 0; i < 5; i++) {
+            assertFails(Outcome.NOT_DONE, "is read-only", () -> client.use(MySql::identifyPrimary));
+            try (Connection application = pool.getConnection()) {
+              ids.add(Sql.of("SELECT CONNECTION_ID()").queryText(application));
+            } catch (SQLException e) {
+              throw new AssertionError("the application got a broken connection", e);
+            }
+          }
+        };
+
+    requests.run();
+    assertThat(ids).hasSize(1);
+    nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+    requests.run();
+    assertThat(ids).hasSize(2);
   }
 
   private void alterUser(String change) {

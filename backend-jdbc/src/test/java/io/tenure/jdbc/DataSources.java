@@ -16,7 +16,7 @@ import javax.sql.DataSource;
 final class DataSources {
   private DataSources() {}
 
-  /** Returns a source of the given connections, whose {@code close()} neither closes nor resets. */
+  /** Returns a source of the given connections, which it never closes, aborts or resets. */
   static DataSource lending(Callable<Connection> connections) {
     return proxy(
         DataSource.class,
@@ -25,7 +25,7 @@ final class DataSources {
           return proxy(
               Connection.class,
               (self, method, arguments) ->
-                  method.getName().equals("close") ? null : forward(lent, method, arguments));
+                  method.getName().matches("close|abort") ? null : forward(lent, method, arguments));
         });
   }
 

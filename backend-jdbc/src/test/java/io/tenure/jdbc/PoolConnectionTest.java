@@ -20,7 +20,7 @@ class PoolConnectionTest {
 
   @AutoClose
   private final PoolConnection client =
-      new PoolConnection(pool, Duration.ofMinutes(1), new IdleCheck(), nanos::get);
+      new PoolConnection(pool, Duration.ofMinutes(1), new IdleCheck(), new Discards(nanos::get), nanos::get);
 
   @BeforeEach
   void keepAConnection() {
