@@ -1,5 +1,9 @@
 package io.tenure.jdbc;
 
+import java.util.stream.Stream;
+import io.tenure.spi.StoreException;
+import io.tenure.internal.support.Warnings;
+import io.tenure.internal.support.RefusedPasswords;
 import io.tenure.internal.support.Causes;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -18,6 +22,8 @@ final class Connector {
   private final JdbcAddress address;
   private final Optional<Login> login;
   private final boolean createsFile;
+  private final RefusedPasswords passwords = new RefusedPasswords();
+  private final Warnings warnings = new Warnings(JdbcBackend.class);
   private volatile int lastPrimary;
 
   record Login(String user, Supplier<char[]> password) {}
@@ -29,12 +35,16 @@ final class Connector {
   }
 
   Connection open(Duration timeout) throws SQLException {
+    return open(timeout, false);
+  }
+
+  private Connection open(Duration timeout, boolean isCheck) throws SQLException {
     List<String> urls = address.urls();
     if (address.product() == Product.SQLITE && !createsFile) {
       return Sqlite.openExisting(address, timeout);
     }
     if (urls.size() == 1) {
-      return open(urls.get(0), timeout);
+      return open(urls.get(0), timeout, isCheck);
     }
     List<String> reasons = new ArrayList<>();
     SQLException refusal = null;
@@ -42,7 +52,7 @@ final class Connector {
     for (int i = 0; i < urls.size(); i++) {
       int host = (first + i) % urls.size();
       try {
-        Connection connection = openWritable(urls.get(host), timeout);
+        Connection connection = openWritable(urls.get(host), timeout, isCheck);
         lastPrimary = host;
         return connection;
       } catch (SQLException e) {
@@ -58,22 +68,31 @@ final class Connector {
     throw new SQLException("no host is a primary (" + String.join("; ", reasons) + ")");
   }
 
-  /** Unlike {@link #open}, prefers a writable host that is listed before the last primary. */
+  /**
+   * Connects for the check of the address. Unlike {@link #open}, it prefers a writable host that is
+   * listed before the last primary, and sends no password that a host has refused.
+   */
   Connection openAsNewClient(Duration timeout) throws SQLException {
     for (int host = 0; host < lastPrimary; host++) {
+      String url = address.urls().get(host);
       try {
-        Connection connection = openWritable(address.urls().get(host), EARLIER_HOST_TIMEOUT);
+        Connection connection = openWritable(url, EARLIER_HOST_TIMEOUT, true);
         lastPrimary = host;
         return connection;
       } catch (SQLException e) {
         // As expected, this host is still no primary.
+        if (e.getCause() instanceof StoreException suspension) {
+          warnings.report(
+              url, "The client may miss a failover to another host: " + suspension.getMessage());
+        }
       }
     }
-    return open(timeout);
+    return open(timeout, true);
   }
 
-  private Connection openWritable(String url, Duration timeout) throws SQLException {
-    Connection connection = open(url, timeout);
+  private Connection openWritable(String url, Duration timeout, boolean isCheck)
+      throws SQLException {
+    Connection connection = open(url, timeout, isCheck);
     try {
       if (MySqlServer.isReadOnly(connection)) {
         throw new SQLException("the server is read-only");
@@ -85,9 +104,29 @@ final class Connector {
     }
   }
 
-  private Connection open(String url, Duration timeout) throws SQLException {
+  private Connection logIn(String url, Properties properties, boolean isCheck) throws SQLException {
+    String password = properties.getProperty("password", "");
+    try {
+      if (isCheck) {
+        passwords.requireNotRefused(url, password);
+      }
+      Connection connection = address.driver().connect(url, properties);
+      passwords.accepted(url);
+      warnings.clear(url);
+      return connection;
+    } catch (StoreException suspension) {
+      throw new SQLException(suspension.getMessage(), suspension);
+    } catch (SQLException e) {
+      if (MySqlErrors.isWrongPassword(e)) {
+        passwords.refused(url, password);
+      }
+      throw e;
+    }
+  }
+
+  private Connection open(String url, Duration timeout, boolean isCheck) throws SQLException {
     int millis = Connections.millis(timeout);
-    Connection connection = address.driver().connect(url, properties(millis));
+    Connection connection = logIn(url, properties(millis), isCheck);
     try {
       connection.setNetworkTimeout(Runnable::run, millis);
       connection.setAutoCommit(true);
@@ -104,7 +143,7 @@ final class Connector {
   }
 
   List<String> problems() {
-    return address.problems();
+    return Stream.concat(address.problems().stream(), warnings.sentences().stream()).toList();
   }
 
   private Properties properties(int timeoutMillis) {

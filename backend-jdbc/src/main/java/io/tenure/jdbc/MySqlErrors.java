@@ -1,5 +1,6 @@
 package io.tenure.jdbc;
 
+import io.tenure.internal.support.Causes;
 import java.sql.SQLException;
 import java.util.Set;
 
@@ -37,6 +38,11 @@ final class MySqlErrors {
           3955, // the account is blocked after failed logins (MySQL)
           4150, // the account is blocked after failed logins (MariaDB)
           4151); // the account is locked (MariaDB)
+
+  private static final Set<Integer> WRONG_LOGINS =
+      Set.of(
+          1045, // access is denied
+          1698); // access is denied, and no password was sent
 
   private static final Set<Integer> DENIALS =
       Set.of(
@@ -78,6 +84,13 @@ final class MySqlErrors {
 
   static boolean isRefusedLogin(SQLException e) {
     return REFUSED_LOGINS.contains(e.getErrorCode());
+  }
+
+  /** Returns whether a login has failed in a way that counts towards blocking the account. */
+  static boolean isWrongPassword(SQLException e) {
+    return Causes.chain(e).stream()
+        .anyMatch(
+            cause -> cause instanceof SQLException sql && WRONG_LOGINS.contains(sql.getErrorCode()));
   }
 
   static boolean isDenied(SQLException e) {

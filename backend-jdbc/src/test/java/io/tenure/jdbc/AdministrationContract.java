@@ -46,6 +46,28 @@ abstract class AdministrationContract extends ServerContract {
     assertThat(driver(JdbcBackend.using(pool(1))).serverAtAddress()).isEmpty();
   }
 
+  @Test
+  void theCheckOfTheAddressSendsARefusedPasswordOnlyOnce() throws Exception {
+    String address = urlOfUserWith("ALL") + "&allowPublicKeyRetrieval=true";
+    alterUser("IDENTIFIED BY 'first'");
+    AtomicReference<String> password = new AtomicReference<>("first");
+    JdbcBackend backend =
+        JdbcBackend.builder(address).user(database, () -> password.get().toCharArray()).build();
+    CasDriver driver = driver(backend);
+
+    alterUser("IDENTIFIED BY 'second'");
+    assertThatThrownBy(driver::serverAtAddress).hasMessageContaining("Access denied");
+    alterUser("IDENTIFIED BY 'first'");
+    assertThatThrownBy(driver::serverAtAddress).hasMessageContaining("suspended");
+    driver(backend);
+    assertThat(driver.serverAtAddress()).isPresent();
+
+    alterUser("IDENTIFIED BY 'second'");
+    assertThatThrownBy(driver::serverAtAddress).hasMessageContaining("Access denied");
+    password.set("second");
+    assertThat(driver.serverAtAddress()).isPresent();
+  }
+
   @ParameterizedTest
   @CsvSource({"ACCOUNT LOCK, locked", "PASSWORD EXPIRE, password"})
   void anAccountThatNeedsItsAdministratorIsRefused(String change, String reason) {

@@ -141,6 +141,21 @@ abstract class FailoverContract {
   }
 
   @Test
+  void aHostThatRefusesThePasswordIsLeftOutOfTheCheckAndReported() throws Exception {
+    MySqlPair servers = closing(MySqlPair.start(store));
+    asRoot(servers.replica(), "ALTER USER tenure IDENTIFIED BY 'other'");
+    String hosts = servers.replica().address() + "," + servers.primary().address();
+    String url = MySqlCommands.url(store, hosts, "tenure") + "&allowPublicKeyRetrieval=true";
+    CasDriver driver = driver(JdbcBackend.connect(url));
+
+    assertThat(driver.serverAtAddress()).contains(driver.server().id());
+    assertThat(driver.problems())
+        .singleElement()
+        .asString()
+        .contains("suspended", servers.replica().address());
+  }
+
+  @Test
   void everyStatementNoticesAFailoverThatAProxyHides() throws Exception {
     MySqlPair servers = closing(MySqlPair.start(store));
     Connection primary = connect(servers.primary());

@@ -71,8 +71,14 @@ record ServerInfo(Map<String, String> fields) {
     return field("maxmemory_policy");
   }
 
+  /** A backup with {@code redis-cli --rdb} is listed as a replica too, but announces no port. */
   boolean hasReplicas() {
-    return field("connected_slaves").matches("[1-9][0-9]*");
+    String connected = field("connected_slaves");
+    long backups =
+        fields.entrySet().stream()
+            .filter(it -> it.getKey().matches("slave[0-9]+") && it.getValue().contains(",port=0,"))
+            .count();
+    return connected.matches("[0-9]{1,9}") && Long.parseLong(connected) > backups;
   }
 
   /**

@@ -1,5 +1,8 @@
 package io.tenure.redis;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import java.net.Socket;
+import java.io.IOException;
 import static io.tenure.internal.testkit.RedisCommands.run;
 import static io.tenure.redis.Drivers.follow;
 import static io.tenure.redis.Drivers.volatileServer;
@@ -63,6 +66,23 @@ class QuarantineTest {
       follow(replica, primary);
 
       assertThatHealthMentions(primary, "set min-replicas-to-write");
+    }
+  }
+
+  @Test
+  void aBackupIsNoReplica() throws IOException {
+    try (StoreServer server = volatileServer().start();
+        Socket backup = new Socket(server.host(), server.port())) {
+      // This is what "redis-cli --rdb" sends. The delay keeps the backup connected.
+      run(server, "CONFIG", "SET", "repl-diskless-sync", "yes");
+      run(server, "CONFIG", "SET", "repl-diskless-sync-delay", "600");
+      backup.getOutputStream().write("SYNC\r\n".getBytes(UTF_8));
+      eventually(() -> assertThat(run(server, "INFO")).contains("connected_slaves:1"));
+
+      try (RedisDriver driver = Drivers.open(server.url())) {
+        driver.server();
+        assertThat(driver.problems()).isEmpty();
+      }
     }
   }
 

@@ -118,6 +118,29 @@ class SecuredTest {
   }
 
   @Test
+  void theCheckOfTheAddressSendsARefusedPasswordOnlyOnce() {
+    try (StoreServer server = volatileServer().start()) {
+      run(server, "ACL", "SETUSER", "app", "on", ">old", "+@all", "~*");
+      AtomicReference<String> password = new AtomicReference<>("old");
+      RedisBackend backend =
+          RedisBackend.builder(server.url())
+              .user("app", () -> password.get().toCharArray())
+              .build();
+      try (RedisDriver driver = open(backend, Eventually.BOUND)) {
+        run(server, "ACL", "SETUSER", "app", "resetpass", ">new");
+        assertFails(Outcome.REFUSED, driver::serverAtAddress).hasMessageContaining("WRONGPASS");
+        long logins = Drivers.calls(server, "auth");
+
+        assertFails(Outcome.REFUSED, driver::serverAtAddress).hasMessageContaining("suspended");
+        assertThat(Drivers.calls(server, "auth")).isEqualTo(logins);
+
+        password.set("new");
+        assertThat(driver.serverAtAddress()).contains(driver.server().id());
+      }
+    }
+  }
+
+  @Test
   void tlsVerifiesTheServerAndPresentsTheClientCertificate(@TempDir Path files) throws Exception {
     Certificates certificates = Certificates.in(files, "ip:127.0.0.1");
     try (StoreServer server = volatileServer().tls(certificates.forServer(true)).start()) {
