@@ -1,6 +1,5 @@
 package io.tenure;
 
-import io.tenure.internal.support.RecordsQuarantine;
 import static io.tenure.internal.session.BlockingStore.request;
 import static java.util.Objects.requireNonNull;
 
@@ -12,6 +11,7 @@ import io.tenure.internal.recipe.job.StoreJobs;
 import io.tenure.internal.session.BlockingStore;
 import io.tenure.internal.session.GenerationCell;
 import io.tenure.internal.support.Artifacts;
+import io.tenure.internal.support.RecordsQuarantine;
 import io.tenure.spi.Backend;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Entry;

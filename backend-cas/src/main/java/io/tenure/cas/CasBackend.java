@@ -1,11 +1,11 @@
 package io.tenure.cas;
 
-import io.tenure.internal.cas.WrappedDrivers;
-import io.tenure.internal.cas.ChangingIdentity;
 import static java.util.Objects.requireNonNull;
 
 import io.tenure.internal.cas.CasConnection;
+import io.tenure.internal.cas.ChangingIdentity;
 import io.tenure.internal.cas.Settings;
+import io.tenure.internal.cas.WrappedDrivers;
 import io.tenure.internal.support.Artifacts;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;

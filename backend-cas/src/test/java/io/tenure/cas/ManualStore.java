@@ -1,6 +1,5 @@
 package io.tenure.cas;
 
-import io.tenure.internal.cas.ChangingIdentity;
 import static io.tenure.cas.Answers.answer;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.concurrent.CompletableFuture.completedFuture;
@@ -11,6 +10,7 @@ import io.tenure.cas.CasDriver.Stored;
 import io.tenure.cas.CasDriver.Swap;
 import io.tenure.internal.cas.AsyncDriver;
 import io.tenure.internal.cas.CasConnection;
+import io.tenure.internal.cas.ChangingIdentity;
 import io.tenure.internal.cas.Settings;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.Scheduler;

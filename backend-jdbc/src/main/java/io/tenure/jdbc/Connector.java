@@ -1,10 +1,9 @@
 package io.tenure.jdbc;
 
-import java.util.stream.Stream;
-import io.tenure.spi.StoreException;
-import io.tenure.internal.support.Warnings;
-import io.tenure.internal.support.RefusedPasswords;
 import io.tenure.internal.support.Causes;
+import io.tenure.internal.support.RefusedPasswords;
+import io.tenure.internal.support.Warnings;
+import io.tenure.spi.StoreException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Opens connections to an address. Of several hosts, it picks the primary. Thread-safe. */
 final class Connector {

@@ -1,7 +1,7 @@
 package io.tenure.jdbc;
 
-import io.tenure.internal.cas.ChangingIdentity;
 import io.tenure.cas.CasDriver;
+import io.tenure.internal.cas.ChangingIdentity;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;

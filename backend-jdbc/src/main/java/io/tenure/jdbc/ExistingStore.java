@@ -1,10 +1,10 @@
 package io.tenure.jdbc;
 
-import io.tenure.internal.support.RecordsQuarantine;
 import io.tenure.Subscription;
 import io.tenure.Versioned;
 import io.tenure.internal.support.Causes;
 import io.tenure.internal.support.DataLossReports;
+import io.tenure.internal.support.RecordsQuarantine;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Entry;
 import io.tenure.spi.Mutation;
@@ -28,7 +28,8 @@ import java.util.function.Consumer;
  * A connection that {@linkplain io.tenure.spi.StoreAccess#mayCreateTables creates nothing}. While
  * the table is missing, reads find nothing, and all other requests are refused.
  */
-record ExistingStore(StoreConnection engine) implements StoreConnection, DataLossReports, RecordsQuarantine {
+record ExistingStore(StoreConnection engine)
+    implements StoreConnection, DataLossReports, RecordsQuarantine {
   private static final class NoTable extends StoreException {
     private static final long serialVersionUID = 1L;
 

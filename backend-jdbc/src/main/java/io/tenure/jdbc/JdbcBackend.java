@@ -1,9 +1,9 @@
 package io.tenure.jdbc;
 
-import io.tenure.internal.cas.ChangingIdentity.Successors;
 import static java.util.Objects.requireNonNull;
 
 import io.tenure.cas.CasBackend;
+import io.tenure.internal.cas.ChangingIdentity.Successors;
 import io.tenure.jdbc.Connector.Login;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;
@@ -240,8 +240,8 @@ public final class JdbcBackend implements Backend {
      * Turns off the quarantine, which is the wait after a failover, and the limit on the TTL. After
      * the database has lost writes, a client can then get a lock while its earlier holder still
      * considers itself the holder. Fencing tokens keep growing, so guards still refuse the earlier
-     * holder. A client that has lost nothing keeps its leases, unless a client with a quarantine has
-     * used the table.
+     * holder. A client that has lost nothing keeps its leases, unless a client with a quarantine
+     * has used the table.
      *
      * @return this builder
      */

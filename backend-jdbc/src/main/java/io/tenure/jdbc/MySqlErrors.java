@@ -90,7 +90,8 @@ final class MySqlErrors {
   static boolean isWrongPassword(SQLException e) {
     return Causes.chain(e).stream()
         .anyMatch(
-            cause -> cause instanceof SQLException sql && WRONG_LOGINS.contains(sql.getErrorCode()));
+            cause ->
+                cause instanceof SQLException sql && WRONG_LOGINS.contains(sql.getErrorCode()));
   }
 
   static boolean isDenied(SQLException e) {

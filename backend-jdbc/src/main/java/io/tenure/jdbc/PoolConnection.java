@@ -59,7 +59,8 @@ final class PoolConnection implements Connections {
   private final Backoff spareChecks =
       Backoff.withoutJitter(Duration.ofSeconds(1), Duration.ofMinutes(10));
 
-  PoolConnection(DataSource pool, Duration timeout, IdleCheck idleCheck, Discards discards, Ticker ticker) {
+  PoolConnection(
+      DataSource pool, Duration timeout, IdleCheck idleCheck, Discards discards, Ticker ticker) {
     this.discards = discards;
     this.pool = pool;
     this.timeout = timeout;

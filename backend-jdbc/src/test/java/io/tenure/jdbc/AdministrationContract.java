@@ -1,10 +1,5 @@
 package io.tenure.jdbc;
 
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.Set;
-import java.util.HashSet;
-import java.time.Duration;
-import java.sql.SQLException;
 import static io.tenure.internal.testkit.MySqlCommands.asRoot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,8 +9,13 @@ import io.tenure.cas.CasDriver;
 import io.tenure.spi.StoreException.Outcome;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

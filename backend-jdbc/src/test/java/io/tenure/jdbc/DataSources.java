@@ -25,7 +25,9 @@ final class DataSources {
           return proxy(
               Connection.class,
               (self, method, arguments) ->
-                  method.getName().matches("close|abort") ? null : forward(lent, method, arguments));
+                  method.getName().matches("close|abort")
+                      ? null
+                      : forward(lent, method, arguments));
         });
   }
 

@@ -20,7 +20,8 @@ class PoolConnectionTest {
 
   @AutoClose
   private final PoolConnection client =
-      new PoolConnection(pool, Duration.ofMinutes(1), new IdleCheck(), new Discards(nanos::get), nanos::get);
+      new PoolConnection(
+          pool, Duration.ofMinutes(1), new IdleCheck(), new Discards(nanos::get), nanos::get);
 
   @BeforeEach
   void keepAConnection() {

@@ -1,9 +1,9 @@
 package io.tenure.redis;
 
-import io.tenure.internal.support.RefusedPasswords;
 import static io.tenure.redis.ServerConnection.items;
 import static io.tenure.redis.ServerConnection.text;
 
+import io.tenure.internal.support.RefusedPasswords;
 import io.tenure.redis.Handshake.Found;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
@@ -75,7 +75,10 @@ final class PrimaryFinder {
 
   private Found connectThrough(Endpoint known, Logins logins, Deadline deadline) {
     Endpoint server =
-        settings.sentinelMaster().map(name -> askSentinel(known, name, logins, deadline)).orElse(known);
+        settings
+            .sentinelMaster()
+            .map(name -> askSentinel(known, name, logins, deadline))
+            .orElse(known);
     try {
       return connectTo(server, logins, deadline);
     } catch (ErrorReply e) {
@@ -86,7 +89,9 @@ final class PrimaryFinder {
       // that sent it.
       Endpoint owner = Endpoint.parse(e.lastWord());
       return connectTo(
-          owner.host().isEmpty() ? new Endpoint(server.host(), owner.port()) : owner, logins, deadline);
+          owner.host().isEmpty() ? new Endpoint(server.host(), owner.port()) : owner,
+          logins,
+          deadline);
     }
   }
 

@@ -24,9 +24,10 @@ import javax.net.ssl.SSLContext;
  * }</pre>
  *
  * <p>Redis can lose acknowledged writes in a restart or a failover. Unless the old primary confirms
- * that it has handed over every write, such an event therefore ends all leases, and starts a <em>quarantine</em> of {@link Builder#maxTtl} plus {@link
- * Builder#oldPrimaryTimeout}, in which no lease is granted. The first use of an empty server waits
- * for the same time, which is 42 seconds by default.
+ * that it has handed over every write, such an event therefore ends all leases, and starts a
+ * <em>quarantine</em> of {@link Builder#maxTtl} plus {@link Builder#oldPrimaryTimeout}, in which no
+ * lease is granted. The first use of an empty server waits for the same time, which is 42 seconds
+ * by default.
  *
  * <p>If the primary has replicas, locks are exclusive only if {@code min-replicas-to-write} stops a
  * primary that has been replaced. The client's health reports a primary without that setting.
@@ -218,9 +219,9 @@ public final class RedisBackend implements Backend {
      * Turns off the quarantine, which is the wait after a restart or failover of Redis, and with it
      * the limit of {@link #maxTtl}. If such an event has lost writes, two clients can then hold the
      * same lock. A client that has lost nothing keeps its leases, unless a client with a quarantine
-     * has used the store. This setting suits development, and a single server with {@code appendfsync
-     * always}. Tenure also requires it on a service whose scripts cannot read the server's identity
-     * from {@code INFO}.
+     * has used the store. This setting suits development, and a single server with {@code
+     * appendfsync always}. Tenure also requires it on a service whose scripts cannot read the
+     * server's identity from {@code INFO}.
      *
      * @return this builder
      */

@@ -154,7 +154,8 @@ class HandoverTest {
   }
 
   private static String offset(StoreServer server) {
-    return run(server, "INFO", "replication").replaceFirst("(?s).*master_repl_offset:(\\d+).*", "$1");
+    return run(server, "INFO", "replication")
+        .replaceFirst("(?s).*master_repl_offset:(\\d+).*", "$1");
   }
 
   private static CoordinationClient lenient(String url) {

@@ -1,19 +1,19 @@
 package io.tenure.redis;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import java.net.Socket;
-import java.io.IOException;
 import static io.tenure.internal.testkit.RedisCommands.run;
 import static io.tenure.redis.Drivers.follow;
 import static io.tenure.redis.Drivers.volatileServer;
 import static io.tenure.testkit.Eventually.answer;
 import static io.tenure.testkit.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.StoreServer;
+import java.io.IOException;
+import java.net.Socket;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,5 @@
 package io.tenure.redis;
 
-import io.tenure.LossReason;
 import static io.tenure.internal.testkit.RedisCommands.run;
 import static io.tenure.redis.Drivers.volatileServer;
 import static io.tenure.testkit.Eventually.answer;
@@ -9,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.LossReason;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.StoreCluster;
 import io.tenure.testkit.server.StoreServer;

@@ -87,7 +87,9 @@ record Arguments(
         line.has(Option.WATCH),
         line.has(Option.NAMES),
         number(line, Option.TO, FencingToken.MAX_GENERATION).map(Long::intValue),
-        action == Action.QUARANTINE_LOWER ? Optional.of(quarantine(line, operand)) : Optional.empty(),
+        action == Action.QUARANTINE_LOWER
+            ? Optional.of(quarantine(line, operand))
+            : Optional.empty(),
         duration(line, Option.WAIT),
         line.value(Option.DUE).map(Arguments::dueTime),
         duration(line, Option.TTL),

@@ -1,6 +1,5 @@
 package io.tenure.cli;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.internal.testkit.RedisCommands;
@@ -12,6 +11,7 @@ import io.tenure.testkit.server.StoreServer;
 import io.tenure.testkit.server.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,7 +53,8 @@ class RedisTest {
       assertThat(CommandResult.command("status" + store).out()).contains("3600s");
 
       for (String mistake : List.of("0s", "--confirm", "soon --confirm")) {
-        assertThat(CommandResult.command("quarantine lower " + mistake + store).code()).isEqualTo(2);
+        assertThat(CommandResult.command("quarantine lower " + mistake + store).code())
+            .isEqualTo(2);
       }
       assertThat(CommandResult.command("quarantine lower 42s --confirm" + store).out())
           .contains("lowered from 3600.0 s to 42.0 s");

@@ -1,11 +1,11 @@
 package io.tenure.internal.cas;
 
-import io.tenure.internal.support.RecordsQuarantine;
 import io.tenure.Subscription;
 import io.tenure.Versioned;
 import io.tenure.cas.CasBackend;
 import io.tenure.cas.CasDriver;
 import io.tenure.internal.support.DataLossReports;
+import io.tenure.internal.support.RecordsQuarantine;
 import io.tenure.internal.support.Stages;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.ClientSpec;

@@ -47,7 +47,8 @@ final class RecordedQuarantine {
             .thenCompose(
                 prepared ->
                     layout.update(
-                        it -> it.quarantine().compareTo(limit) > 0 ? it.withQuarantine(limit) : it)),
+                        it ->
+                            it.quarantine().compareTo(limit) > 0 ? it.withQuarantine(limit) : it)),
         before -> answer.complete(before.quarantine()),
         e -> answer.completeExceptionally(context.failure(e, Outcome.UNKNOWN)));
   }

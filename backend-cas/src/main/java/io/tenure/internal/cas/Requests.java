@@ -1,8 +1,5 @@
 package io.tenure.internal.cas;
 
-import io.tenure.internal.support.Causes;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Supplier;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -11,6 +8,7 @@ import io.tenure.cas.CasDriver.Checked;
 import io.tenure.cas.CasDriver.Server;
 import io.tenure.cas.CasDriver.Stored;
 import io.tenure.cas.CasDriver.Swap;
+import io.tenure.internal.support.Causes;
 import io.tenure.internal.support.Stages;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
@@ -19,6 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends requests through the driver, and completes their futures on the lane. Any failure is
@@ -31,8 +31,8 @@ final class Requests {
   private final Consumer<StoreException> onDataLoss;
 
   /**
-   * Increases whenever the driver is replaced, so that a late answer from the
-   * previous driver's server can be recognized and rejected.
+   * Increases whenever the driver is replaced, so that a late answer from the previous driver's
+   * server can be recognized and rejected.
    */
   private int generation;
 

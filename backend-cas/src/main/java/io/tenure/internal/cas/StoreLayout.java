@@ -1,12 +1,11 @@
 package io.tenure.internal.cas;
 
-import java.util.function.UnaryOperator;
-import io.tenure.internal.cas.ChangingIdentity.Successors;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.tenure.cas.CasDriver.Stored;
+import io.tenure.internal.cas.ChangingIdentity.Successors;
 import io.tenure.internal.support.Stages;
 import io.tenure.spi.Printable;
 import io.tenure.spi.StoreException;
@@ -20,6 +19,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -255,7 +255,8 @@ final class StoreLayout {
       return wait.noted()
           .map(noted -> replace(tag, noted))
           .orElse(completedFuture(true))
-          .thenCompose(done -> failedFuture(new Paused(context.settings, wait.length(), wait.left())));
+          .thenCompose(
+              done -> failedFuture(new Paused(context.settings, wait.length(), wait.left())));
     }
     if (verdict instanceof Quarantine.End end) {
       return createBuckets(0)

@@ -38,8 +38,8 @@
  * </ol>
  *
  * <p>{@code StoreLayout} lets steps through only when the store is set up and not in quarantine.
- * {@code Browser} answers the reads in the meantime. When another server answers, {@code Switchover}
- * decides whether the client carries on there without a pause.
+ * {@code Browser} answers the reads in the meantime. When another server answers, {@code
+ * Switchover} decides whether the client carries on there without a pause.
  *
  * <p>All state belongs to the connection's lane unless a comment says otherwise, and nothing blocks
  * except {@code ThreadedDriver} and its {@code AddressCheck}. The simulation replaces these, the

@@ -1,13 +1,13 @@
 package io.tenure.testkit.chaos;
 
-import java.util.Optional;
-import java.io.File;
 import io.tenure.testkit.server.ChildProgram;
+import java.io.File;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

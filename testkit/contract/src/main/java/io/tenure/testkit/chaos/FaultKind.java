@@ -29,7 +29,10 @@ enum FaultKind {
   }
 
   boolean alwaysHitsLeader() {
-    return this == FAILOVER || this == POOLER_KILLED || this == HANDOVER || this == LOSSY_SWITCHOVER;
+    return this == FAILOVER
+        || this == POOLER_KILLED
+        || this == HANDOVER
+        || this == LOSSY_SWITCHOVER;
   }
 
   boolean concernsClient() {

@@ -1,10 +1,8 @@
 package io.tenure.testkit.chaos;
 
-import java.util.concurrent.locks.LockSupport;
-import java.util.Collections;
-import java.util.ArrayList;
-import io.tenure.internal.testkit.Poll;
 import static io.tenure.internal.testkit.RedisCommands.run;
+
+import io.tenure.internal.testkit.Poll;
 import io.tenure.internal.testkit.SentinelGroup;
 import io.tenure.testkit.server.NodeNetwork;
 import io.tenure.testkit.server.ServerSetup;
@@ -12,7 +10,10 @@ import io.tenure.testkit.server.Store;
 import io.tenure.testkit.server.StoreCluster;
 import io.tenure.testkit.server.StoreServer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Three hosts, each with a Redis server and a Sentinel. A fault of the network affects both

@@ -1,13 +1,11 @@
 package io.tenure.testkit.sim;
 
-import io.tenure.internal.cas.ChangingIdentity.Successors;
-import java.util.HashSet;
-import java.util.Set;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.cas.CasDriver;
 import io.tenure.cas.CasDriver.Stored;
+import io.tenure.internal.cas.ChangingIdentity.Successors;
 import io.tenure.internal.cas.Keys;
 import io.tenure.internal.cas.Row;
 import io.tenure.internal.cas.Settings;
@@ -15,9 +13,11 @@ import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;

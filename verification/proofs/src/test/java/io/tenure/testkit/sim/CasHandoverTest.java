@@ -149,7 +149,8 @@ class CasHandoverTest {
     FleetClient lenient = fleet.client(NEAR, LENIENT, ALL);
     Lease kept = lenient.acquire("other");
     fleet.run(ofMinutes(1));
-    // The failover also loses the record of the holder's quarantine, before this client has read it.
+    // The failover also loses the record of the holder's quarantine, before this client has read
+    // it.
     lenient.isCutOff = true;
     Lease forgotten = forgottenLease(fleet.client(NEAR, STRICT, PROVED), fleet.snapshot());
     lenient.isCutOff = false;

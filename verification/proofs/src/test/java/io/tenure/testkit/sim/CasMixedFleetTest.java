@@ -34,7 +34,8 @@ class CasMixedFleetTest {
   private int overlaps;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Math.max(30, Long.getLong("tenure.sim.total", 250_000) / 1_000));
+    return LongStream.rangeClosed(
+        1, Math.max(30, Long.getLong("tenure.sim.total", 250_000) / 1_000));
   }
 
   @ParameterizedTest

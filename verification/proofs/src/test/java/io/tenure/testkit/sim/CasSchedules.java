@@ -1,10 +1,10 @@
 package io.tenure.testkit.sim;
 
-import io.tenure.internal.cas.ChangingIdentity;
-import io.tenure.internal.cas.ChangingIdentity.Successors;
 import io.tenure.cas.CasDriver;
 import io.tenure.internal.cas.AsyncDriver;
 import io.tenure.internal.cas.CasConnection;
+import io.tenure.internal.cas.ChangingIdentity;
+import io.tenure.internal.cas.ChangingIdentity.Successors;
 import io.tenure.internal.cas.Settings;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;
@@ -93,8 +93,7 @@ final class CasSchedules {
           boolean follows = handsOver && replica.random().nextInt(8) > 0;
           Network network =
               new Network(replica, records, follows ? Successors.PROVED : Successors.NONE);
-          return new CasConnection(
-              settings, spec, network, ticker, new Timers(replica, world));
+          return new CasConnection(settings, spec, network, ticker, new Timers(replica, world));
         }
       };
     }

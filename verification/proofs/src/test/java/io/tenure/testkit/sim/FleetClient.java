@@ -1,13 +1,13 @@
 package io.tenure.testkit.sim;
 
-import io.tenure.internal.cas.ChangingIdentity;
-import io.tenure.internal.cas.ChangingIdentity.Successors;
 import io.tenure.CoordinationClient;
 import io.tenure.DistributedLock;
 import io.tenure.Lease;
 import io.tenure.cas.CasDriver;
 import io.tenure.internal.cas.AsyncDriver;
 import io.tenure.internal.cas.CasConnection;
+import io.tenure.internal.cas.ChangingIdentity;
+import io.tenure.internal.cas.ChangingIdentity.Successors;
 import io.tenure.internal.cas.Settings;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;

@@ -1,7 +1,7 @@
 package io.tenure.testkit.sim;
 
-import java.util.List;
 import io.tenure.internal.cas.ChangingIdentity;
+import java.util.List;
 import java.util.Set;
 
 /**

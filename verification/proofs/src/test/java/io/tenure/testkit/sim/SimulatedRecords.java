@@ -1,7 +1,5 @@
 package io.tenure.testkit.sim;
 
-import java.util.HashSet;
-import java.util.Set;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.tenure.cas.CasDriver;
@@ -18,8 +16,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** A store of records in simulated time, which can fail over and lose its last writes. */
