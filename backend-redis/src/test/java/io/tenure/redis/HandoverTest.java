@@ -158,8 +158,10 @@ class HandoverTest {
         .replaceFirst("(?s).*master_repl_offset:(\\d+).*", "$1");
   }
 
+  /** The drivers are wrapped, which must not change what the client follows. */
   private static CoordinationClient lenient(String url) {
-    Backend backend = RedisBackend.builder(url).allowTwoHoldersAfterDataLoss().build();
+    RedisBackend redis = RedisBackend.builder(url).allowTwoHoldersAfterDataLoss().build();
+    Backend backend = redis.engine().withDrivers(drivers -> drivers::open);
     return CoordinationClient.builder(backend)
         .leaseTtl(TTL)
         .renewEvery(Duration.ofMillis(500))

@@ -23,7 +23,10 @@ public interface AsyncDriver {
     return String::equals;
   }
 
-  /** Sets what runs, on any thread, when the driver has found another server between two calls. */
+  /**
+   * Sets what runs, on any thread, when the driver has found another server between two calls. It
+   * must be set before the first call.
+   */
   default void onAnotherServer(Runnable listener) {}
 
   /** Returns the problems of the present driver. Any thread may call this method. */

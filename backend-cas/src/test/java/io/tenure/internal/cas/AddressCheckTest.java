@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,9 +33,11 @@ class AddressCheckTest {
   private volatile String primary = "old";
   private Callable<Optional<String>> newConnection = () -> Optional.of(primary);
   private int checks;
+  private final AtomicInteger notices = new AtomicInteger();
 
   @BeforeEach
   void connect() {
+    driver.onAnotherServer(notices::incrementAndGet);
     assertThat(serverInUse()).isEqualTo("old");
   }
 
@@ -58,6 +61,18 @@ class AddressCheckTest {
     passInterval();
     assertThat(serverInUse()).isEqualTo("new");
     assertThat(checks).isEqualTo(3);
+  }
+
+  @Test
+  void anIdleClientIsToldOfAnotherServerOnce() {
+    passInterval();
+    assertThat(notices).hasValue(0);
+
+    primary = "new";
+    passInterval();
+    passInterval();
+
+    assertThat(notices).hasValue(1);
   }
 
   @Test

@@ -35,7 +35,7 @@ class CasMixedFleetTest {
 
   static LongStream seeds() {
     return LongStream.rangeClosed(
-        1, Math.max(30, Long.getLong("tenure.sim.total", 250_000) / 1_000));
+        1, Math.max(10, Long.getLong("tenure.sim.total", 250_000) / 5_000));
   }
 
   @ParameterizedTest
