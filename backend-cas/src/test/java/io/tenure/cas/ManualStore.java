@@ -10,6 +10,7 @@ import io.tenure.cas.CasDriver.Stored;
 import io.tenure.cas.CasDriver.Swap;
 import io.tenure.internal.cas.AsyncDriver;
 import io.tenure.internal.cas.CasConnection;
+import io.tenure.internal.cas.ChangingIdentity;
 import io.tenure.internal.cas.Settings;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.Scheduler;
@@ -152,8 +153,8 @@ final class ManualStore {
     }
 
     @Override
-    public boolean isSameServer(String earlier, String later) {
-      return later.equals(earlier) || later.equals(earlier + RENAMED);
+    public ChangingIdentity identities() {
+      return (earlier, later) -> later.equals(earlier) || later.equals(earlier + RENAMED);
     }
 
     @Override

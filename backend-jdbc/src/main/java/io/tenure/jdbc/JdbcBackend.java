@@ -3,6 +3,7 @@ package io.tenure.jdbc;
 import static java.util.Objects.requireNonNull;
 
 import io.tenure.cas.CasBackend;
+import io.tenure.internal.cas.ChangingIdentity.Successors;
 import io.tenure.jdbc.Connector.Login;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;
@@ -239,7 +240,8 @@ public final class JdbcBackend implements Backend {
      * Turns off the quarantine, which is the wait after a failover, and the limit on the TTL. After
      * the database has lost writes, a client can then get a lock while its earlier holder still
      * considers itself the holder. Fencing tokens keep growing, so guards still refuse the earlier
-     * holder.
+     * holder. A client that has lost nothing keeps its leases, unless a client with a quarantine
+     * has used the table.
      *
      * @return this builder
      */
@@ -272,7 +274,9 @@ public final class JdbcBackend implements Backend {
      * @throws IllegalArgumentException if a duration is out of range
      */
     public JdbcBackend build() {
-      Database database = new Database(connections(), new SchemaChoice(schema), createsTable);
+      Successors successors = hasFailovers && allowsTwoHolders ? Successors.ALL : Successors.NONE;
+      Database database =
+          new Database(connections(), new SchemaChoice(schema), createsTable, successors);
       CasBackend.Builder engine =
           CasBackend.builder(
               address == null ? "SQL database" : address.product().title(), database);
@@ -289,8 +293,9 @@ public final class JdbcBackend implements Backend {
     private BiFunction<Duration, IdleCheck, Connections> connections() {
       if (address == null) {
         DataSource pool = requireNonNull(source);
+        Discards discards = new Discards(Ticker.system());
         return (timeout, idleCheck) ->
-            new PoolConnection(pool, timeout, idleCheck, Ticker.system());
+            new PoolConnection(pool, timeout, idleCheck, discards, Ticker.system());
       }
       Connector connector = new Connector(address, login, createsTable);
       return (timeout, idleCheck) -> new OwnConnections(connector, timeout, idleCheck);

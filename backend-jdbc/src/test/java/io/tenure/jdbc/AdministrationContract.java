@@ -9,8 +9,13 @@ import io.tenure.cas.CasDriver;
 import io.tenure.spi.StoreException.Outcome;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +46,28 @@ abstract class AdministrationContract extends ServerContract {
     assertThat(driver(JdbcBackend.using(pool(1))).serverAtAddress()).isEmpty();
   }
 
+  @Test
+  void theCheckOfTheAddressSendsARefusedPasswordOnlyOnce() throws Exception {
+    String address = urlOfUserWith("ALL") + "&allowPublicKeyRetrieval=true";
+    alterUser("IDENTIFIED BY 'first'");
+    AtomicReference<String> password = new AtomicReference<>("first");
+    JdbcBackend backend =
+        JdbcBackend.builder(address).user(database, () -> password.get().toCharArray()).build();
+    CasDriver driver = driver(backend);
+
+    alterUser("IDENTIFIED BY 'second'");
+    assertThatThrownBy(driver::serverAtAddress).hasMessageContaining("Access denied");
+    alterUser("IDENTIFIED BY 'first'");
+    assertThatThrownBy(driver::serverAtAddress).hasMessageContaining("suspended");
+    driver(backend);
+    assertThat(driver.serverAtAddress()).isPresent();
+
+    alterUser("IDENTIFIED BY 'second'");
+    assertThatThrownBy(driver::serverAtAddress).hasMessageContaining("Access denied");
+    password.set("second");
+    assertThat(driver.serverAtAddress()).isPresent();
+  }
+
   @ParameterizedTest
   @CsvSource({"ACCOUNT LOCK, locked", "PASSWORD EXPIRE, password"})
   void anAccountThatNeedsItsAdministratorIsRefused(String change, String reason) {
@@ -49,6 +76,35 @@ abstract class AdministrationContract extends ServerContract {
 
     assertThat(refusal(JdbcBackend.connect(url))).containsIgnoringCase(reason);
     assertThat(refusal(JdbcBackend.using(pool(1)))).containsIgnoringCase(reason);
+  }
+
+  @Test
+  void aPoolLosesAConnectionToAReadOnlyServerButOnlyOneAtATime() throws Exception {
+    HikariDataSource pool = pool(1);
+    AtomicLong nanos = new AtomicLong();
+    PoolConnection client =
+        new PoolConnection(
+            pool, Duration.ofMinutes(1), new IdleCheck(), new Discards(nanos::get), nanos::get);
+    closing(client::close);
+    setGlobal("read_only", "ON");
+    Set<String> ids = new HashSet<>();
+    Runnable requests =
+        () -> {
+          for (int i = 0; i < 5; i++) {
+            assertFails(Outcome.NOT_DONE, "is read-only", () -> client.use(MySql::identifyPrimary));
+            try (Connection application = pool.getConnection()) {
+              ids.add(Sql.of("SELECT CONNECTION_ID()").queryText(application));
+            } catch (SQLException e) {
+              throw new AssertionError("the application got a broken connection", e);
+            }
+          }
+        };
+
+    requests.run();
+    assertThat(ids).hasSize(1);
+    nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+    requests.run();
+    assertThat(ids).hasSize(2);
   }
 
   private void alterUser(String change) {

@@ -40,6 +40,25 @@ record ServerInfo(Map<String, String> fields) {
     return field("role").matches("slave|replica");
   }
 
+  /** Returns the id of the server's process. */
+  String runId() {
+    return field("run_id");
+  }
+
+  /** Returns the id of the stream of writes that the server produces, or follows as a replica. */
+  String history() {
+    return field("master_replid");
+  }
+
+  /** Returns the id of the stream that the present one continues, or zeros. */
+  String formerHistory() {
+    return field("master_replid2");
+  }
+
+  String endOfFormerHistory() {
+    return field("second_repl_offset");
+  }
+
   boolean isSentinel() {
     return field("redis_mode").equals("sentinel") || field("server_mode").equals("sentinel");
   }
@@ -52,8 +71,14 @@ record ServerInfo(Map<String, String> fields) {
     return field("maxmemory_policy");
   }
 
+  /** A backup with {@code redis-cli --rdb} is listed as a replica too, but announces no port. */
   boolean hasReplicas() {
-    return field("connected_slaves").matches("[1-9][0-9]*");
+    String connected = field("connected_slaves");
+    long backups =
+        fields.entrySet().stream()
+            .filter(it -> it.getKey().matches("slave[0-9]+") && it.getValue().contains(",port=0,"))
+            .count();
+    return connected.matches("[0-9]{1,9}") && Long.parseLong(connected) > backups;
   }
 
   /**

@@ -5,12 +5,15 @@ import static io.tenure.redis.Drivers.follow;
 import static io.tenure.redis.Drivers.volatileServer;
 import static io.tenure.testkit.Eventually.answer;
 import static io.tenure.testkit.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.StoreServer;
+import java.io.IOException;
+import java.net.Socket;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,6 +66,23 @@ class QuarantineTest {
       follow(replica, primary);
 
       assertThatHealthMentions(primary, "set min-replicas-to-write");
+    }
+  }
+
+  @Test
+  void aBackupIsNoReplica() throws IOException {
+    try (StoreServer server = volatileServer().start();
+        Socket backup = new Socket(server.host(), server.port())) {
+      // This is what "redis-cli --rdb" sends. The delay keeps the backup connected.
+      run(server, "CONFIG", "SET", "repl-diskless-sync", "yes");
+      run(server, "CONFIG", "SET", "repl-diskless-sync-delay", "600");
+      backup.getOutputStream().write("SYNC\r\n".getBytes(UTF_8));
+      eventually(() -> assertThat(run(server, "INFO")).contains("connected_slaves:1"));
+
+      try (RedisDriver driver = Drivers.open(server.url())) {
+        driver.server();
+        assertThat(driver.problems()).isEmpty();
+      }
     }
   }
 

@@ -21,6 +21,7 @@ final class Engine {
   final Context context;
   final Requests requests;
   final StoreLayout layout;
+  final RecordedQuarantine recorded;
   final Peers peers;
   final BucketCache cache;
   final Committer committer;
@@ -42,6 +43,7 @@ final class Engine {
     this.context = context;
     this.requests = new Requests(context, driver, this::dataLost);
     this.layout = new StoreLayout(context, requests, this::notified);
+    this.recorded = new RecordedQuarantine(context, layout);
     this.peers = new Peers(context, requests, layout);
     Turns turns = new Turns(context, requests);
     this.cache = new BucketCache(context, requests, layout, peers, turns, live);
@@ -52,7 +54,13 @@ final class Engine {
   }
 
   void start() {
+    requests.followWith(() -> layout.switchover(this));
     context.lane.execute(() -> context.after(CLEANUP_NANOS, this::cleanUp));
+  }
+
+  /** Reads the layout now. A failure needs no report, because the next request reports it. */
+  void look() {
+    Stages.afterwards(layout.look(), () -> {});
   }
 
   private void notified(String key) {
@@ -83,11 +91,12 @@ final class Engine {
     watches.forgetUnwatched();
     cache.evictUnusedSince(lastRequestAtCleanup, watches::isWatched);
     lastRequestAtCleanup = cache.lastRequest();
-    // A failure needs no report, because the client's next request or heartbeat reports an outage.
-    Stages.afterwards(layout.look(), () -> {});
+    look();
     if (live.isEmpty()) {
       return;
     }
+    // An operator may have lowered the record although this client is running.
+    Stages.afterwards(recorded.raise(), () -> {});
     List<String> all = context.keys.buckets();
     List<String> keys = new ArrayList<>();
     for (int i = 0; i < Math.min(Committer.MAX_BUCKETS, all.size()); i++) {

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.tenure.cas.CasDriver.Stored;
+import io.tenure.internal.cas.ChangingIdentity.Successors;
 import io.tenure.internal.support.Stages;
 import io.tenure.spi.Printable;
 import io.tenure.spi.StoreException;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,9 +51,9 @@ final class StoreLayout {
 
   /**
    * The layout record as this client last read it, or null if the store is not known to be set up
-   * and out of quarantine.
+   * and out of quarantine. Only the lane writes it.
    */
-  private @Nullable Tagged usable;
+  private volatile @Nullable Tagged usable;
 
   /**
    * The key of one bucket that is read together with the layout record when the store is next
@@ -76,6 +78,11 @@ final class StoreLayout {
    */
   long storeMicros() {
     return clockMicros + (context.ticker.read() - clockReadNanos) / 1_000;
+  }
+
+  void setClock(Instant storeTime) {
+    clockMicros = ChronoUnit.MICROS.between(Instant.EPOCH, storeTime);
+    clockReadNanos = context.ticker.read();
   }
 
   /** Tells whether the store wakes waiters, so that they need to poll only as a fallback. */
@@ -168,8 +175,7 @@ final class StoreLayout {
         .thenCompose(
             answer -> {
               String id = Printable.escape(answer.id());
-              clockMicros = ChronoUnit.MICROS.between(Instant.EPOCH, answer.time());
-              clockReadNanos = context.ticker.read();
+              setClock(answer.time());
               if (server == null) {
                 return subscribe(id);
               }
@@ -183,13 +189,31 @@ final class StoreLayout {
 
   private CompletableFuture<Boolean> subscribe(String id) {
     return requests
-        .subscribe(key -> context.lane.execute(() -> onNotification.accept(key)))
+        .subscribe(notifications())
         .thenApply(
             subscribed -> {
               notifies = subscribed;
               server = id;
               return true;
             });
+  }
+
+  Consumer<String> notifications() {
+    return key -> context.lane.execute(() -> onNotification.accept(key));
+  }
+
+  /** Prepares the move to another server, if this client is using the store and may follow one. */
+  Optional<Switchover> switchover(Engine engine) {
+    return usable == null || requests.identities().successors() == Successors.NONE
+        ? Optional.empty()
+        : Optional.of(new Switchover(engine, quarantine, requireNonNull(server), usable.layout()));
+  }
+
+  /** Uses the store on the server to which a {@link Switchover} has led. */
+  void moveTo(String successor, boolean isSubscribed, long tag, LayoutRecord layout) {
+    server = successor;
+    notifies = isSubscribed;
+    use(tag, layout);
   }
 
   private CompletableFuture<Boolean> check() {
@@ -231,7 +255,8 @@ final class StoreLayout {
       return wait.noted()
           .map(noted -> replace(tag, noted))
           .orElse(completedFuture(true))
-          .thenCompose(done -> failedFuture(new Paused(context.settings, wait.left())));
+          .thenCompose(
+              done -> failedFuture(new Paused(context.settings, wait.length(), wait.left())));
     }
     if (verdict instanceof Quarantine.End end) {
       return createBuckets(0)
@@ -251,7 +276,7 @@ final class StoreLayout {
     return usable;
   }
 
-  private LayoutRecord decode(Stored stored) {
+  LayoutRecord decode(Stored stored) {
     LayoutRecord layout = LayoutRecord.decode(stored.value());
     if (!layout.buckets().equals(context.keys.counts())) {
       throw new StoreException(
@@ -278,23 +303,26 @@ final class StoreLayout {
     return requests.swap(false, List.of(context.swap(Keys.LAYOUT, tag, next.encode())));
   }
 
-  /**
-   * Writes this client's quarantine duration into the layout record before its session is opened,
-   * unless a duration at least as long is recorded. After a failover, clients with a shorter
-   * setting then also wait until this client's leases have ended.
-   */
-  CompletableFuture<Boolean> recordQuarantine() {
-    Duration own = context.settings.quarantine();
-    if (usable != null && usable.layout().quarantine().compareTo(own) >= 0) {
-      return completedFuture(true);
-    }
+  /** Returns the layout as this client last read it, while it is usable. Any thread may ask. */
+  Optional<LayoutRecord> known() {
+    return Optional.ofNullable(usable).map(Tagged::layout);
+  }
+
+  /** Changes the layout of a store that may be used, and completes with the layout before that. */
+  CompletableFuture<LayoutRecord> update(UnaryOperator<LayoutRecord> change) {
     return readUsable()
         .thenCompose(
-            present ->
-                present.layout().quarantine().compareTo(own) >= 0
-                    ? completedFuture(true)
-                    : replace(present.tag(), present.layout().withQuarantine(own))
-                        .thenCompose(done -> recordQuarantine()));
+            present -> {
+              LayoutRecord next = change.apply(present.layout());
+              return next.equals(present.layout())
+                  ? completedFuture(next)
+                  : replace(present.tag(), next)
+                      .thenCompose(
+                          done ->
+                              done
+                                  ? readUsable().thenApply(read -> present.layout())
+                                  : update(change));
+            });
   }
 
   long knownTag() {
@@ -322,7 +350,7 @@ final class StoreLayout {
     }
     if (stored.tag() != askedTag) {
       LayoutRecord layout = decode(stored);
-      if (quarantine.isInterrupted(layout) || !isOfThisServer(layout)) {
+      if (quarantine.isInterrupted(layout) || !names(layout, requireNonNull(server))) {
         throw requests.reportDataLoss("its layout shows a new server or another quarantine");
       }
       return use(stored.tag(), layout);
@@ -331,8 +359,7 @@ final class StoreLayout {
   }
 
   /** Another client may have noticed a changed identity before this client, or not yet. */
-  private boolean isOfThisServer(LayoutRecord layout) {
-    String id = requireNonNull(server);
+  boolean names(LayoutRecord layout, String id) {
     return requests.isSameServer(layout.server(), id) || requests.isSameServer(id, layout.server());
   }
 

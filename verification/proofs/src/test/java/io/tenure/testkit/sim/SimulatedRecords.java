@@ -16,8 +16,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** A store of records in simulated time, which can fail over and lose its last writes. */
@@ -36,6 +38,8 @@ final class SimulatedRecords {
   private final boolean notifies;
   private int server;
 
+  final Set<List<String>> proofs = new HashSet<>();
+
   SimulatedRecords(World world, boolean notifies) {
     this.world = world;
     this.mirror = new RecordMirror(world);
@@ -53,6 +57,15 @@ final class SimulatedRecords {
     server++;
     subscribers.clear();
     mirror.failedOver();
+  }
+
+  /** Replaces the server by a replica with all writes, which the old server confirms. */
+  void handOver() {
+    world.note("HANDOVER");
+    world.count("handovers");
+    proofs.add(List.of("server-" + server, "server-" + (server + 1)));
+    server++;
+    subscribers.clear();
   }
 
   /**
@@ -149,6 +162,10 @@ final class SimulatedRecords {
           if (text(records.get(Keys.LAYOUT)).contains("pause=")
               && !text(swap.next()).contains("pause=")) {
             mirror.quarantineEnded(replica);
+          }
+          if (!text(records.get(Keys.LAYOUT)).contains("server-" + server + "\n")
+              && !text(swap.next()).contains("pause=")) {
+            world.count("handovers without a pause");
           }
         } else if (!swap.key().startsWith(Keys.SESSIONS)) {
           before.addAll(Bucket.decode(swap.key(), records.get(swap.key()).value()).rows());
