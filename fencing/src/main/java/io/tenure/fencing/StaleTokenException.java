@@ -45,6 +45,11 @@ public final class StaleTokenException extends CoordinationException {
     return true;
   }
 
+  @Override
+  public boolean isStaleToken(FencingToken token) {
+    return token.value() == presented;
+  }
+
   /**
    * Returns the name of the guarded resource.
    *

@@ -25,6 +25,12 @@ class StaleTokenExceptionTest {
   }
 
   @Test
+  void tellsTheRefusedTokenFromOthers() {
+    assertThat(refusal.isStaleToken(FencingToken.of(0, 7))).isTrue();
+    assertThat(refusal.isStaleToken(FencingToken.of(0, 9))).isFalse();
+  }
+
+  @Test
   void answersForTheResourceAndBothTokens() {
     assertThat(refusal.resource()).isEqualTo("accounts/42");
     assertThat(refusal.presented()).isEqualTo(FencingToken.of(0, 7));

@@ -50,6 +50,7 @@ final class Attempt {
   private Optional<Exception> stopped = Optional.empty();
 
   private volatile boolean wasCalled;
+  private volatile boolean needsNewToken;
 
   // Only the lane uses these timers.
   private Scheduler.Cancellable deadline = () -> {};
@@ -127,7 +128,7 @@ final class Attempt {
 
   private JobRun failure(Throwable cause) {
     if (!isCancelled()) {
-      term.report(cause);
+      needsNewToken = term.reportRun(cause);
     }
     return endedAs(JobRun.Outcome.FAILED, Optional.of(cause));
   }
@@ -147,6 +148,11 @@ final class Attempt {
   /** Returns false if the term ended before the work was called. */
   boolean wasCalled() {
     return wasCalled;
+  }
+
+  /** Returns whether a guard has refused the term's token, and the replica has to resign. */
+  boolean needsNewToken() {
+    return needsNewToken;
   }
 
   private boolean isCancelled() {

@@ -128,7 +128,7 @@ final class JobRuns {
     JobProgress next =
         ended.outcome() == JobRun.Outcome.SUCCEEDED
             ? started.finished(due, job.schedule(), now())
-            : isHandedOver ? started.handedOver() : started;
+            : isHandedOver || isExcused(attempt) ? started.handedOver() : started;
     memory.progress = Optional.of(next);
     try {
       if (!next.equals(started)) {
@@ -140,6 +140,7 @@ final class JobRuns {
     } finally {
       // The attempt is reported even if the lease is lost before its end can be recorded.
       journal.ended(ended, next.first(job.schedule()));
+      resignIfRefused(attempt);
     }
     if (ended.outcome() == JobRun.Outcome.FAILED) {
       scheduledRetryNanos = nextRetryNanos();
@@ -162,11 +163,12 @@ final class JobRuns {
     try {
       if (ended.outcome() == JobRun.Outcome.SUCCEEDED) {
         commands.update(present -> present.finish(run.due(), JobRun.Outcome.SUCCEEDED));
-      } else if (isHandedOver(attempt, ended)) {
+      } else if (isHandedOver(attempt, ended) || isExcused(attempt)) {
         commands.update(present -> present.count(before));
       }
     } finally {
       journal.ended(ended, record.first(job.schedule()));
+      resignIfRefused(attempt);
     }
     if (ended.outcome() == JobRun.Outcome.FAILED) {
       manualRetryNanos = nextRetryNanos();
@@ -188,6 +190,20 @@ final class JobRuns {
   private boolean isHandedOver(Attempt attempt, JobRun ended) {
     return ended.outcome() == JobRun.Outcome.INTERRUPTED
         && (job.attempts() > 1 || !attempt.wasCalled());
+  }
+
+  /**
+   * Returns whether a refused attempt does not count. The tokens of the standbys are too small as
+   * well, so three replicas would otherwise use up a run's attempts before one has a new token.
+   */
+  private boolean isExcused(Attempt attempt) {
+    return attempt.needsNewToken() && job.attempts() > 1;
+  }
+
+  private void resignIfRefused(Attempt attempt) {
+    if (attempt.needsNewToken()) {
+      term.resign();
+    }
   }
 
   private Attempt prepare(OpenRun run) {

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,9 @@ public final class LatchTask implements SingletonTask, TermListener {
   private final String problem = "task " + System.identityHashCode(this);
   private final Backoff rejoining;
   final FailureStreak failures;
+
+  /** See {@link TaskTerm#reportRun}. The work's threads use this field. */
+  final AtomicBoolean hasResignedForToken = new AtomicBoolean();
 
   /** Completes on the lane when the latch has ended and the work has returned. */
   final CompletableFuture<Void> stopped = new CompletableFuture<>();

@@ -157,9 +157,7 @@ public final class TaskTerm {
 
   /** Reports an exception that the work threw while its lease was held. */
   public void report(Throwable e) {
-    context.events.emit(new CoordinationEvent.TaskFailed(lease.name(), lease.token(), e));
-    long lastedNanos = context.ticker.read() - attemptAtNanos;
-    context.lane.execute(() -> task.failures.failed(e, lastedNanos));
+    recordFailure(e);
     if (isStaleToken(e)) {
       String sentence =
           "'%s': a resource has seen a newer token than %s, but this lease is held, so the store was replaced or has lost data: stop the clients, run 'tenure generation raise', and start them again"
@@ -167,6 +165,47 @@ public final class TaskTerm {
       context.problems.report(staleToken(), sentence);
       log.error("{}", sentence);
     }
+  }
+
+  /**
+   * Reports a failed run of a scheduled job, and returns whether the caller has to {@link #resign}
+   * to get a greater token. That happens only once until a run succeeds, because a replica that
+   * kept raising its token would overtake the rightful leader after the store was replaced.
+   */
+  public boolean reportRun(Throwable e) {
+    if (!isOwnTokenRefused(e) || task.hasResignedForToken.getAndSet(true)) {
+      report(e);
+      return false;
+    }
+    log.warn(
+        "job '{}': a resource has seen a newer token than {}, so this replica resigns once to get a greater one. Either a lock has used the same resource, as in a direct call of the job's method (use Jobs.runNow instead), or the store was replaced or has lost data",
+        lease.name(),
+        lease.token());
+    recordFailure(e);
+    return true;
+  }
+
+  /** Ends the term, and enters the election again. Only the work's thread may call this method. */
+  public void resign() {
+    stopping = true;
+    context.lane.execute(
+        () -> {
+          if (lease.isHeld()) {
+            latch.resignAsync();
+          }
+        });
+  }
+
+  private void recordFailure(Throwable e) {
+    context.events.emit(new CoordinationEvent.TaskFailed(lease.name(), lease.token(), e));
+    long lastedNanos = context.ticker.read() - attemptAtNanos;
+    context.lane.execute(() -> task.failures.failed(e, lastedNanos));
+  }
+
+  private boolean isOwnTokenRefused(Throwable e) {
+    return Causes.chain(e).stream()
+        .anyMatch(
+            cause -> cause instanceof CoordinationException own && own.isStaleToken(lease.token()));
   }
 
   private static boolean isStaleToken(Throwable e) {
@@ -187,6 +226,7 @@ public final class TaskTerm {
    * from the health report.
    */
   public void runSucceeded() {
+    task.hasResignedForToken.set(false);
     context.problems.clear(staleToken());
     context.lane.execute(task.failures::end);
   }

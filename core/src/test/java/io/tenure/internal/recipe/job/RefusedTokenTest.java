@@ -1,0 +1,123 @@
+package io.tenure.internal.recipe.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.CoordinationClient;
+import io.tenure.CoordinationEvent;
+import io.tenure.CoordinationException;
+import io.tenure.FencingToken;
+import io.tenure.JobRun.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A guard refuses the token of a job's leader, although its lease is held. */
+class RefusedTokenTest extends JobFixture {
+  private static final class Refusal extends CoordinationException {
+    private static final long serialVersionUID = 1L;
+    private final long refused;
+
+    Refusal(long refused) {
+      super("for this test");
+      this.refused = refused;
+    }
+
+    @Override
+    public boolean isStaleToken() {
+      return true;
+    }
+
+    @Override
+    public boolean isStaleToken(FencingToken token) {
+      return token.value() == refused;
+    }
+  }
+
+  private final List<FencingToken> tokens = new ArrayList<>();
+
+  private void refuseTheNext(int terms) {
+    tokens.clear();
+    work =
+        (lease, due) -> {
+          if (!tokens.contains(lease.token())) {
+            tokens.add(lease.token());
+          }
+          if (tokens.size() <= terms) {
+            throw new IllegalStateException("wrapped", new Refusal(lease.token().value()));
+          }
+        };
+  }
+
+  private int resignations() {
+    return events(CoordinationEvent.Resigning.class).size();
+  }
+
+  @Test
+  void theRunGetsDoneAlthoughEveryStandbyHasASmallTokenToo() throws InterruptedException {
+    refuseTheNext(4);
+    List.of("a", "b", "c", "d").forEach(this::replica);
+
+    passUntil(at(1));
+
+    assertThat(starts).hasSize(5).containsOnly(NOON);
+    assertThat(lastRun().outcome()).isEqualTo(Outcome.SUCCEEDED);
+    assertThat(log("resigns once", "a lock has used", "has lost data")).hasSize(4);
+    assertThat(log("stop the clients")).isEmpty();
+  }
+
+  @Test
+  void aRunThatAnOperatorAskedForGetsDoneToo() throws InterruptedException {
+    List.of("a", "b", "c").forEach(this::replica);
+    passUntil(at(1));
+    refuseTheNext(3);
+
+    jobs.runNow(JOB);
+    passUntil(at(5));
+
+    assertThat(tokens).hasSize(4);
+    assertThat(lastRun().outcome()).isEqualTo(Outcome.SUCCEEDED);
+  }
+
+  @Test
+  void aSecondRefusalStaysInTheHealthAndOnlyASuccessAllowsAnotherResignation() {
+    refuseTheNext(Integer.MAX_VALUE);
+    CoordinationClient replica = replica("a");
+    passUntil(at(170));
+    assertThat(resignations()).isOne();
+    assertThat(problems(replica)).anyMatch(problem -> problem.contains("generation raise"));
+
+    work = SUCCEED;
+    passUntil(at(190));
+    assertThat(problems(replica)).isEmpty();
+
+    refuseTheNext(1);
+    passUntil(at(241));
+    assertThat(resignations()).isEqualTo(2);
+  }
+
+  @Test
+  void aSingleAttemptIsNotRepeated() {
+    settings = job -> job.attempts(1);
+    refuseTheNext(1);
+    replica("a");
+
+    passUntil(at(61));
+
+    assertThat(starts).containsExactly(NOON, at(60));
+    assertThat(tokens).hasSize(2);
+  }
+
+  @Test
+  void theRefusalOfAnotherLeasesTokenIsAnOrdinaryFailure() {
+    work =
+        (lease, due) -> {
+          throw new Refusal(lease.token().value() + 2);
+        };
+    replica("a");
+
+    passUntil(at(50));
+
+    assertThat(starts).hasSize(3);
+    assertThat(resignations()).isZero();
+  }
+}
