@@ -61,6 +61,12 @@
       <version>${micrometer.version}</version>
       <optional>true</optional>
     </dependency>
+    <!-- Spring brings this library anyway. -->
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-observation</artifactId>
+      <version>${micrometer.version}</version>
+    </dependency>
     <dependency>
       <groupId>io.tenure</groupId>
       <artifactId>tenure-fencing</artifactId>
@@ -97,6 +103,10 @@
       <artifactId>reactive-streams</artifactId>
       <version>1.0.4</version>
       <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
@@ -257,6 +267,7 @@
             </goals>
             <configuration>
               <excludes>
+                <exclude>**/IntegrationFlowsTest.java</exclude> <!-- Its Spring Integration needs Spring 7. -->
                 <exclude>**/MetricsTest.java</exclude> <!-- The module tenure-micrometer tests old versions itself. -->
                 <exclude>**/MySqlStoreTest.java</exclude> <!-- This test names a class that Spring Boot 4 has moved. -->
                 <exclude>**/NativeImageTest.java</exclude> <!-- This test needs Spring Boot 4. -->
@@ -265,9 +276,12 @@
                 <exclude>commons-logging:*</exclude> <!-- Spring 6 brings its own copy, and prints a warning about a second one. -->
                 <exclude>io.micrometer:*</exclude>
                 <exclude>io.projectreactor:*</exclude>
+                <exclude>jakarta.persistence:*</exclude>
+                <exclude>org.hibernate.*:*</exclude>
                 <exclude>org.springframework:*</exclude>
                 <exclude>org.springframework.boot:*</exclude>
                 <exclude>org.springframework.data:*</exclude>
+                <exclude>org.springframework.integration:*</exclude>
               </classpathDependencyExcludes>
               <additionalClasspathDependencies>
                 <additionalClasspathDependency>
@@ -305,7 +319,22 @@
                   <artifactId>reactor-core</artifactId>
                   <version>3.7.19</version>
                 </additionalClasspathDependency>
+                <additionalClasspathDependency>
+                  <groupId>org.springframework</groupId>
+                  <artifactId>spring-orm</artifactId>
+                  <version>6.2.19</version>
+                </additionalClasspathDependency>
+                <!-- This version lacks members that the refresh uses. The example spring-bank runs on 6.6. -->
+                <additionalClasspathDependency>
+                  <groupId>org.hibernate.orm</groupId>
+                  <artifactId>hibernate-core</artifactId>
+                  <version>6.5.3.Final</version>
+                </additionalClasspathDependency>
               </additionalClasspathDependencies>
+              <systemPropertyVariables combine.children="append">
+                <!-- Spring Boot 4 has this configuration in a module that the tests do not use. -->
+                <spring.autoconfigure.exclude>org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration</spring.autoconfigure.exclude>
+              </systemPropertyVariables>
             </configuration>
           </execution>
         </executions>
@@ -428,6 +457,12 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <groupId>org.springframework</groupId>
+          <artifactId>spring-messaging</artifactId>
+          <version>${spring.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>org.springframework.boot</groupId>
           <artifactId>spring-boot-data-redis</artifactId>
           <version>${spring-boot.version}</version>
@@ -443,6 +478,12 @@
           <groupId>org.springframework.boot</groupId>
           <artifactId>spring-boot-test</artifactId>
           <version>${spring-boot.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.integration</groupId>
+          <artifactId>spring-integration-core</artifactId>
+          <version>7.2.0</version>
           <scope>test</scope>
         </dependency>
       </dependencies>

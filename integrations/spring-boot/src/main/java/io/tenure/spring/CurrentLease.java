@@ -30,7 +30,7 @@ public final class CurrentLease {
         .orElseThrow(
             () ->
                 new IllegalStateException(
-                    "no method with @WithLock is running in this thread; call the method from another bean, or, in a @LeaderOnly bean, take the lease from LeadershipEvent.Gained"))
+                    "no method with @WithLock is running in this thread, so there is no lease. The call may have bypassed Spring's proxy, because it came from the same object or a test created the object with new. Or this is another thread, a job or a @LeaderOnly bean: pass the lease to the thread, give the job a Lease parameter, or take the lease from LeadershipEvent.Gained"))
         .lease();
   }
 }

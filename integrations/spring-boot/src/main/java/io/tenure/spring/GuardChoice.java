@@ -6,6 +6,8 @@ import io.tenure.internal.spring.store.DatabaseStore;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 final class GuardChoice implements Fencing {
   private final ConfigurableListableBeanFactory beans;
   private volatile boolean prepared;
+  private volatile boolean usesTable;
 
   GuardChoice(ConfigurableListableBeanFactory beans) {
     this.beans = beans;
@@ -22,12 +25,21 @@ final class GuardChoice implements Fencing {
 
   @Override
   public void prepare(Collection<Lease> leases) {
-    choose(leases);
+    usesTable = choose(leases).tokens().isPresent();
     prepared = true;
   }
 
   @Override
+  public boolean usesTable() {
+    return usesTable;
+  }
+
+  @Override
   public Runnable guard(Map<String, Lease> leases) {
+    return guard(leases, any -> true);
+  }
+
+  private Runnable guard(Map<String, Lease> leases, Predicate<SpringFencingGuard> applies) {
     if (!prepared) {
       prepare(leases.values());
     }
@@ -36,8 +48,36 @@ final class GuardChoice implements Fencing {
       guards
           .leases()
           .ifPresent(guard -> leases.values().stream().distinct().forEach(guard::require));
-      guards.tokens().ifPresent(guard -> leases.forEach(guard::admit));
+      guards.tokens().filter(applies).ifPresent(guard -> leases.forEach(guard::admit));
     };
+  }
+
+  @Override
+  public Runnable guardBeside(DataSource second, Lease lease) {
+    return guard(Map.of(lease.name(), lease), guard -> !guard.dataSource().equals(second));
+  }
+
+  @Override
+  public Consumer<Lease> guardOf(DataSource second) {
+    Optional<SpringFencingGuard> defined =
+        Stream.of(beans.getBeanNamesForType(SpringFencingGuard.class))
+            .filter(name -> !isAutoConfigured(name))
+            .map(name -> beans.getBean(name, SpringFencingGuard.class))
+            .filter(guard -> guard.dataSource().equals(second))
+            .findFirst();
+    if (defined.isPresent()
+        && defined.get().equals(beans.getBeanProvider(SpringFencingGuard.class).getIfUnique())) {
+      return defined.get()::admit;
+    }
+    SpringFencingGuard guard = defined.orElseGet(() -> newGuard(second));
+    // Two data sources may lead to one table, where two transactions must not want the same row.
+    return lease -> guard.admit("job:" + lease.name(), lease);
+  }
+
+  private SpringFencingGuard newGuard(DataSource source) {
+    SpringFencingGuard guard = new SpringFencingGuard(source, SpringFencingGuard.DEFAULT_TABLE);
+    guard.setBeanFactory(beans);
+    return guard.withTable();
   }
 
   private record Guards(Optional<SpringLeaseGuard> leases, Optional<SpringFencingGuard> tokens) {}

@@ -26,7 +26,8 @@ import java.lang.annotation.Target;
  * writes with the lease of {@link LeadershipEvent.Gained}.
  *
  * <p>A {@code SmartLifecycle} whose {@code isAutoStartup()} is true is refused, because Spring
- * would start it in every replica.
+ * would start it in every replica. So is a flow of Spring Integration, unless its first endpoint
+ * has {@code autoStartup(false)}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -109,14 +109,19 @@ public @interface LeaderScheduled {
    * run of a newer leader has begun. Any exception rolls the transaction back. The method must
    * return {@code void}. Other transactions, threads and services are not protected.
    *
-   * <p>If that database is also the store, regardless of how the client was configured, the
-   * transaction begins with {@link SpringLeaseGuard#require}. In that case <b>the server ends the
-   * transaction if it receives no statement for the lease's time to live</b>. {@link
-   * SpringFencingGuard#admit} follows if the guard's table exists. With any other store, the
+   * <p>Of the method's own {@code @Transactional}, the transaction manager, the isolation and the
+   * timeout apply. If that manager has another data source, both transactions are guarded. A
+   * transaction that cannot be guarded is refused at startup.
+   *
+   * <p>If the application's database is also the store, regardless of how the client was
+   * configured, the transaction begins with {@link SpringLeaseGuard#require}. In that case <b>the
+   * server ends the transaction if it receives no statement for the lease's time to live</b>.
+   * {@link SpringFencingGuard#admit} follows if the guard's table exists. With any other store, the
    * transaction begins with {@code admit} alone.
    *
    * <p>If the method has a {@code Lease} parameter, a call through the bean gets the same
-   * transaction and guard. Without that parameter, only scheduled runs are fenced.
+   * transaction and guard. Without that parameter, only scheduled runs are fenced. Such a call
+   * takes no lock, so use {@link io.tenure.Jobs#runNow} to start a run by hand.
    *
    * @return false by default
    */

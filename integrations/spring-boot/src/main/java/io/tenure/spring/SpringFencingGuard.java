@@ -54,6 +54,10 @@ public final class SpringFencingGuard implements BeanFactoryAware {
     this.table = table;
   }
 
+  DataSource dataSource() {
+    return transaction.dataSource();
+  }
+
   String table() {
     return table;
   }

@@ -119,6 +119,7 @@ public class TenureAutoConfiguration {
         SingletonSupplier.of(() -> client.getObject())::obtain,
         fencing(context),
         () -> context.getBeanFactory().containsSingleton(DatabaseStore.BEAN),
+        name -> health.getObject().hasFencedJob(name),
         LockNotAcquiredException::new,
         warning -> health.getObject().warn(warning));
   }

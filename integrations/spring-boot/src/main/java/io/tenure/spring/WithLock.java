@@ -22,7 +22,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  * applies to a method with {@code REQUIRES_NEW}.
  *
  * <p>With Hibernate, a call that takes a new lock refreshes the entities that its caller has
- * loaded, except for those with unflushed changes.
+ * loaded, except for those with unflushed changes. See {@link #refresh}.
  *
  * <p>If the method returns a {@code CompletionStage} or a {@code CompletableFuture}, the caller
  * waits for the lock, and the lock is held until the stage completes. A {@code Mono} acquires the
@@ -83,4 +83,16 @@ public @interface WithLock {
    * @return false by default
    */
   boolean fenced() default false;
+
+  /**
+   * Whether a new lock reads the entities that Hibernate has loaded before the call again, with one
+   * query each. Turn this off only if the method uses none of them, because even a new query would
+   * give it the stale copies.
+   *
+   * <p>If the refresh finds a newer {@code @Version}, only locked methods can change that entity. A
+   * change by the caller fails with the usual optimistic-locking exception.
+   *
+   * @return true by default
+   */
+  boolean refresh() default true;
 }

@@ -34,6 +34,16 @@ public final class AnnotatedMethods {
     }
   }
 
+  /** Like {@link #of}, but finds nothing in a class whose methods cannot be read. */
+  public static <A extends Annotation> Map<Method, A> ofReadable(
+      Class<?> type, Class<A> annotation) {
+    try {
+      return reflect(type, annotation);
+    } catch (LinkageError | IllegalStateException | TypeNotPresentException e) {
+      return Map.of();
+    }
+  }
+
   /** Returns whether a class has methods with the annotation. This method never throws. */
   public static boolean existIn(Class<?> type, Class<? extends Annotation> annotation) {
     try {

@@ -3,6 +3,8 @@ package io.tenure.internal.spring;
 import io.tenure.Lease;
 import java.util.Collection;
 import java.util.Map;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -24,6 +26,18 @@ public interface Fencing {
    * @param leases the lease of each resource, in the order in which they are admitted
    */
   Runnable guard(Map<String, Lease> leases);
+
+  /** Like {@link #guard}, but leaves out a guard that belongs to a job's second data source. */
+  Runnable guardBeside(DataSource second, Lease lease);
+
+  /**
+   * Returns the guard for the transactions of a job's second data source. This method may create
+   * the guard's table there.
+   */
+  Consumer<Lease> guardOf(DataSource second);
+
+  /** Returns whether the guards that {@link #prepare} has chosen keep tokens in a table. */
+  boolean usesTable();
 
   /** Throws if the application has no transaction manager. The check creates no beans. */
   static void requireDatabase(ListableBeanFactory beans) {

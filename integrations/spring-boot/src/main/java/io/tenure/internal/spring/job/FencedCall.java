@@ -1,15 +1,13 @@
 package io.tenure.internal.spring.job;
 
 import io.tenure.Lease;
-import io.tenure.internal.spring.Fencing;
 import java.util.List;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.BeanFactory;
 
 /** Fences a job that the application calls itself, with the lease among the call's arguments. */
-record FencedCall(BeanFactory beans, Fencing fencing) implements MethodInterceptor {
+record FencedCall(FencedRun run) implements MethodInterceptor {
   @Override
   public @Nullable Object invoke(MethodInvocation call) throws Throwable {
     int position = List.of(call.getMethod().getParameterTypes()).indexOf(Lease.class);
@@ -17,7 +15,7 @@ record FencedCall(BeanFactory beans, Fencing fencing) implements MethodIntercept
       throw new IllegalArgumentException(
           call.getMethod() + " is fenced, so its lease must not be null");
     }
-    FencedRun.run(beans, fencing, lease, call::proceed);
+    run.run(lease, call::proceed);
     return null;
   }
 }

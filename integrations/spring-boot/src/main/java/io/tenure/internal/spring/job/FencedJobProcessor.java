@@ -36,15 +36,19 @@ import org.springframework.util.ReflectionUtils;
  * break stays as it is, with a warning.
  */
 public final class FencedJobProcessor implements SmartInstantiationAwareBeanPostProcessor, Ordered {
+  private static final boolean HAS_JDBC =
+      ClassUtils.isPresent(
+          "org.springframework.jdbc.core.JdbcTemplate", FencedJobProcessor.class.getClassLoader());
+
   private final ConfigurableListableBeanFactory beans;
-  private final FencedCall advice;
+  private final Fencing fencing;
   private final Consumer<String> warnings;
   private final Set<String> injectedEarly = ConcurrentHashMap.newKeySet();
 
   public FencedJobProcessor(
       ConfigurableListableBeanFactory beans, Fencing fencing, Consumer<String> warnings) {
     this.beans = beans;
-    this.advice = new FencedCall(beans, fencing);
+    this.fencing = fencing;
     this.warnings = warnings;
   }
 
@@ -62,7 +66,8 @@ public final class FencedJobProcessor implements SmartInstantiationAwareBeanPost
 
   @Override
   public Object postProcessAfterInitialization(Object bean, String beanName) {
-    if (bean instanceof AopInfrastructureBean) {
+    // Without spring-jdbc, a fenced job is refused later, with a message that says so.
+    if (bean instanceof AopInfrastructureBean || !HAS_JDBC) {
       return bean;
     }
     Class<?> type = ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean));
@@ -79,10 +84,16 @@ public final class FencedJobProcessor implements SmartInstantiationAwareBeanPost
       return bean;
     }
     try {
-      return advised(
-          bean,
-          MethodAdvisors.of(
-              method -> jobs.contains(AopUtils.getMostSpecificMethod(method, type)), advice));
+      Object advised = bean;
+      for (Method job : jobs) {
+        advised =
+            advised(
+                advised,
+                MethodAdvisors.of(
+                    method -> job.equals(AopUtils.getMostSpecificMethod(method, type)),
+                    new FencedCall(new FencedRun(beans, fencing, bean, job, warnings))));
+      }
+      return advised;
     } catch (AopConfigException e) {
       jobs.forEach(method -> warn(method, Causes.message(e)));
       return bean;

@@ -2,21 +2,66 @@ package io.tenure.internal.spring.job;
 
 import io.tenure.Lease;
 import io.tenure.internal.spring.Fencing;
-import io.tenure.spring.LeaderScheduled;
+import io.tenure.internal.spring.SetupException;
+import io.tenure.internal.support.Causes;
 import java.lang.reflect.Method;
+import java.sql.SQLException;
+import java.sql.SQLTransientException;
 import java.util.Map;
-import org.springframework.beans.factory.BeanFactory;
+import java.util.Optional;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.InvalidIsolationLevelException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.transaction.support.ResourceTransactionManager;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Runs a {@linkplain LeaderScheduled#fenced() fenced} job in a guarded transaction. The class is
- * loaded only if the application has a fenced job.
+ * Runs a {@linkplain io.tenure.spring.LeaderScheduled#fenced() fenced} job in a guarded transaction
+ * of the application's database. If the method's {@code @Transactional} names another database, a
+ * second guarded transaction runs inside the first. The class is loaded only if the application has
+ * a fenced job. It is thread-safe.
  */
 final class FencedRun {
-  private FencedRun() {}
+  private final ConfigurableListableBeanFactory beans;
+  private final Fencing fencing;
+  private final Optional<DeclaredTransaction> declared;
+  private final Consumer<String> warnings;
+
+  /** It is chosen late, because the job's bean may be created before the transaction managers. */
+  private final SingletonSupplier<Plan> plan = SingletonSupplier.of(this::choosePlan);
+
+  /** The work of a run. */
+  interface Body {
+    void run() throws Throwable;
+  }
+
+  private interface Plan {
+    void run(Lease lease, Body body) throws Throwable;
+  }
+
+  private interface InTransaction {
+    void run(TransactionStatus transaction) throws Throwable;
+  }
+
+  FencedRun(
+      ConfigurableListableBeanFactory beans,
+      Fencing fencing,
+      Object bean,
+      Method method,
+      Consumer<String> warnings) {
+    this.beans = beans;
+    this.fencing = fencing;
+    this.declared = DeclaredTransaction.of(bean, method);
+    this.warnings = sentence -> warnings.accept("the fenced job " + method + ": " + sentence);
+  }
 
   /** Rejects a method that cannot run in a transaction. The check creates no beans. */
   static void check(ConfigurableListableBeanFactory beans, Method method) {
@@ -27,18 +72,157 @@ final class FencedRun {
     Fencing.requireDatabase(beans);
   }
 
-  /** The work of a run. */
-  interface Body {
-    void run() throws Throwable;
+  /**
+   * Checks the method's transaction, and creates the table for a second database's guard.
+   *
+   * @throws IllegalArgumentException if the transaction cannot be guarded
+   */
+  void prepare() {
+    try {
+      plan.obtain();
+    } catch (SetupException e) {
+      if (!(e.getCause() instanceof SQLException cause && isOutage(cause))) {
+        throw new IllegalArgumentException(
+            "the database of its @Transactional cannot be guarded, so create the table, or define a SpringFencingGuard for that DataSource: "
+                + e.getMessage(),
+            e);
+      }
+      // An application may start before its database. The first run tries again.
+    }
   }
 
-  static void run(BeanFactory beans, Fencing fencing, Lease lease, Body body) throws Throwable {
-    Runnable guard = fencing.guard(Map.of(lease.name(), lease));
+  private static boolean isOutage(SQLException e) {
+    return e instanceof SQLTransientException || String.valueOf(e.getSQLState()).startsWith("08");
+  }
+
+  void run(Lease lease, Body body) throws Throwable {
+    plan.obtain().run(lease, body);
+  }
+
+  private Plan choosePlan() {
+    if (declared.isEmpty()) {
+      return this::runInMain;
+    }
+    DeclaredTransaction method = declared.get();
+    int propagation = method.attribute.getPropagationBehavior();
+    if (propagation == TransactionDefinition.PROPAGATION_NOT_SUPPORTED) {
+      throw new IllegalArgumentException(
+          "with NOT_SUPPORTED, its writes are outside the guarded transaction: remove that propagation, or fenced = true");
+    }
+    TransactionManager named = method.manager(beans);
+    PlatformTransactionManager main =
+        beans.getBeanProvider(PlatformTransactionManager.class).getIfUnique();
+    Optional<DataSource> source = dataSource(named);
+    if (named instanceof PlatformTransactionManager own) {
+      if (main == null || own.equals(main)) {
+        return single(method, own, propagation == TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+      }
+      if (source.isPresent() && source.equals(dataSource(main))) {
+        // JDBC can take part in a transaction of JPA, but not the other way round.
+        return single(method, own instanceof DataSourceTransactionManager ? main : own, true);
+      }
+    }
+    if (method.attribute.isReadOnly()) {
+      return this::runInMain;
+    }
+    if (source.isPresent() && named instanceof PlatformTransactionManager own) {
+      return withSecond(method, own, source.get());
+    }
+    String sentence =
+        "its @Transactional uses a %s, which has no DataSource, so that transaction cannot be guarded: move it to a method of another bean, or remove fenced = true"
+            .formatted(named.getClass().getName());
+    if (named instanceof ResourceTransactionManager) {
+      throw new IllegalArgumentException(sentence);
+    }
+    // Such a manager may have no writes of its own, or pass them on to the guarded transaction.
+    warnings.accept(sentence);
+    return this::runInMain;
+  }
+
+  /** The managers of JDBC, JPA and Hibernate have this getter, but no common interface. */
+  private static Optional<DataSource> dataSource(TransactionManager manager) {
+    return Optional.ofNullable(ReflectionUtils.findMethod(manager.getClass(), "getDataSource"))
+        .map(getter -> ReflectionUtils.invokeMethod(getter, manager))
+        .filter(DataSource.class::isInstance)
+        .map(DataSource.class::cast);
+  }
+
+  private void runInMain(Lease lease, Body body) throws Throwable {
+    runInMain(fencing.guard(Map.of(lease.name(), lease)), body);
+  }
+
+  private void runInMain(Runnable guard, Body body) throws Throwable {
     PlatformTransactionManager manager = beans.getBean(PlatformTransactionManager.class);
-    TransactionStatus transaction = manager.getTransaction(TransactionDefinition.withDefaults());
+    complete(
+        manager,
+        manager.getTransaction(TransactionDefinition.withDefaults()),
+        guard,
+        transaction -> body.run());
+  }
+
+  /**
+   * @param lends whether the method's advice would begin a transaction instead of joining
+   */
+  private Plan single(
+      DeclaredTransaction method, PlatformTransactionManager manager, boolean lends) {
+    if (lends) {
+      method.checkLending();
+    }
+    return (lease, body) -> {
+      Runnable guard = fencing.guard(Map.of(lease.name(), lease));
+      complete(
+          manager,
+          begin(manager, method.attribute),
+          guard,
+          lends ? transaction -> method.lend(transaction, body) : transaction -> body.run());
+    };
+  }
+
+  /** The first transaction stays, because the method may write to the main database too. */
+  private Plan withSecond(
+      DeclaredTransaction method, PlatformTransactionManager manager, DataSource source) {
+    method.checkLending();
+    Consumer<Lease> guard = fencing.guardOf(source);
+    return (lease, body) ->
+        runInMain(
+            fencing.guardBeside(source, lease),
+            () ->
+                complete(
+                    manager,
+                    begin(manager, method.attribute),
+                    () -> guard.accept(lease),
+                    transaction -> method.lend(transaction, body)));
+  }
+
+  private TransactionStatus begin(
+      PlatformTransactionManager manager, TransactionDefinition method) {
+    DefaultTransactionDefinition definition = new DefaultTransactionDefinition();
+    if (method.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW) {
+      definition.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+    }
+    definition.setTimeout(method.getTimeout());
+    // The guard refuses READ UNCOMMITTED, and the database's default is at least as strict.
+    if (method.getIsolationLevel() != TransactionDefinition.ISOLATION_READ_UNCOMMITTED) {
+      definition.setIsolationLevel(method.getIsolationLevel());
+    }
+    try {
+      return manager.getTransaction(definition);
+    } catch (InvalidIsolationLevelException e) {
+      warnings.accept("its isolation level is ignored: " + Causes.message(e));
+      definition.setIsolationLevel(TransactionDefinition.ISOLATION_DEFAULT);
+      return manager.getTransaction(definition);
+    }
+  }
+
+  private static void complete(
+      PlatformTransactionManager manager,
+      TransactionStatus transaction,
+      Runnable guard,
+      InTransaction work)
+      throws Throwable {
     try {
       guard.run();
-      body.run();
+      work.run(transaction);
     } catch (Throwable failure) {
       try {
         manager.rollback(transaction);

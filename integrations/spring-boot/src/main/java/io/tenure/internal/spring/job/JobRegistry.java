@@ -47,11 +47,27 @@ final class JobRegistry {
     // Fetch the client outside the lock, to avoid a deadlock. Fetching it may create its bean, and
     // so wait for another thread that is creating beans and needs this lock.
     CoordinationClient found = client.get();
+    waitingWork().forEach(this::prepare);
     synchronized (this) {
       while (!isIdle()) {
         LeaderWork work = waiting.remove(0);
         running.put(work, work.start(found));
       }
+    }
+  }
+
+  private synchronized List<LeaderWork> waitingWork() {
+    return List.copyOf(waiting);
+  }
+
+  private void prepare(LeaderWork work) {
+    try {
+      work.prepare();
+    } catch (RuntimeException e) {
+      synchronized (this) {
+        waiting.remove(work);
+      }
+      throw e;
     }
   }
 

@@ -48,6 +48,8 @@ public final class LeaderBean implements LeaderWork {
     this.context = context;
     try {
       this.bean = lifecycle(bean);
+      IntegrationFlows.check(
+          bean, sentence -> warnings.accept("@LeaderOnly on " + origin() + ": " + sentence));
       name = String.valueOf(placeholders.resolveStringValue(annotation.name()));
       SettingText.suspiciousName("the election's name", name).ifPresent(warnings);
       drainWithin =

@@ -166,8 +166,12 @@ public final class LeaderScheduledTasks
             placeholders,
             context.getBeanFactory(),
             fencing,
-            requireNonNull(context.getClassLoader()));
+            requireNonNull(context.getClassLoader()),
+            this::warn);
     job.warnings().forEach(this::warn);
+    if (enabled && !job.isOff()) {
+      job.limits().shutdownWarning(job.name(), context.getEnvironment()).ifPresent(this::warn);
+    }
     if (job.isCronInUtc()) {
       warnAboutZone(job.name(), method);
     }
@@ -186,6 +190,14 @@ public final class LeaderScheduledTasks
       ownName.ifPresent(name -> context.getBeanFactory().registerDependentBean(beanName, name));
     }
     updateKeepAliveThread();
+  }
+
+  public boolean hasFencedJob(String name) {
+    return jobs.anyMatch(
+        work ->
+            work instanceof ScheduledMethod job
+                && job.fencedBy().isPresent()
+                && job.name().equals(name));
   }
 
   /** Logs a configuration mistake once, and lists it in the health report. */

@@ -17,6 +17,9 @@ interface LeaderWork {
   /** Says for error messages where the work is declared. */
   String origin();
 
+  /** Makes the checks that need other beans or a database. The caller holds no lock. */
+  default void prepare() {}
+
   SingletonTask start(CoordinationClient client);
 
   /** Returns whether the work is never due. It is still started, to record that in the store. */

@@ -11,10 +11,13 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
 
 /** The attributes of {@link LeaderScheduled} that limit a run. The core validates their ranges. */
 record RunLimits(Optional<Duration> timeLimit, int attempts, Optional<Duration> drainWithin) {
   private static final int DEFAULT_ATTEMPTS = 3;
+  private static final Duration DEFAULT_DRAIN = Duration.ofSeconds(10);
 
   static RunLimits of(
       LeaderScheduled annotation, Function<String, String> resolve, Consumer<String> warn) {
@@ -28,6 +31,29 @@ record RunLimits(Optional<Duration> timeLimit, int attempts, Optional<Duration> 
     return text.isBlank()
         ? Optional.empty()
         : Optional.of(SettingText.durationOrMillis(name, text, warn));
+  }
+
+  /**
+   * Returns a warning if Spring Boot is told to wait longer for scheduled tasks than a run gets.
+   */
+  Optional<String> shutdownWarning(String job, Environment environment) {
+    Binder binder = Binder.get(environment);
+    String property = "spring.task.scheduling.shutdown.await-termination";
+    if (!binder.bind(property, Boolean.class).orElseGet(() -> false)) {
+      return Optional.empty();
+    }
+    Duration period =
+        binder.bind(property + "-period", Duration.class).orElseGet(() -> Duration.ZERO);
+    Duration gets = drainWithin.orElse(DEFAULT_DRAIN).dividedBy(2);
+    return period.compareTo(gets) <= 0
+        ? Optional.empty()
+        : Optional.of(
+            "the job '%s': a shutdown interrupts its run after %s and the next leader repeats it, although %s-period is %s: set drainWithin = \"%s\", of which a run gets half"
+                .formatted(job, text(gets), property, text(period), text(period.multipliedBy(2))));
+  }
+
+  private static String text(Duration time) {
+    return time.toMillis() % 1_000 == 0 ? time.toSeconds() + "s" : time.toMillis() + "ms";
   }
 
   SingletonTask schedule(

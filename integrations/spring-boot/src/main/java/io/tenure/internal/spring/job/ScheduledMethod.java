@@ -34,7 +34,7 @@ record ScheduledMethod(
     String beanName,
     Method method,
     ConfigurableListableBeanFactory beans,
-    Optional<Fencing> fencedBy,
+    Optional<FencedRun> fencedBy,
     ClassLoader classLoader,
     boolean isCronInUtc,
     List<String> warnings)
@@ -49,7 +49,8 @@ record ScheduledMethod(
       StringValueResolver placeholders,
       ConfigurableListableBeanFactory beans,
       Fencing fencing,
-      ClassLoader classLoader) {
+      ClassLoader classLoader,
+      Consumer<String> laterWarnings) {
     try {
       Method method = AopUtils.selectInvocableMethod(declared, bean.getClass());
       if (!PARAMETERS.containsAll(
@@ -80,7 +81,9 @@ record ScheduledMethod(
           beanName,
           method,
           beans,
-          annotation.fenced() ? Optional.of(fencing) : Optional.empty(),
+          annotation.fenced()
+              ? Optional.of(new FencedRun(beans, fencing, bean, method, laterWarnings))
+              : Optional.empty(),
           classLoader,
           isCron && annotation.zone().equals("UTC"),
           List.copyOf(warnings));
@@ -113,6 +116,18 @@ record ScheduledMethod(
   }
 
   @Override
+  public void prepare() {
+    try {
+      // A method reference would load the class also in an application without spring-tx.
+      if (fencedBy.isPresent()) {
+        fencedBy.get().prepare();
+      }
+    } catch (IllegalArgumentException e) {
+      throw mistake(method, e);
+    }
+  }
+
+  @Override
   public SingletonTask start(CoordinationClient client) {
     if (client instanceof SetupWarnings health) {
       warnings.forEach(health::listInHealth);
@@ -132,15 +147,19 @@ record ScheduledMethod(
             .map(type -> type == Lease.class ? lease : due)
             .toArray();
     try {
-      if (fencedBy.isPresent()) {
-        try (StuckTransaction stuck = new StuckTransaction(client, lease)) {
-          FencedRun.run(beans, fencedBy.get(), lease, () -> stuck.run(() -> callFenced(arguments)));
-        }
-      } else {
-        JobCall.run(bean, method, arguments);
-      }
+      new ObservedAttempt(beans, name, bean, method).run(() -> call(client, lease, arguments));
     } catch (Throwable e) {
       ReflectionUtils.rethrowException(e);
+    }
+  }
+
+  private void call(CoordinationClient client, Lease lease, Object[] arguments) throws Throwable {
+    if (fencedBy.isPresent()) {
+      try (StuckTransaction stuck = new StuckTransaction(client, lease)) {
+        fencedBy.get().run(lease, () -> stuck.run(() -> callFenced(arguments)));
+      }
+    } else {
+      JobCall.run(bean, method, arguments);
     }
   }
 

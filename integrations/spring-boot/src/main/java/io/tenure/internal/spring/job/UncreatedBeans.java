@@ -1,6 +1,7 @@
 package io.tenure.internal.spring.job;
 
 import io.tenure.internal.spring.AnnotatedMethods;
+import io.tenure.internal.spring.BeanTypes;
 import io.tenure.spring.LeaderScheduled;
 import io.tenure.spring.TenureAutoConfiguration;
 import java.lang.reflect.Modifier;
@@ -8,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.springframework.aop.framework.AopInfrastructureBean;
-import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -93,17 +93,10 @@ final class UncreatedBeans {
   }
 
   private Stream<String> names() {
-    return Stream.of(context.getBeanNamesForType(Object.class, true, false))
-        .filter(name -> !context.getBeanFactory().containsSingleton(name));
+    return BeanTypes.uncreated(context.getBeanFactory());
   }
 
   private Optional<Class<?>> type(String name) {
-    try {
-      return Optional.ofNullable(context.getType(name, false));
-    } catch (BeansException | LinkageError e) {
-      // The bean's type cannot be determined. Spring reports that failure itself if anything ever
-      // uses the bean.
-      return Optional.empty();
-    }
+    return BeanTypes.of(context.getBeanFactory(), name);
   }
 }

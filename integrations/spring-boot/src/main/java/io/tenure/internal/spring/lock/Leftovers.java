@@ -32,7 +32,7 @@ final class Leftovers implements SessionEventListener, TransactionSynchronizatio
 
   /** Watches an embeddable or another mutable value, such as an array. */
   void watchValue(String name, Type type, @Nullable Object value) {
-    if (LoadedEntities.isMutable(type, value)) {
+    if (Values.isMutable(type, value)) {
       watch(name, type, () -> value);
     }
   }
@@ -42,14 +42,14 @@ final class Leftovers implements SessionEventListener, TransactionSynchronizatio
     Object[] values = persister.getValues(entity);
     for (int i = 0; i < types.length; i++) {
       int index = i;
-      if (!LoadedEntities.isPlaceholder(values[i])) {
+      if (!Values.isPlaceholder(values[i])) {
         watch(
             persister.getEntityName() + "." + persister.getPropertyNames()[i],
             types[i],
             () -> persister.getValue(entity, index));
       }
     }
-    LoadedEntities.parts(types, values)
+    Values.parts(types, values)
         .forEach(
             part -> {
               if (part.value() instanceof PersistentCollection<?> collection) {

@@ -2,15 +2,11 @@ package io.tenure.internal.spring.lock;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.hibernate.collection.spi.PersistentCollection;
@@ -20,14 +16,11 @@ import org.hibernate.engine.spi.CollectionKey;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.persister.collection.CollectionPersister;
+import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.CollectionType;
 import org.hibernate.type.Type;
-import org.jspecify.annotations.Nullable;
 
-/**
- * A collection of an entity, which is refreshed in place because the application may hold it. If
- * its rows are unchanged, it is not touched, so a loop over it can call locked methods.
- */
+/** A collection of an entity, whose rows are in the database. */
 final class LoadedCollection {
   private final SessionImplementor session;
   private final PersistentCollection<?> held;
@@ -35,7 +28,7 @@ final class LoadedCollection {
   private final CollectionPersister persister;
   private final Type elementType;
 
-  LoadedCollection(
+  private LoadedCollection(
       SessionImplementor session,
       PersistentCollection<?> held,
       CollectionEntry entry,
@@ -45,6 +38,32 @@ final class LoadedCollection {
     this.entry = entry;
     this.persister = requireNonNull(entry.getLoadedPersister());
     this.elementType = type.getElementType(session.getFactory());
+  }
+
+  /** Returns nothing for a new collection, whose rows have not been flushed yet. */
+  static Optional<LoadedCollection> of(SessionImplementor session, Values.Part part) {
+    PersistenceContext context = session.getPersistenceContextInternal();
+    PersistentCollection<?> collection =
+        part.value() instanceof PersistentCollection<?> wrapper
+            ? wrapper
+            : context.getCollectionHolder(part.value());
+    CollectionEntry entry = collection == null ? null : context.getCollectionEntry(collection);
+    return entry == null || entry.getLoadedPersister() == null
+        ? Optional.empty()
+        : Optional.of(
+            new LoadedCollection(session, collection, entry, (CollectionType) part.type()));
+  }
+
+  static List<LoadedCollection> allOf(SessionImplementor session, Object entity) {
+    EntityPersister owner = session.getPersistenceContextInternal().getEntry(entity).getPersister();
+    return Values.parts(owner.getPropertyTypes(), owner.getValues(entity))
+        .filter(part -> part.type().isCollectionType())
+        .flatMap(part -> of(session, part).stream())
+        .toList();
+  }
+
+  boolean isLoaded() {
+    return held.wasInitialized();
   }
 
   String role() {
@@ -74,125 +93,40 @@ final class LoadedCollection {
     return elements.stream();
   }
 
+  /** Returns the removed children that the next flush will delete. */
+  Stream<?> orphans() {
+    if (!persister.hasOrphanDelete() || !held.isDirty()) {
+      return Stream.empty();
+    }
+    Object snapshot = entry.getSnapshot();
+    Object stored = snapshot instanceof Map<?, ?> map ? map.values() : snapshot;
+    Set<Object> kept = Values.identities(elements());
+    return stored instanceof Collection<?> children
+        ? children.stream().filter(child -> child != null && !kept.contains(child))
+        : Stream.empty();
+  }
+
+  /** Takes the collection out of the session. {@code Session.evict} would cascade to children. */
+  void detach() {
+    PersistenceContext context = session.getPersistenceContextInternal();
+    if (persister.isArray()) {
+      context.removeCollectionHolder(held.getValue());
+    }
+    held.unsetSession(session);
+    context.getBatchFetchQueue().removeBatchLoadableCollection(entry);
+    context.removeCollectionEntry(held);
+    context.removeCollectionByKey(
+        new CollectionKey(persister, requireNonNull(entry.getLoadedKey())));
+  }
+
   /** Makes a loaded collection agree with the database. A lazy one stays lazy. */
-  @SuppressWarnings("unchecked")
   void refresh(Leftovers leftovers) {
     if (session.getPersistenceContextInternal().getCollectionEntry(held) == null) {
       return; // The owner's row is gone.
     }
     if (held.wasInitialized() && isRefreshable()) {
-      PersistentCollection<?> fresh = read();
-      List<?> before = elements().toList();
-      boolean isReplaced;
-      if (held instanceof Map<?, ?> map) {
-        isReplaced = updateMap((Map<Object, Object>) map, (Map<Object, Object>) fresh);
-      } else if (persister.hasIndex()) {
-        isReplaced = updateList((List<Object>) held, (List<Object>) fresh);
-      } else {
-        isReplaced = updateUnindexed((Collection<Object>) held, (Collection<Object>) fresh);
-      }
-      if (isReplaced) {
-        Set<Object> kept = LoadedEntities.identities(elements());
-        before.stream()
-            .filter(element -> !kept.contains(element))
-            .forEach(element -> leftovers.watchValue(role(), elementType, element));
-      }
-      entry.postInitialize(held, session);
+      new CollectionRefresh(session, held, entry, elementType).run(this, leftovers);
     }
     held.postAction();
-  }
-
-  /** Loads the rows into a second collection, which has the held one's key for that time. */
-  private PersistentCollection<?> read() {
-    PersistenceContext context = session.getPersistenceContextInternal();
-    Object id = requireNonNull(entry.getLoadedKey());
-    CollectionKey key = new CollectionKey(persister, id);
-    PersistentCollection<?> fresh =
-        persister.getCollectionSemantics().instantiateWrapper(id, persister, session);
-    fresh.setOwner(held.getOwner());
-    context.removeCollectionByKey(key);
-    try {
-      context.addUninitializedCollection(persister, fresh, id);
-      fresh.forceInitialization();
-      return fresh;
-    } finally {
-      context.removeCollectionEntry(fresh);
-      context.addCollectionByKey(key, held);
-    }
-  }
-
-  private boolean updateMap(Map<Object, Object> map, Map<Object, Object> fresh) {
-    if (map.size() == fresh.size()
-        && fresh.keySet().stream().allMatch(key -> isSame(map.get(key), fresh.get(key)))) {
-      return false;
-    }
-    Map<Object, Object> wanted = new LinkedHashMap<>();
-    fresh.forEach(
-        (key, value) -> wanted.put(key, isSame(map.get(key), value) ? map.get(key) : value));
-    map.clear();
-    map.putAll(wanted);
-    return true;
-  }
-
-  private boolean updateList(List<Object> list, List<Object> fresh) {
-    List<Object> wanted = new ArrayList<>(fresh);
-    int same = 0;
-    for (int i = 0; i < Math.min(list.size(), wanted.size()); i++) {
-      if (isSame(list.get(i), wanted.get(i))) {
-        wanted.set(i, list.get(i));
-        same++;
-      }
-    }
-    return replaceUnless(same == list.size() && same == wanted.size(), list, wanted);
-  }
-
-  /** Ignores the order, because a loop over a reordered list would visit elements twice. */
-  private boolean updateUnindexed(Collection<Object> collection, Collection<Object> fresh) {
-    Map<Integer, Deque<Object>> unmatched = new HashMap<>();
-    collection.forEach(
-        old -> unmatched.computeIfAbsent(hash(old), hash -> new ArrayDeque<>()).add(old));
-    List<Object> wanted = new ArrayList<>();
-    int same = 0;
-    for (Object element : fresh) {
-      Object old = takeSame(unmatched.getOrDefault(hash(element), new ArrayDeque<>()), element);
-      same += old == null ? 0 : 1;
-      wanted.add(old == null ? element : old);
-    }
-    boolean isCurrent =
-        same == collection.size()
-            && same == wanted.size()
-            // The refresh of a child may have changed its hash code.
-            && (!(collection instanceof Set) || collection.containsAll(wanted));
-    return replaceUnless(isCurrent, collection, wanted);
-  }
-
-  private @Nullable Object takeSame(Deque<Object> candidates, Object element) {
-    for (Iterator<Object> each = candidates.iterator(); each.hasNext(); ) {
-      Object candidate = each.next();
-      if (isSame(candidate, element)) {
-        each.remove();
-        return candidate;
-      }
-    }
-    return null;
-  }
-
-  private static boolean replaceUnless(
-      boolean isCurrent, Collection<Object> collection, List<Object> wanted) {
-    if (!isCurrent) {
-      collection.clear();
-      collection.addAll(wanted);
-    }
-    return !isCurrent;
-  }
-
-  private int hash(Object element) {
-    return elementType.isAssociationType()
-        ? System.identityHashCode(element)
-        : elementType.getHashCode(element);
-  }
-
-  private boolean isSame(@Nullable Object old, @Nullable Object fresh) {
-    return old == null ? fresh == null : (fresh != null && elementType.isSame(old, fresh));
   }
 }

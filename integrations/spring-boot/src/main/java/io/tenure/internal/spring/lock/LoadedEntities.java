@@ -1,37 +1,30 @@
 package io.tenure.internal.spring.lock;
 
+import static io.tenure.internal.spring.lock.Values.identities;
+import static io.tenure.internal.spring.lock.Values.isMutable;
+import static io.tenure.internal.spring.lock.Values.isPlaceholder;
+import static io.tenure.internal.spring.lock.Values.parts;
+
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.LockMode;
-import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
 import org.hibernate.bytecode.enhance.spi.interceptor.LazyAttributeLoadingInterceptor;
 import org.hibernate.bytecode.spi.BytecodeEnhancementMetadata;
-import org.hibernate.collection.spi.PersistentCollection;
-import org.hibernate.engine.spi.CollectionEntry;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.PersistenceContext;
-import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.engine.spi.Status;
-import org.hibernate.event.internal.EvictVisitor;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.persister.entity.EntityPersister;
-import org.hibernate.property.access.internal.PropertyAccessStrategyBackRefImpl;
-import org.hibernate.type.CollectionType;
 import org.hibernate.type.ComponentType;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
-import org.springframework.orm.jpa.EntityManagerHolder;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Refreshes the entities that Hibernate has loaded before a lock was taken. Hibernate would
@@ -47,31 +40,19 @@ final class LoadedEntities {
   private final EventSource session;
   private final PersistenceContext context;
   private final Leftovers leftovers;
+  private final HibernateSupport support;
 
-  /** A property of an entity or of one of its embeddables. */
-  record Part(Type type, Object value) {}
-
-  private LoadedEntities(EventSource session) {
+  private LoadedEntities(EventSource session, HibernateSupport support) {
+    this.support = support;
     this.session = session;
     this.context = session.getPersistenceContextInternal();
     this.leftovers = new Leftovers(session);
   }
 
-  /** Returns the sessions that a transaction or open-in-view has bound to this thread. */
-  static List<SessionImplementor> boundSessions() {
-    List<SessionImplementor> sessions = new ArrayList<>();
-    for (Object resource : TransactionSynchronizationManager.getResourceMap().values()) {
-      if (resource instanceof EntityManagerHolder holder
-          && holder.getEntityManager().getDelegate() instanceof SessionImplementor session) {
-        sessions.add(session);
-      }
-    }
-    return sessions;
-  }
-
-  static void refresh(Consumer<String> warnings) {
-    boundSessions()
-        .forEach(session -> new LoadedEntities(session.asEventSource()).refreshAll(warnings));
+  static void refresh(HibernateSupport support, Consumer<String> warnings) {
+    BoundSessions.ofThisThread()
+        .forEach(
+            session -> new LoadedEntities(session.asEventSource(), support).refreshAll(warnings));
   }
 
   private void refreshAll(Consumer<String> warnings) {
@@ -80,10 +61,12 @@ final class LoadedEntities {
             .map(Map.Entry::getKey)
             .filter(Hibernate::isInitialized)
             .filter(this::hasRow)
+            .filter(
+                entity -> !MissingTables.includes(session, context.getEntry(entity).getPersister()))
             .toList();
     if (loaded.size() > MANY) {
       warnings.accept(
-          "more than %d entities were loaded before the lock, and each is read again: load them after the lock, or clear the EntityManager between calls"
+          "more than %d entities were loaded before the lock, and each is read again: load them after the lock, clear the EntityManager between calls, or set refresh = false if the method uses none of them"
               .formatted(MANY));
     }
     List<Object> unchanged = new ArrayList<>();
@@ -94,17 +77,16 @@ final class LoadedEntities {
         warnings.accept(
             "a %s has unflushed changes from before the lock, so it is not refreshed and may overwrite the previous holder's update: make such changes inside the locked method"
                 .formatted(context.getEntry(entity).getPersister().getEntityName()));
-      } else {
+      } else if (support.lazyAttributes() || !enhancement(entity).isEnhancedForLazyLoading()) {
         unchanged.add(entity);
       }
-      for (LoadedCollection collection : collections(entity)) {
+      for (LoadedCollection collection : LoadedCollection.allOf(session, entity)) {
         if (!collection.isRefreshable()) {
           warnings.accept(
               "%s was loaded before the lock, and is not refreshed because it is an array or has @CollectionId: load it inside the locked method"
                   .formatted(collection.role()));
         }
-        (collection.isRefreshable() && !collection.isChanged() ? refreshable : stale)
-            .add(collection);
+        (staysStale(collection) || collection.isChanged() ? stale : refreshable).add(collection);
       }
     }
     // The cascade of a stale collection would insert a detached child again.
@@ -122,6 +104,14 @@ final class LoadedEntities {
       }
     }
     refreshable.forEach(collection -> collection.refresh(leftovers));
+  }
+
+  private boolean staysStale(LoadedCollection collection) {
+    return !collection.isRefreshable() || (collection.isLoaded() && !support.collections());
+  }
+
+  private BytecodeEnhancementMetadata enhancement(Object entity) {
+    return context.getEntry(entity).getPersister().getBytecodeEnhancementMetadata();
   }
 
   private boolean hasRow(Object entity) {
@@ -144,15 +134,15 @@ final class LoadedEntities {
     boolean isReadOnly = entry.getStatus() == Status.READ_ONLY || !persister.isMutable();
     LockMode lockMode = entry.getLockMode();
     Object[] before = persister.getValues(entity);
+    List<LoadedCollection> collections = LoadedCollection.allOf(session, entity);
+    BytecodeEnhancementMetadata enhancement = enhancement(entity);
     context.removeEntityHolder(entry.getEntityKey());
     context.removeEntry(entity);
-    BytecodeEnhancementMetadata enhancement = persister.getBytecodeEnhancementMetadata();
     if (enhancement.isEnhancedForLazyLoading()) {
-      Optional.ofNullable(enhancement.extractInterceptor(entity))
-          .ifPresent(LazyAttributeLoadingInterceptor::clearInitializedLazyFields);
+      LazyAttributes.unload(entity, enhancement);
     }
     if (persister.load(entry.getId(), entity, LockMode.READ, session) == null) {
-      new EvictVisitor(session, entity).process(entity, persister);
+      collections.forEach(LoadedCollection::detach);
       leftovers.watchEntity(entity, persister);
       return;
     }
@@ -170,6 +160,8 @@ final class LoadedEntities {
     if (lockMode.greaterThan(LockMode.READ)) {
       context.getEntry(entity).setLockMode(lockMode);
     }
+    MovedVersions.reloaded(
+        session, entity, entry, collections.stream().filter(this::staysStale).toList());
   }
 
   /** Gives a mutable value the state of the fresh one, and returns whether that was possible. */
@@ -217,55 +209,20 @@ final class LoadedEntities {
     return (before != null && persister.findDirty(values, before, entity, session) != null)
         || parts(persister.getPropertyTypes(), values)
             .filter(part -> part.type().isCollectionType())
-            .anyMatch(part -> stored(part).map(LoadedCollection::isChanged).orElse(true));
+            .anyMatch(
+                part ->
+                    LoadedCollection.of(session, part)
+                        .map(LoadedCollection::isChanged)
+                        .orElse(true));
   }
 
-  private List<LoadedCollection> collections(Object entity) {
-    EntityPersister persister = context.getEntry(entity).getPersister();
-    return parts(persister.getPropertyTypes(), persister.getValues(entity))
-        .filter(part -> part.type().isCollectionType())
-        .flatMap(part -> stored(part).stream())
-        .toList();
-  }
+  /** Has the one call that only entities with lazy attributes need, and older versions lack. */
+  static final class LazyAttributes {
+    private LazyAttributes() {}
 
-  /** Returns nothing for a new collection, whose rows have not been flushed yet. */
-  private Optional<LoadedCollection> stored(Part part) {
-    PersistentCollection<?> collection =
-        part.value() instanceof PersistentCollection<?> wrapper
-            ? wrapper
-            : context.getCollectionHolder(part.value());
-    CollectionEntry entry = collection == null ? null : context.getCollectionEntry(collection);
-    return entry == null || entry.getLoadedPersister() == null
-        ? Optional.empty()
-        : Optional.of(
-            new LoadedCollection(session, collection, entry, (CollectionType) part.type()));
-  }
-
-  /** Returns the properties that have a value, with embeddables replaced by their properties. */
-  static Stream<Part> parts(Type[] types, Object[] values) {
-    return IntStream.range(0, types.length)
-        .filter(index -> values[index] != null && !isPlaceholder(values[index]))
-        .boxed()
-        .flatMap(
-            index ->
-                types[index] instanceof ComponentType embedded
-                    ? parts(embedded.getSubtypes(), embedded.getPropertyValues(values[index]))
-                    : Stream.of(new Part(types[index], values[index])));
-  }
-
-  /** Returns whether a value can change in place. Entities and collections do not count. */
-  static boolean isMutable(Type type, @Nullable Object value) {
-    return value != null && !isPlaceholder(value) && type.isMutable() && !type.isAssociationType();
-  }
-
-  static boolean isPlaceholder(@Nullable Object value) {
-    return LazyPropertyInitializer.UNFETCHED_PROPERTY.equals(value)
-        || PropertyAccessStrategyBackRefImpl.UNKNOWN.equals(value);
-  }
-
-  static Set<Object> identities(Stream<?> objects) {
-    Set<Object> set = Collections.newSetFromMap(new IdentityHashMap<>());
-    objects.forEach(set::add);
-    return set;
+    static void unload(Object entity, BytecodeEnhancementMetadata enhancement) {
+      Optional.ofNullable(enhancement.extractInterceptor(entity))
+          .ifPresent(LazyAttributeLoadingInterceptor::clearInitializedLazyFields);
+    }
   }
 }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * The two method interceptors that implement {@link WithLock}. The outer interceptor acquires the
@@ -28,10 +29,10 @@ import org.springframework.util.ClassUtils;
 final class LockInterceptors {
   static final boolean HAS_TRANSACTIONS =
       isPresent("org.springframework.transaction.interceptor.TransactionInterceptor");
-  private static final boolean HAS_HIBERNATE =
-      HAS_TRANSACTIONS
-          && isPresent("org.springframework.orm.jpa.EntityManagerHolder")
-          && isPresent("org.hibernate.event.spi.RefreshContext");
+
+  /** The check runs only in an application with locked methods. */
+  final SingletonSupplier<HibernateSupport> hibernate =
+      SingletonSupplier.of(() -> HibernateSupport.of(LockInterceptors.class.getClassLoader()));
 
   private final ConfigurableListableBeanFactory beans;
   private final Supplier<CoordinationClient> client;
@@ -82,6 +83,9 @@ final class LockInterceptors {
   private void prepare(LockedCall call) throws SQLException {
     if (!call.missing.isEmpty()) {
       if (HAS_TRANSACTIONS) {
+        if (LockTransactions.wouldWaitForItself(call)) {
+          throw timeouts.apply(call.missing, Duration.ZERO);
+        }
         LockTransactions.checkAcquire(call);
       }
       call.acquired(acquire(call));
@@ -96,7 +100,8 @@ final class LockInterceptors {
 
   private Lease acquire(LockedCall call) {
     LockedMethod method = call.method;
-    return HAS_HIBERNATE && (method.fenced() || method.joining().isTransactional())
+    return hibernate.obtain().viewConnections()
+            && (method.fenced() || method.joining().isTransactional())
         ? ViewConnections.acquire(method.waitFor(), waitFor -> acquire(call, waitFor))
         : acquire(call, method.waitFor());
   }
@@ -166,13 +171,17 @@ final class LockInterceptors {
         && LockedCall.innermost().filter(call -> call.method == method).isPresent();
   }
 
-  private static @Nullable Object guarded(LockedCall call, MethodInvocation invocation)
-      throws Throwable {
+  private @Nullable Object guarded(LockedCall call, MethodInvocation invocation) throws Throwable {
     if (HAS_TRANSACTIONS) {
       LockTransactions.keep(call);
     }
-    if (call.passGuard() && HAS_HIBERNATE) {
-      LoadedEntities.refresh(call.method.warnings());
+    boolean mayBeStale = call.passGuard();
+    HibernateSupport support = hibernate.obtain();
+    if (support.entities()) {
+      LockedCall.onReturn(MovedVersions.beginCall());
+      if (mayBeStale && call.method.refresh()) {
+        LoadedEntities.refresh(support, call.method.warnings());
+      }
     }
     Object result = invocation.proceed();
     if (call.method.result() == LockedMethod.Result.VALUE) {

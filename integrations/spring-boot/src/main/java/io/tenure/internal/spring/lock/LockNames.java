@@ -120,9 +120,16 @@ final class LockNames {
     for (List<Expression> template : templates) {
       List<Object> values =
           template.stream().map(part -> present(part, part.getValue(context))).toList();
-      List<String> expanded = expand(template, values);
-      names.addAll(expanded);
       Optional<List<String>> unexpanded = unexpanded(values);
+      List<String> expanded;
+      try {
+        expanded = expand(template, values);
+      } catch (IllegalArgumentException e) {
+        expanded = unexpanded.orElseThrow(() -> e);
+        warnings.accept(
+            "a list has an element that is null or has no toString(), so its whole text is one name, which does not exclude calls for its elements");
+      }
+      names.addAll(expanded);
       whole.addAll(unexpanded.orElse(expanded));
       allStable &= unexpanded.isPresent();
     }

@@ -90,19 +90,37 @@ final class LockTransactions {
     hold.names.forEach(name -> SuspendedClaims.add(new Claim(name, hold.holders == 1)));
   }
 
-  /** Throws if the thread's transactions make it futile or unsafe to acquire the missing locks. */
+  /**
+   * Returns whether a suspended transaction of the thread keeps a missing lock, and warns if so.
+   */
+  static boolean wouldWaitForItself(LockedCall call) {
+    boolean isKept =
+        call.missing.stream()
+            .anyMatch(
+                name ->
+                    SuspendedClaims.contains(new Claim(name, true))
+                        || (call.method.holders() == 1
+                            && SuspendedClaims.contains(new Claim(name, false))));
+    if (isKept) {
+      call.method
+          .warnings()
+          .accept(
+              "the lock is kept by a suspended transaction of the calling thread, so the call cannot get it: call the method in that transaction, or after it");
+    }
+    return isKept;
+  }
+
+  /** Throws if the thread's transactions make it unsafe to acquire the missing locks. */
   static void checkAcquire(LockedCall call) throws SQLException {
     Joining joining = call.method.joining();
-    for (String name : call.missing) {
-      if (SuspendedClaims.contains(new Claim(name, true))
-          || (call.method.holders() == 1 && SuspendedClaims.contains(new Claim(name, false)))) {
-        throw refusal(
-            "the lock [%s] is kept by a suspended transaction of this thread, so the call would wait for itself: call the method in that transaction, or after it",
-            name);
-      }
-    }
     if (joining == Joining.WRITES && isCompleted()) {
-      throw afterCommit(call.missing);
+      if (call.method.fenced()) {
+        throw afterCommit(call.missing);
+      }
+      call.method
+          .warnings()
+          .accept(
+              "an after-commit listener calls the method, which joins a transaction that has ended, so its writes to the database can be lost: if it writes, give it @Transactional(propagation = REQUIRES_NEW), and otherwise readOnly = true");
     }
     // Above READ COMMITTED, the snapshot may lack the writes of the lock's previous holder.
     if (!joining.suspends() && isOpen() && isolation() > Connection.TRANSACTION_READ_COMMITTED) {

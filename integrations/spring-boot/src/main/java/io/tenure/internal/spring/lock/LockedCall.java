@@ -21,7 +21,7 @@ public final class LockedCall {
   private static final ThreadLocal<@Nullable Frame> INNERMOST = new ThreadLocal<>();
 
   /** A call on a thread's stack. A {@code Mono} can be on several stacks at once. */
-  private record Frame(LockedCall call, @Nullable Frame outer) {}
+  private record Frame(LockedCall call, @Nullable Frame outer, List<Runnable> onReturn) {}
 
   final LockedMethod method;
 
@@ -123,7 +123,8 @@ public final class LockedCall {
   @Nullable Object run(Body body) throws Throwable {
     ensureHeld();
     Frame outer = INNERMOST.get();
-    INNERMOST.set(new Frame(this, outer));
+    List<Runnable> onReturn = new ArrayList<>();
+    INNERMOST.set(new Frame(this, outer, onReturn));
     try {
       return body.run();
     } finally {
@@ -132,7 +133,13 @@ public final class LockedCall {
       } else {
         INNERMOST.set(outer);
       }
+      onReturn.forEach(Runnable::run);
     }
+  }
+
+  /** Runs an action when the innermost call has returned, and its own transaction has ended. */
+  static void onReturn(Runnable action) {
+    requireNonNull(INNERMOST.get()).onReturn().add(action);
   }
 
   /**

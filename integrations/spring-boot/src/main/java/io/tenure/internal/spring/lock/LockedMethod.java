@@ -28,6 +28,7 @@ record LockedMethod(
     Duration waitFor,
     int holders,
     boolean fenced,
+    boolean refresh,
     Result result,
     Joining joining,
     Consumer<String> warnings) {
@@ -75,6 +76,7 @@ record LockedMethod(
         waitFor,
         annotation.shared() ? ANY_NUMBER : annotation.permits(),
         annotation.fenced(),
+        annotation.refresh(),
         result,
         joining,
         warnings);

@@ -67,10 +67,17 @@ final class NameValues {
   }
 
   /** Returns whether the text of the value as a whole is the same in every call. */
-  static boolean isStable(Object value) {
-    return !isIdentity(value, value.toString())
-        && (!(value instanceof Collection<?> several)
-            || several.stream().allMatch(NameValues::isStable));
+  static boolean isStable(@Nullable Object value) {
+    return value != null && !showsIdentity(value.toString(), value);
+  }
+
+  /** A collection with its own {@code toString} may not show the texts of its elements. */
+  private static boolean showsIdentity(String whole, Object value) {
+    String text = value.toString();
+    return (isIdentity(value, text) && whole.contains(text))
+        || (value instanceof Collection<?> several
+            && several.stream()
+                .anyMatch(element -> element != null && showsIdentity(whole, element)));
   }
 
   private static boolean isIdentity(Object value, String text) {

@@ -42,7 +42,7 @@ final class ViewConnections {
   private static List<LogicalConnectionImplementor> unconnected() {
     return TransactionSynchronizationManager.isActualTransactionActive()
         ? List.of()
-        : LoadedEntities.boundSessions().stream()
+        : BoundSessions.ofThisThread().stream()
             .map(session -> session.getJdbcCoordinator().getLogicalConnection())
             .filter(connection -> !connection.isPhysicallyConnected())
             .toList();

@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -32,7 +31,6 @@ import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -49,17 +47,14 @@ public final class WithLockProcessor
     implements BeanPostProcessor, SmartInitializingSingleton, Ordered {
   private final ConfigurableListableBeanFactory beans;
   private final LockInterceptors interceptors;
-  private final Supplier<CoordinationClient> client;
-  private final Fencing fencing;
-  private final BooleanSupplier sharesPool;
+  private final LockStartup startup;
   private final Consumer<String> warnings;
-  private volatile boolean hasMethods;
-  private volatile boolean hasFencedMethods;
 
   /**
    * Creates the processor.
    *
    * @param sharesPool whether the client, once it exists, uses the application's pool
+   * @param isFencedJob whether a fenced job has a name
    * @param timeouts the exception's constructor, which is not public
    */
   public WithLockProcessor(
@@ -67,13 +62,12 @@ public final class WithLockProcessor
       Supplier<CoordinationClient> client,
       Fencing fencing,
       BooleanSupplier sharesPool,
+      Predicate<String> isFencedJob,
       BiFunction<List<String>, Duration, LockNotAcquiredException> timeouts,
       Consumer<String> warnings) {
     this.beans = beans;
-    this.client = client;
-    this.fencing = fencing;
-    this.sharesPool = sharesPool;
     this.interceptors = new LockInterceptors(beans, client, fencing, timeouts);
+    this.startup = new LockStartup(beans, client, fencing, sharesPool, isFencedJob, warnings);
     this.warnings = warnings;
   }
 
@@ -127,21 +121,7 @@ public final class WithLockProcessor
 
   @Override
   public void afterSingletonsInstantiated() {
-    if (hasMethods) {
-      CoordinationClient found;
-      try {
-        found = client.get();
-      } catch (NoUniqueBeanDefinitionException e) {
-        warnings.accept(
-            "@WithLock needs one CoordinationClient: mark one of "
-                + e.getBeanNamesFound()
-                + " as @Primary");
-        return;
-      }
-      if (hasFencedMethods || sharesPool.getAsBoolean()) {
-        WarmUp.run(found, hasFencedMethods ? Optional.of(fencing) : Optional.empty());
-      }
-    }
+    startup.run(interceptors.hibernate::obtain);
   }
 
   /**
@@ -189,9 +169,8 @@ public final class WithLockProcessor
       AopUtils.selectInvocableMethod(method, bean.getClass());
       if (locked.fenced()) {
         Fencing.requireDatabase(beans);
-        hasFencedMethods = true;
       }
-      hasMethods = true;
+      startup.add(method, annotation);
       return locked;
     } catch (RuntimeException e) {
       throw new SetupException(where + e.getMessage(), e);

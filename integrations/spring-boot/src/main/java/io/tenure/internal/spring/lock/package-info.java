@@ -5,7 +5,8 @@
  * {@code LockInterceptors} around its transaction. Each invocation is a {@code LockedCall}. A
  * <i>hold</i> is a lease that nested calls and transactions share, and that its last user releases.
  * A transaction <i>keeps</i> a hold if the release has to wait for the transaction's end. {@code
- * LoadedEntities} refreshes what JPA has read before a new lock.
+ * LoadedEntities} refreshes what JPA has read before a new lock, as far as {@code HibernateSupport}
+ * allows, and {@code MovedVersions} keeps that from defeating optimistic locking.
  */
 @NullMarked
 package io.tenure.internal.spring.lock;

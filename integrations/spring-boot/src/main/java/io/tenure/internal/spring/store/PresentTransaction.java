@@ -1,10 +1,14 @@
 package io.tenure.internal.spring.store;
 
+import java.sql.SQLException;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.dao.DataAccessException;
+import org.springframework.dao.InvalidDataAccessApiUsageException;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.ConnectionHolder;
@@ -25,6 +29,11 @@ public final class PresentTransaction {
    */
   private static final TransactionDefinition PRESENT =
       new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_MANDATORY);
+
+  /**
+   * The standard's SQL state for a write in a read-only transaction, and that of MySQL's driver.
+   */
+  private static final Set<String> READ_ONLY_STATES = Set.of("25006", "S1009");
 
   private final DataSourceTransactionManager manager;
   private final DataSource dataSource;
@@ -63,7 +72,24 @@ public final class PresentTransaction {
               + " nothing: name the transaction manager, as in @Transactional(\"billing\"), and give"
               + " both the same DataSource");
     }
-    jdbc.execute(work);
+    try {
+      jdbc.execute(work);
+    } catch (DataAccessException e) {
+      throw isReadOnlyRefusal(e)
+          ? new InvalidDataAccessApiUsageException(
+              "the transaction is read-only, but its guard has to lock a row: remove readOnly = true from the method or its caller, or do not fence a method that only reads",
+              e)
+          : e;
+    }
+  }
+
+  /**
+   * The check follows the failure, because some databases ignore that a transaction is read-only.
+   */
+  private static boolean isReadOnlyRefusal(DataAccessException e) {
+    return TransactionSynchronizationManager.isCurrentTransactionReadOnly()
+        && e.getCause() instanceof SQLException cause
+        && READ_ONLY_STATES.contains(String.valueOf(cause.getSQLState()));
   }
 
   /**

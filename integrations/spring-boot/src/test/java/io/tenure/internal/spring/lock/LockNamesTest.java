@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -63,6 +64,26 @@ class LockNamesTest {
       assertThatThrownBy(() -> names("accounts/#{#id}", id))
           .hasMessageContainingAll("#id is a ", "has no toString()");
     }
+  }
+
+  @SuppressWarnings("serial")
+  static final class Basket extends ArrayList<Object> {
+    @Override
+    public String toString() {
+      return "basket-7";
+    }
+  }
+
+  @Test
+  void aListWhoseElementsGiveNoNamesKeepsItsWholeTextWithAWarning() {
+    Basket basket = new Basket();
+    basket.add(new Object());
+
+    assertThat(names("a/#{#id}", Arrays.asList(1, null))).containsExactly("a/[1, null]");
+    assertThat(names("a/#{#id}", basket)).containsExactly("a/basket-7");
+    assertThat(warnings).hasSize(2).allMatch(warning -> warning.contains("whole text"));
+    assertThatThrownBy(() -> names("#{#id}", Arrays.asList(1, null)))
+        .hasMessageContaining("is null");
   }
 
   static final class Hashed {

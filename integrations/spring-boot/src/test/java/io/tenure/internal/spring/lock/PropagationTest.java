@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.internal.spring.job.LeaderScheduledTasks;
 import io.tenure.spring.CurrentLease;
+import io.tenure.spring.LockNotAcquiredException;
 import io.tenure.spring.TenureAutoConfiguration;
 import io.tenure.spring.WithLock;
 import java.util.ArrayList;
@@ -49,6 +51,12 @@ class PropagationTest {
     @WithLock(name = "account")
     @Transactional(propagation = Propagation.REQUIRES_NEW)
     public Lease unfenced() {
+      return CurrentLease.get();
+    }
+
+    @WithLock(name = "mail")
+    @Transactional
+    public Lease mail() {
       return CurrentLease.get();
     }
 
@@ -114,7 +122,8 @@ class PropagationTest {
         () -> {
           Lease kept = accounts.joining(() -> {});
           assertThatThrownBy(() -> accounts.inNewTransaction(() -> accounts.joining(() -> {})))
-              .hasMessageContaining("kept by a suspended transaction");
+              .isInstanceOf(LockNotAcquiredException.class);
+          assertThat(warnings()).singleElement().asString().contains("kept by a suspended");
           assertThat(accounts.joining(() -> {})).isSameAs(kept);
         });
     assertThat(client.leases()).isEmpty();
@@ -136,11 +145,27 @@ class PropagationTest {
   }
 
   @Test
-  void anAfterCommitListenerMustNotJoinTheTransactionThatHasEnded() {
+  void aFencedAfterCommitListenerMustNotJoinTheTransactionThatHasEnded() {
     List<CompletableFuture<Lease>> listeners = new ArrayList<>();
     accounts.inNewTransaction(() -> listeners.add(afterCommit(() -> accounts.joining(() -> {}))));
 
     assertThatThrownBy(listeners.get(0)::join)
         .hasMessageContainingAll("after-commit listener", "REQUIRES_NEW");
+  }
+
+  @Test
+  void anUnfencedAfterCommitListenerGetsItsLockAndOneWarning() {
+    List<CompletableFuture<Lease>> listeners = new ArrayList<>();
+    for (int i = 0; i < 2; i++) {
+      accounts.inNewTransaction(() -> listeners.add(afterCommit(accounts::mail)));
+    }
+
+    assertThat(listeners).allSatisfy(listener -> assertThat(listener).isCompleted());
+    assertThat(client.leases()).isEmpty();
+    assertThat(warnings()).singleElement().asString().contains("after-commit", "REQUIRES_NEW");
+  }
+
+  private List<String> warnings() {
+    return context.getBean(LeaderScheduledTasks.class).problems();
   }
 }

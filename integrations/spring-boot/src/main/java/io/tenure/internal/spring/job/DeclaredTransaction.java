@@ -1,0 +1,216 @@
+package io.tenure.internal.spring.job;
+
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Optional;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.Pointcut;
+import org.springframework.aop.PointcutAdvisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.NoSuchBeanDefinitionException;
+import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.UnexpectedRollbackException;
+import org.springframework.transaction.interceptor.MatchAlwaysTransactionAttributeSource;
+import org.springframework.transaction.interceptor.RollbackRuleAttribute;
+import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
+import org.springframework.transaction.interceptor.TransactionAttribute;
+import org.springframework.transaction.interceptor.TransactionAttributeSource;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
+
+/**
+ * The {@code @Transactional} of a fenced job's method. A run begins and guards that transaction
+ * itself, and then lends it to the proxy's advice, which would otherwise begin an unguarded one.
+ */
+final class DeclaredTransaction {
+  private static final ThreadLocal<@Nullable Loan> LOAN = new ThreadLocal<>();
+
+  final TransactionAttribute attribute;
+
+  /** False for a frozen proxy, whose advice cannot be replaced. */
+  private final boolean canLend;
+
+  private final TransactionInterceptor advice;
+  private final Class<?> type;
+  private final Method method;
+
+  private DeclaredTransaction(
+      TransactionAttribute attribute,
+      TransactionInterceptor advice,
+      Class<?> type,
+      Method method,
+      boolean canLend) {
+    this.canLend = canLend;
+    this.attribute = attribute;
+    this.advice = advice;
+    this.type = type;
+    this.method = method;
+  }
+
+  /** Finds the transaction advice of a method, and lets it accept a lent transaction. */
+  static Optional<DeclaredTransaction> of(Object bean, Method method) {
+    Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
+    for (Object each = bean;
+        each instanceof Advised proxy;
+        each = AopProxyUtils.getSingletonTarget(each)) {
+      for (Advisor advisor : proxy.getAdvisors()) {
+        if (advisor.getAdvice() instanceof TransactionInterceptor advice) {
+          TransactionAttributeSource source = advice.getTransactionAttributeSource();
+          TransactionAttribute attribute =
+              source == null ? null : source.getTransactionAttribute(method, type);
+          Pointcut pointcut =
+              advisor instanceof PointcutAdvisor some ? some.getPointcut() : Pointcut.TRUE;
+          if (attribute != null
+              && pointcut.getClassFilter().matches(type)
+              && pointcut.getMethodMatcher().matches(method, type)) {
+            if (!(advice instanceof Borrower) && !proxy.isFrozen()) {
+              proxy.replaceAdvisor(
+                  advisor, new DefaultPointcutAdvisor(pointcut, new Borrower(advice)));
+            }
+            return Optional.of(
+                new DeclaredTransaction(
+                    attribute,
+                    advice instanceof Borrower borrower ? borrower.original : advice,
+                    type,
+                    AopUtils.getMostSpecificMethod(method, type),
+                    !proxy.isFrozen()));
+          }
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Chooses the transaction manager in the same order as Spring's advice. */
+  TransactionManager manager(BeanFactory beans) {
+    String qualifier = attribute.getQualifier();
+    if (qualifier != null && !qualifier.isBlank()) {
+      return qualified(beans, qualifier);
+    }
+    Qualifier ofClass = AnnotatedElementUtils.getMergedAnnotation(type, Qualifier.class);
+    if (ofClass != null && !ofClass.value().isEmpty()) {
+      try {
+        return qualified(beans, ofClass.value());
+      } catch (NoSuchBeanDefinitionException e) {
+        // The qualifier is meant for the bean itself.
+      }
+    }
+    // Configuration in XML sets this name, which has no public getter.
+    DirectFieldAccessor fields = new DirectFieldAccessor(advice);
+    String field = "transactionManagerBeanName";
+    if (fields.isReadableProperty(field)
+        && fields.getPropertyValue(field) instanceof String name
+        && !name.isBlank()) {
+      return qualified(beans, name);
+    }
+    TransactionManager configured = advice.getTransactionManager();
+    return configured == null ? beans.getBean(TransactionManager.class) : configured;
+  }
+
+  private static TransactionManager qualified(BeanFactory beans, String qualifier) {
+    return BeanFactoryAnnotationUtils.qualifiedBeanOfType(
+        beans, TransactionManager.class, qualifier);
+  }
+
+  void checkLending() {
+    if (!canLend) {
+      throw new IllegalArgumentException(
+          "its proxy is frozen, so the transaction that its @Transactional begins cannot be guarded");
+    }
+  }
+
+  /** Runs work in which the method's advice uses the given transaction, and does not end it. */
+  void lend(TransactionStatus transaction, FencedRun.Body body) throws Throwable {
+    Loan loan = new Loan(method, transaction);
+    withLoan(loan, body);
+    if (loan.hasFailed) {
+      throw new UnexpectedRollbackException(
+          "the transaction of the fenced job is rolled back, because the method has thrown an exception that other advice has caught");
+    }
+  }
+
+  private static void withLoan(@Nullable Loan loan, FencedRun.Body body) throws Throwable {
+    Loan before = LOAN.get();
+    LOAN.set(loan);
+    try {
+      body.run();
+    } finally {
+      if (before == null) {
+        LOAN.remove();
+      } else {
+        LOAN.set(before);
+      }
+    }
+  }
+
+  /** Hands the transaction to Spring's advice, so that {@code currentTransactionStatus()} works. */
+  private static final class Loan implements PlatformTransactionManager {
+    final Method method;
+    final TransactionStatus transaction;
+    boolean hasFailed;
+
+    Loan(Method method, TransactionStatus transaction) {
+      this.method = method;
+      this.transaction = transaction;
+    }
+
+    @Override
+    public TransactionStatus getTransaction(@Nullable TransactionDefinition definition) {
+      return transaction;
+    }
+
+    @Override
+    public void commit(TransactionStatus status) {}
+
+    @Override
+    public void rollback(TransactionStatus status) {
+      hasFailed = true;
+    }
+  }
+
+  /** Replaces the transaction advice of a proxy, and differs from it only in a call with a loan. */
+  @SuppressWarnings("serial") // It is serializable only as far as the original is.
+  private static final class Borrower extends TransactionInterceptor {
+    final TransactionInterceptor original;
+
+    Borrower(TransactionInterceptor original) {
+      this.original = original;
+      setTransactionAttributeSource(original.getTransactionAttributeSource());
+    }
+
+    @Override
+    public @Nullable Object invoke(MethodInvocation call) throws Throwable {
+      Loan loan = LOAN.get();
+      Object target = call.getThis();
+      if (loan == null
+          || target == null
+          || !loan.method.equals(
+              AopUtils.getMostSpecificMethod(
+                  call.getMethod(), AopProxyUtils.ultimateTargetClass(target)))) {
+        return original.invoke(call);
+      }
+      MatchAlwaysTransactionAttributeSource anyFailure =
+          new MatchAlwaysTransactionAttributeSource();
+      anyFailure.setTransactionAttribute(
+          new RuleBasedTransactionAttribute(
+              TransactionDefinition.PROPAGATION_REQUIRED,
+              List.of(new RollbackRuleAttribute(Throwable.class))));
+      withLoan(
+          null,
+          () -> new TransactionInterceptor((TransactionManager) loan, anyFailure).invoke(call));
+      return null;
+    }
+  }
+}

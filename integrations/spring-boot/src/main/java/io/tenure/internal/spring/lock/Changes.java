@@ -1,0 +1,101 @@
+package io.tenure.internal.spring.lock;
+
+import java.lang.reflect.Array;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.hibernate.Hibernate;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.CollectionType;
+import org.hibernate.type.Type;
+import org.jspecify.annotations.Nullable;
+
+/** A copy of an entity's unflushed changes, with which further changes can be recognized. */
+final class Changes {
+  /**
+   * @param place the index of a property, or the key or position of a collection's element
+   */
+  private record Change(Object place, Type type, @Nullable Object copy) {
+    boolean isSame(Change other) {
+      return place.equals(other.place) && type == other.type && type.isSame(copy, other.copy);
+    }
+  }
+
+  private final SessionImplementor session;
+  private final boolean isRemoved;
+  private final List<Change> changes = new ArrayList<>();
+
+  Changes(SessionImplementor session, Object entity, EntityEntry entry, boolean isRemoved) {
+    this.session = session;
+    this.isRemoved = isRemoved;
+    Object[] stored = entry.getLoadedState();
+    if (isRemoved || stored == null) {
+      return;
+    }
+    EntityPersister persister = entry.getPersister();
+    Type[] types = persister.getPropertyTypes();
+    Object[] values = persister.getValues(entity);
+    for (int i = 0; i < types.length; i++) {
+      // The inverse side of an association does not count for the version.
+      if (Values.isPlaceholder(values[i])
+          || (types[i].isCollectionType() && !persister.getPropertyVersionability()[i])) {
+        continue;
+      }
+      // Only the elements of a new collection count, because Hibernate may wrap or copy it.
+      boolean isNewCollection =
+          types[i].isCollectionType()
+              && values[i] != null
+              && LoadedCollection.of(session, new Values.Part(types[i], values[i])).isEmpty();
+      if (!isNewCollection
+          && (Values.isPlaceholder(stored[i]) || !types[i].isSame(stored[i], values[i]))) {
+        add(i, types[i], values[i]);
+      }
+      Values.parts(new Type[] {types[i]}, new Object[] {values[i]})
+          .filter(part -> part.type().isCollectionType())
+          .filter(
+              part ->
+                  LoadedCollection.of(session, part).map(LoadedCollection::isChanged).orElse(true))
+          .forEach(part -> addElements((CollectionType) part.type(), part.value()));
+    }
+  }
+
+  private void addElements(CollectionType type, Object collection) {
+    changes.add(new Change(type.getRole(), type, null));
+    if (!Hibernate.isInitialized(collection)) {
+      return;
+    }
+    Type elementType = type.getElementType(session.getFactory());
+    if (collection instanceof Map<?, ?> map) {
+      map.forEach((key, value) -> add(Objects.requireNonNullElse(key, ""), elementType, value));
+    } else {
+      Object array = collection instanceof Collection<?> all ? all.toArray() : collection;
+      for (int i = 0; i < Array.getLength(array); i++) {
+        add(i, elementType, Array.get(array, i));
+      }
+    }
+  }
+
+  /** Leaves out a mutable value without {@code equals}, which would always seem to have changed. */
+  private void add(Object place, Type type, @Nullable Object value) {
+    Object copy = type.deepCopy(value, session.getFactory());
+    if (type.isSame(copy, value)) {
+      changes.add(new Change(place, type, copy));
+    }
+  }
+
+  boolean isEmpty() {
+    return !isRemoved && changes.isEmpty();
+  }
+
+  boolean isSame(Changes other) {
+    return isRemoved == other.isRemoved
+        && changes.size() == other.changes.size()
+        && IntStream.range(0, changes.size())
+            .allMatch(i -> changes.get(i).isSame(other.changes.get(i)));
+  }
+}

@@ -1,0 +1,134 @@
+package io.tenure.internal.spring.lock;
+
+import io.tenure.CoordinationClient;
+import io.tenure.internal.spring.AnnotatedMethods;
+import io.tenure.internal.spring.BeanTypes;
+import io.tenure.internal.spring.Fencing;
+import io.tenure.internal.support.Causes;
+import io.tenure.internal.support.SetupWarnings;
+import io.tenure.spring.WithLock;
+import java.lang.reflect.Method;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Prepares the locked methods while the application starts, and warns about their setup. It covers
+ * the methods of lazy beans too, without creating those beans.
+ */
+final class LockStartup {
+  private final ConfigurableListableBeanFactory beans;
+  private final Supplier<CoordinationClient> client;
+  private final Fencing fencing;
+  private final BooleanSupplier sharesPool;
+  private final Predicate<String> isFencedJob;
+  private final Consumer<String> warnings;
+  private final Map<Method, WithLock> methods = new ConcurrentHashMap<>();
+
+  LockStartup(
+      ConfigurableListableBeanFactory beans,
+      Supplier<CoordinationClient> client,
+      Fencing fencing,
+      BooleanSupplier sharesPool,
+      Predicate<String> isFencedJob,
+      Consumer<String> warnings) {
+    this.beans = beans;
+    this.client = client;
+    this.fencing = fencing;
+    this.sharesPool = sharesPool;
+    this.isFencedJob = isFencedJob;
+    this.warnings = warnings;
+  }
+
+  void add(Method method, WithLock annotation) {
+    methods.put(method, annotation);
+    if (!AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class).isEmpty()) {
+      warnings.accept(
+          method
+              + " has @Scheduled and @WithLock, so it runs in every replica in turn: to run it once for each due time, use @LeaderScheduled instead");
+    }
+  }
+
+  void run(Supplier<HibernateSupport> hibernate) {
+    boolean isNeededNow = !methods.isEmpty();
+    BeanTypes.uncreated(beans)
+        .flatMap(name -> BeanTypes.of(beans, name).stream())
+        .forEach(type -> AnnotatedMethods.ofReadable(type, WithLock.class).forEach(this::add));
+    if (methods.isEmpty()) {
+      return;
+    }
+    Optional<String> gaps = hibernate.get().warning().filter(warning -> usesJpa());
+    gaps.ifPresent(warnings);
+    CoordinationClient found;
+    try {
+      found = client.get();
+    } catch (NoUniqueBeanDefinitionException e) {
+      warnings.accept(
+          "@WithLock needs one CoordinationClient: mark one of "
+              + e.getBeanNamesFound()
+              + " as @Primary");
+      return;
+    } catch (BeansException e) {
+      if (isNeededNow) {
+        throw e;
+      }
+      // The application may never use its lazy beans, as in a test.
+      warnings.accept(
+          "@WithLock has no CoordinationClient: " + Causes.message(e.getMostSpecificCause()));
+      return;
+    }
+    if (found instanceof SetupWarnings health) {
+      gaps.ifPresent(health::listInHealth);
+    }
+    boolean isFenced = methods.values().stream().anyMatch(WithLock::fenced);
+    if (isFenced || sharesPool.getAsBoolean()) {
+      WarmUp.run(found, isFenced ? Optional.of(fencing) : Optional.empty());
+    }
+    if (fencing.usesTable()) {
+      methods.forEach(this::warnAboutSharedRows);
+    }
+  }
+
+  /** Hibernate may be on the class path of an application that does not use it. */
+  private boolean usesJpa() {
+    String factory = "jakarta.persistence.EntityManagerFactory";
+    ClassLoader loader = beans.getBeanClassLoader();
+    return ClassUtils.isPresent(factory, loader)
+        && BeanFactoryUtils.beanNamesForTypeIncludingAncestors(
+                    beans, ClassUtils.resolveClassName(factory, loader), true, false)
+                .length
+            > 0;
+  }
+
+  private void warnAboutSharedRows(Method method, WithLock annotation) {
+    Stream.of(annotation.name())
+        .filter(name -> annotation.fenced())
+        .map(this::resolved)
+        .filter(isFencedJob)
+        .forEach(
+            name ->
+                warnings.accept(
+                    "@WithLock on %s: the fenced job '%s' has the same name, and so the same row in the guard's table. The two do not exclude each other, and each call makes the guard refuse the job's leader: rename the lock, or start the job with Jobs.runNow"
+                        .formatted(method, name)));
+  }
+
+  private String resolved(String name) {
+    try {
+      return String.valueOf(beans.resolveEmbeddedValue(name));
+    } catch (IllegalArgumentException e) {
+      return name; // The placeholder is reported when its lazy bean is created.
+    }
+  }
+}

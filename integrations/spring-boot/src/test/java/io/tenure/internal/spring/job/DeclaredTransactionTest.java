@@ -1,0 +1,358 @@
+package io.tenure.internal.spring.job;
+
+import static io.tenure.testkit.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.CoordinationClient;
+import io.tenure.JobRun;
+import io.tenure.Jobs;
+import io.tenure.Lease;
+import io.tenure.fencing.JdbcFencingGuard;
+import io.tenure.spring.LeaderScheduled;
+import io.tenure.spring.SpringFencingGuard;
+import io.tenure.spring.TenureAutoConfiguration;
+import io.tenure.testkit.server.NeedsStore;
+import io.tenure.testkit.server.Servers;
+import io.tenure.testkit.server.StoreServer;
+import java.io.IOException;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
+import javax.sql.DataSource;
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jms.connection.JmsTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Isolation;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** A fenced job has a {@code @Transactional} of its own. */
+class DeclaredTransactionTest {
+  private final DataSource main = database();
+  private final DataSource billing = database();
+
+  private static DataSource database() {
+    DataSource source =
+        new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+    new JdbcTemplate(source).execute("CREATE TABLE invoice (id INT)");
+    return source;
+  }
+
+  private static int invoices(DataSource source) {
+    return new JdbcTemplate(source).queryForObject("SELECT count(*) FROM invoice", Integer.class);
+  }
+
+  private static void write(DataSource source) {
+    new JdbcTemplate(source).update("INSERT INTO invoice VALUES (1)");
+  }
+
+  /** Raises the tokens in a guard's table, as a run of a newer leader does. */
+  private static void depose(DataSource source) {
+    assertThat(
+            new JdbcTemplate(source)
+                .update(
+                    "UPDATE tenure_fence SET token = token + 1000000, exclusive_token = token + 1000000"))
+        .isOne();
+  }
+
+  @EnableTransactionManagement(proxyTargetClass = true)
+  static class Transactions {}
+
+  abstract static class Job {
+    private volatile Callable<?> work = () -> null;
+
+    void set(Callable<?> next) {
+      work = next;
+    }
+
+    void work() throws Exception {
+      work.call();
+    }
+
+    public abstract void run(Lease lease) throws Exception;
+  }
+
+  static class OnBilling extends Job {
+    @Override
+    @LeaderScheduled(name = "job", cron = "0 0 0 1 1 *", fenced = true, attempts = 1)
+    @Transactional("billing")
+    public void run(Lease lease) throws Exception {
+      work();
+    }
+  }
+
+  static class Separate extends Job {
+    @Override
+    @LeaderScheduled(name = "job", cron = "0 0 0 1 1 *", fenced = true, attempts = 1)
+    @Transactional(
+        propagation = Propagation.REQUIRES_NEW,
+        isolation = Isolation.SERIALIZABLE,
+        timeout = 600,
+        readOnly = true,
+        noRollbackFor = IOException.class)
+    public void run(Lease lease) throws Exception {
+      work();
+    }
+  }
+
+  static class ReadsBilling extends Job {
+    @Override
+    @LeaderScheduled(name = "job", cron = "0 0 0 1 1 *", fenced = true, attempts = 1)
+    @Transactional(value = "billing", readOnly = true)
+    public void run(Lease lease) throws Exception {
+      work();
+    }
+  }
+
+  static class Outside {
+    @LeaderScheduled(name = "job", cron = "0 0 0 1 1 *", fenced = true)
+    @Transactional(propagation = Propagation.NOT_SUPPORTED)
+    public void run() {}
+  }
+
+  private ApplicationContextRunner application(Class<?> job, PlatformTransactionManager second) {
+    return new ApplicationContextRunner()
+        .withConfiguration(AutoConfigurations.of(TenureAutoConfiguration.class))
+        .withUserConfiguration(Transactions.class)
+        .withPropertyValues(
+            "tenure.store=memory:", "tenure.lease-ttl=5m", "tenure.renew-every=50ms")
+        .withBean(DataSource.class, () -> main)
+        .withBean(
+            "main",
+            PlatformTransactionManager.class,
+            () -> new DataSourceTransactionManager(main),
+            bean -> bean.setPrimary(true))
+        .withBean("billing", PlatformTransactionManager.class, () -> second)
+        .withBean(job);
+  }
+
+  private ApplicationContextRunner application(Class<?> job) {
+    return application(job, new DataSourceTransactionManager(billing));
+  }
+
+  private static boolean succeeds(ApplicationContext context, Runnable work)
+      throws InterruptedException {
+    return succeedsWith(context, Executors.callable(work));
+  }
+
+  private static boolean succeedsWith(ApplicationContext context, Callable<?> work)
+      throws InterruptedException {
+    context.getBean(Job.class).set(work);
+    CoordinationClient client = context.getBean(CoordinationClient.class);
+    eventually(() -> assertThat(client.latches().get(0).isLeader()).isTrue());
+    Jobs jobs = client.jobs();
+    return jobs.awaitRun("job", jobs.runNow("job"), Duration.ofMinutes(2)).orElseThrow()
+        == JobRun.Outcome.SUCCEEDED;
+  }
+
+  private void writeBoth() {
+    write(main);
+    write(billing);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void eitherDatabaseRefusesAFormerLeader(boolean inBilling) {
+    application(OnBilling.class)
+        .run(
+            context -> {
+              assertThat(succeeds(context, this::writeBoth)).isTrue();
+              depose(inBilling ? billing : main);
+              assertThat(succeeds(context, this::writeBoth)).isFalse();
+              assertThat(List.of(invoices(main), invoices(billing))).containsOnly(1);
+            });
+  }
+
+  @Test
+  void theApplicationsGuardForTheSecondDatabaseIsUsed() {
+    application(OnBilling.class)
+        .withBean(SpringFencingGuard.class, () -> new SpringFencingGuard(billing, "own_fence"))
+        .run(
+            context -> {
+              try (Connection connection = billing.getConnection()) {
+                JdbcFencingGuard.onTable("own_fence").createTable(connection);
+              }
+              assertThat(succeeds(context, () -> write(billing))).isTrue();
+              assertThat(new JdbcTemplate(billing).queryForList("SELECT * FROM own_fence"))
+                  .hasSize(1);
+            });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSecondManagerOfTheSameDatabaseDoesNotWaitForTheFirst(boolean hasOwnPool) {
+    DataSource second = hasOwnPool ? new DelegatingDataSource(main) : main;
+    application(OnBilling.class, new DataSourceTransactionManager(second))
+        .run(
+            context -> {
+              assertThat(succeeds(context, () -> write(second))).isTrue();
+              assertThat(invoices(main)).isOne();
+            });
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {OnBilling.class, Separate.class})
+  void anyExceptionRollsBackScheduledRunsAndDirectCalls(Class<?> job) {
+    application(job)
+        .run(
+            context -> {
+              Callable<?> fail =
+                  () -> {
+                    write(main);
+                    write(job == Separate.class ? main : billing);
+                    throw new IOException("the printer is out of paper");
+                  };
+              assertThat(succeedsWith(context, fail)).isFalse();
+              try (Lease lease =
+                  context.getBean(CoordinationClient.class).lock("other").acquire()) {
+                assertThatThrownBy(() -> context.getBean(Job.class).run(lease))
+                    .isInstanceOf(IOException.class);
+              }
+              assertThat(invoices(main) + invoices(billing)).isZero();
+            });
+  }
+
+  @Test
+  void aSeparateTransactionIsTheGuardedOneWithItsIsolationAndTimeout() {
+    Runnable check =
+        () -> {
+          ConnectionHolder holder =
+              (ConnectionHolder) TransactionSynchronizationManager.getResource(main);
+          assertThat(holder.hasTimeout()).isTrue();
+          assertThat(TransactionSynchronizationManager.getCurrentTransactionIsolationLevel())
+              .isEqualTo(Connection.TRANSACTION_SERIALIZABLE);
+          assertThat(TransactionSynchronizationManager.isCurrentTransactionReadOnly()).isFalse();
+          assertThat(new JdbcTemplate(main).queryForList("SELECT * FROM tenure_fence"))
+              .as("the guard's uncommitted row")
+              .hasSize(1);
+          write(main);
+          TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
+        };
+    application(Separate.class)
+        .run(
+            context -> {
+              assertThat(succeeds(context, check)).isTrue();
+              assertThat(invoices(main)).isZero();
+            });
+  }
+
+  /** The renewals update the rows that the guard of a serializable transaction locks. */
+  @Test
+  @NeedsStore("postgresql")
+  void onPostgreSqlASeparateTransactionIsTiedToTheLease() throws InterruptedException {
+    try (StoreServer server = Servers.postgresql().unsafeNoFsync().start();
+        ConfigurableApplicationContext context =
+            new SpringApplicationBuilder(Defaults.class, Separate.class)
+                .web(WebApplicationType.NONE)
+                .properties(
+                    "spring.datasource.url=" + server.url(),
+                    "tenure.lease-ttl=5m",
+                    "tenure.renew-every=50ms")
+                .run()) {
+      DataSource source = context.getBean(DataSource.class);
+      JdbcTemplate jdbc = new JdbcTemplate(source);
+      jdbc.execute("CREATE TABLE invoice (id INT)");
+      Runnable work =
+          () -> {
+            assertThat(
+                    jdbc.queryForObject("SHOW idle_in_transaction_session_timeout", String.class))
+                .isNotEqualTo("0");
+            assertThat(jdbc.queryForObject("SHOW transaction_isolation", String.class))
+                .isEqualTo("serializable");
+            write(source);
+          };
+      for (int i = 0; i < 10; i++) {
+        assertThat(succeeds(context, work)).isTrue();
+      }
+      assertThat(invoices(source)).isEqualTo(10);
+    }
+  }
+
+  @EnableAutoConfiguration
+  static class Defaults {}
+
+  static class Slow extends Job {
+    @Override
+    @LeaderScheduled(
+        name = "job",
+        cron = "0 0 0 1 1 *",
+        fenced = true,
+        attempts = 1,
+        timeLimit = "1s",
+        drainWithin = "10m")
+    @Transactional(propagation = Propagation.REQUIRES_NEW)
+    public void run(Lease lease) throws Exception {
+      work();
+      while (!Thread.currentThread().isInterrupted()) {
+        LockSupport.park();
+      }
+    }
+  }
+
+  @Test
+  void anExceededTimeLimitRollsASeparateTransactionBack() {
+    application(Slow.class)
+        .run(
+            context -> {
+              assertThat(succeeds(context, () -> write(main))).isFalse();
+              assertThat(invoices(main)).isZero();
+            });
+  }
+
+  @Test
+  void aSecondDatabaseThatIsOnlyReadNeedsNoGuard() {
+    application(ReadsBilling.class)
+        .run(
+            context -> {
+              assertThat(succeeds(context, () -> write(main))).isTrue();
+              assertThat(new JdbcTemplate(billing).queryForList("SHOW TABLES")).hasSize(1);
+              depose(main);
+              assertThat(succeeds(context, () -> write(main))).isFalse();
+            });
+  }
+
+  @Test
+  void aTransactionThatCannotBeGuardedIsRefusedAtStartup() {
+    new JdbcTemplate(billing).execute("CREATE USER clerk PASSWORD ''");
+    String url = ((DriverManagerDataSource) billing).getUrl().replace(";DB_CLOSE_DELAY=-1", "");
+    Map.of(
+            application(Outside.class), "NOT_SUPPORTED",
+            application(
+                    OnBilling.class,
+                    new JmsTransactionManager(new ActiveMQConnectionFactory("vm://unused"))),
+                "has no DataSource",
+            application(
+                    OnBilling.class,
+                    new DataSourceTransactionManager(
+                        new DriverManagerDataSource(url, "clerk", ""))),
+                "create the table")
+        .forEach(
+            (refused, message) ->
+                refused.run(
+                    context -> assertThat(context).getFailure().hasStackTraceContaining(message)));
+  }
+}

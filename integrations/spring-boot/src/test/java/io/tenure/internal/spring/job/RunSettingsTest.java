@@ -1,0 +1,112 @@
+package io.tenure.internal.spring.job;
+
+import static io.tenure.testkit.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import io.tenure.CoordinationClient;
+import io.tenure.internal.recipe.election.QueuedLatch;
+import io.tenure.spring.LeaderScheduled;
+import io.tenure.spring.TenureAutoConfiguration;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+/** What surrounds a run: its observation, and the time that it gets at a shutdown. */
+class RunSettingsTest {
+  private final ApplicationContextRunner application =
+      new ApplicationContextRunner()
+          .withConfiguration(AutoConfigurations.of(TenureAutoConfiguration.class))
+          .withPropertyValues("tenure.store=memory:", "tenure.lease-ttl=5m");
+
+  static class Mails {
+    @LeaderScheduled(
+        name = "mails",
+        cron = "0 0 0 1 1 *",
+        timeLimit = "${limit:}",
+        drainWithin = "${drain:}")
+    void send() {}
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "1h"})
+  void theDrainTimeCountsWithAndWithoutATimeLimit(String limit) {
+    application
+        .withBean(Mails.class)
+        .withPropertyValues("limit=" + limit, "drain=7m")
+        .run(
+            context -> {
+              QueuedLatch latch =
+                  (QueuedLatch) context.getBean(CoordinationClient.class).latches().get(0);
+              assertThat(latch.drainBoundNanos()).isEqualTo(Duration.ofMinutes(7).toNanos());
+            });
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, 60s, '', 1",
+    "true, 60s, 119s, 1",
+    "true, 60s, 120s, 0",
+    "true, 5s, '', 0",
+    "false, 60s, '', 0"
+  })
+  void aLongerWaitOfSpringBootGetsAWarning(
+      boolean awaits, String period, String drain, int warnings) {
+    application
+        .withBean(Mails.class)
+        .withPropertyValues(
+            "spring.task.scheduling.shutdown.await-termination=" + awaits,
+            "spring.task.scheduling.shutdown.await-termination-period=" + period,
+            "drain=" + drain)
+        .run(
+            context ->
+                assertThat(context.getBean(LeaderScheduledTasks.class).problems())
+                    .hasSize(warnings)
+                    .allMatch(warning -> warning.contains("set drainWithin = \"120s\"")));
+  }
+
+  static class FailsOnce {
+    final List<Observation> seen = new CopyOnWriteArrayList<>();
+    private final ObservationRegistry registry;
+
+    FailsOnce(ObservationRegistry registry) {
+      this.registry = registry;
+    }
+
+    @LeaderScheduled(name = "reports", every = "1s")
+    void run() throws IOException {
+      seen.add(registry.getCurrentObservation());
+      if (seen.size() == 1) {
+        throw new IOException("the printer is out of paper");
+      }
+    }
+  }
+
+  @Test
+  void eachAttemptHasTheObservationOfAScheduledMethod() {
+    ObservationRegistry registry = ObservationRegistry.create();
+    registry.observationConfig().observationHandler(context -> true);
+    application
+        .withBean(ObservationRegistry.class, () -> registry)
+        .withBean(FailsOnce.class)
+        .run(
+            context -> {
+              List<Observation> seen = context.getBean(FailsOnce.class).seen;
+              eventually(() -> assertThat(seen).hasSizeGreaterThan(2));
+              Observation.Context failed = seen.get(0).getContext();
+              Observation.Context next = seen.get(1).getContext();
+              assertThat(failed.getName()).isEqualTo("tasks.scheduled.execution");
+              assertThat(failed.getError()).isInstanceOf(IOException.class);
+              assertThat(failed.toString()).contains("outcome='ERROR'");
+              assertThat(next.toString()).contains("outcome='SUCCESS'");
+            });
+  }
+}

@@ -1,0 +1,161 @@
+package io.tenure.internal.spring.lock;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.CoordinationClient;
+import io.tenure.testkit.server.NeedsStore;
+import io.tenure.testkit.server.Servers;
+import io.tenure.testkit.server.StoreServer;
+import java.util.List;
+import org.hibernate.Session;
+import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
+import org.hibernate.engine.spi.SessionImplementor;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.dao.OptimisticLockingFailureException;
+
+/** What a new lock reads again, and what it leaves alone. */
+class JpaRefreshTest {
+  @AutoClose private static final Shop shop = new Shop();
+
+  @BeforeEach
+  void reset() {
+    shop.reset();
+  }
+
+  @Test
+  void aMethodCanTurnTheRefreshOff() {
+    shop.withPurchase(
+        purchase -> {
+          shop.meanwhile("UPDATE Purchase SET total = 5");
+          shop.service.withoutRefresh(() -> assertThat(purchase.total).isZero());
+          shop.service.locked(() -> assertThat(purchase.total).isEqualTo(5));
+        });
+  }
+
+  @Test
+  void aLoadedCollectionIsRefreshedOrCannotOverwriteANewerVersion() {
+    Runnable tag =
+        () ->
+            shop.withPurchase(
+                purchase -> {
+                  assertThat(purchase.tags).containsExactly("gift");
+                  shop.meanwhile("INSERT INTO Purchase_tags VALUES (1, 'paid')");
+                  shop.meanwhile("UPDATE Purchase SET total = 5, version = 1");
+                  shop.service.locked(
+                      () -> {
+                        assertThat(purchase.total).isEqualTo(5);
+                        purchase.tags.add("express");
+                      });
+                });
+    if (Shop.REFRESHES_COLLECTIONS) {
+      tag.run();
+    } else {
+      assertThatThrownBy(tag::run).isInstanceOf(OptimisticLockingFailureException.class);
+    }
+    assertThat(shop.jdbc.queryForList("SELECT tags FROM Purchase_tags", String.class))
+        .contains("gift", "paid")
+        .hasSize(Shop.REFRESHES_COLLECTIONS ? 3 : 2);
+  }
+
+  @Test
+  void theHealthNamesTheVersionAndWhatStaysStale() {
+    List<String> problems = shop.context.getBean(CoordinationClient.class).health().problems();
+    if (Shop.REFRESHES_COLLECTIONS) {
+      assertThat(problems).noneMatch(problem -> problem.contains("Hibernate"));
+    } else {
+      assertThat(problems)
+          .anySatisfy(
+              problem ->
+                  assertThat(problem)
+                      .contains("Hibernate 6.5.", "collections that were loaded", "postInitialize")
+                      .doesNotContain("all entities"));
+    }
+  }
+
+  @Test
+  void deletedEntitiesLeaveTheSessionWithTheirCollections() {
+    shop.withPurchase(
+        purchase -> {
+          Shop.Remark remark = shop.entities.find(Shop.Remark.class, 1L);
+          assertThat(purchase.tags).hasSize(1);
+          shop.deleteAll();
+          shop.service.locked(() -> shop.entities.persist(new Shop.Coupon()));
+          assertThat(shop.entities.contains(purchase)).isFalse();
+          assertThat(shop.entities.contains(remark)).isFalse();
+          assertThat(shop.entities.unwrap(Session.class).getStatistics().getCollectionCount())
+              .isZero();
+        });
+    assertThat(shop.number("SELECT count(*) FROM Purchase")).isZero();
+  }
+
+  @Test
+  void theBackReferenceOfAnEntityIsAPlaceholder() {
+    shop.withPurchase(
+        purchase -> {
+          Shop.Remark remark = shop.entities.find(Shop.Remark.class, 1L);
+          Object[] values =
+              shop.entities
+                  .unwrap(SessionImplementor.class)
+                  .getEntityPersister(null, remark)
+                  .getValues(remark);
+          assertThat(values).filteredOn(Values::isPlaceholder).hasSize(1);
+        });
+    assertThat(Values.isPlaceholder(LazyPropertyInitializer.UNFETCHED_PROPERTY)).isTrue();
+  }
+
+  @Test
+  void onlyATypeWithoutATableIsSkipped() {
+    assertThatOnlyTheResultIsSkipped(shop);
+  }
+
+  @Test
+  @NeedsStore("postgresql")
+  void onPostgreSqlTheSearchForTheTableLeavesTheTransactionUsable() {
+    try (StoreServer server = Servers.postgresql().unsafeNoFsync().start();
+        Shop onServer = new Shop(server.url())) {
+      onServer.reset();
+      assertThatOnlyTheResultIsSkipped(onServer);
+    }
+  }
+
+  private static void assertThatOnlyTheResultIsSkipped(Shop shop) {
+    shop.transaction.executeWithoutResult(
+        status -> {
+          shop.jdbc.update("UPDATE Remark SET stars = 3");
+          Object result =
+              shop.entities
+                  .createNativeQuery("SELECT 1 AS id, 250 AS amount", Shop.Total.class)
+                  .getSingleResult();
+          Shop.Purchase purchase =
+              (Shop.Purchase)
+                  shop.entities
+                      .createNativeQuery("SELECT * FROM Purchase", Shop.Purchase.class)
+                      .getSingleResult();
+          shop.meanwhile("UPDATE Purchase SET total = 5");
+          shop.service.locked(() -> purchase.total++);
+          assertThat(shop.entities.contains(result)).isTrue();
+        });
+    assertThat(shop.number("SELECT total FROM Purchase")).isEqualTo(6);
+    assertThat(shop.number("SELECT stars FROM Remark")).isEqualTo(3);
+
+    shop.jdbc.execute("ALTER TABLE Remark RENAME COLUMN stars TO moons");
+    try {
+      assertThatThrownBy(
+              () ->
+                  shop.transaction.executeWithoutResult(
+                      status -> {
+                        shop.entities
+                            .createNativeQuery(
+                                "SELECT id, owner, moons AS stars FROM Remark", Shop.Remark.class)
+                            .getResultList();
+                        shop.service.locked(() -> {});
+                      }))
+          .hasStackTraceContaining("LoadedEntities");
+    } finally {
+      shop.jdbc.execute("ALTER TABLE Remark RENAME COLUMN moons TO stars");
+    }
+  }
+}

@@ -1,0 +1,221 @@
+package io.tenure.internal.spring.lock;
+
+import io.tenure.spring.TenureAutoConfiguration;
+import io.tenure.spring.WithLock;
+import jakarta.persistence.CascadeType;
+import jakarta.persistence.ElementCollection;
+import jakarta.persistence.Embeddable;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.GeneratedValue;
+import jakarta.persistence.Id;
+import jakarta.persistence.JoinColumn;
+import jakarta.persistence.ManyToOne;
+import jakarta.persistence.OneToMany;
+import jakarta.persistence.PreUpdate;
+import jakarta.persistence.Version;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** An application with Hibernate, whose locked methods run what a test gives them. */
+final class Shop implements AutoCloseable {
+  @Entity(name = "Purchase")
+  static class Purchase {
+    @Id long id = 1;
+    @Version int version;
+    int total;
+    long stamp;
+    Address address = new Address();
+
+    @ManyToOne(cascade = CascadeType.PERSIST)
+    Coupon coupon;
+
+    @ElementCollection List<String> tags = new ArrayList<>();
+
+    @OneToMany(mappedBy = "purchase", cascade = CascadeType.ALL, orphanRemoval = true)
+    List<Line> lines = new ArrayList<>();
+
+    /** This mapping gives each remark a back reference. */
+    @OneToMany(cascade = CascadeType.ALL)
+    @JoinColumn(name = "owner", nullable = false)
+    Set<Remark> remarks = new HashSet<>();
+
+    @PreUpdate
+    void stamp() {
+      stamp++;
+    }
+  }
+
+  @Embeddable
+  static class Address {
+    String city = "Bern";
+  }
+
+  @Entity(name = "Line")
+  static class Line {
+    @Id long id;
+    @Version int version;
+    @ManyToOne Purchase purchase;
+  }
+
+  @Entity(name = "Coupon")
+  static class Coupon {
+    @Id @GeneratedValue Long id;
+  }
+
+  @Entity(name = "Remark")
+  static class Remark {
+    @Id long id = 1;
+    int stars;
+  }
+
+  @Entity(name = "Total")
+  static class Total {
+    @Id long id;
+    long amount;
+  }
+
+  static class Service {
+    @WithLock(name = "purchase", waitFor = "1m")
+    @Transactional
+    public void locked(Runnable work) {
+      work.run();
+    }
+
+    @WithLock(name = "stock", waitFor = "1m")
+    public void stock(Runnable work) {
+      work.run();
+    }
+
+    @WithLock(name = "numbers", waitFor = "1m", refresh = false)
+    public void withoutRefresh(Runnable work) {
+      work.run();
+    }
+  }
+
+  @EnableTransactionManagement
+  static class Persistence {
+    @Bean
+    LocalContainerEntityManagerFactoryBean entityManagerFactory(DataSource source) {
+      var factory = new LocalContainerEntityManagerFactoryBean();
+      factory.setDataSource(source);
+      factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+      factory.setManagedTypes(
+          PersistenceManagedTypes.of(
+              Stream.of(Purchase.class, Line.class, Coupon.class, Remark.class, Total.class)
+                  .map(Class::getName)
+                  .toArray(String[]::new)));
+      factory.setJpaPropertyMap(Map.of("hibernate.hbm2ddl.auto", "create-only"));
+      return factory;
+    }
+
+    @Bean
+    JpaTransactionManager transactionManager(EntityManagerFactory factory) {
+      return new JpaTransactionManager(factory);
+    }
+  }
+
+  /** The build runs the tests on Hibernate 6.5 too. */
+  static final boolean REFRESHES_COLLECTIONS =
+      !org.hibernate.Version.getVersionString().startsWith("6.5.");
+
+  final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+  final JdbcTemplate jdbc;
+  final Service service;
+  final EntityManager entities;
+  final TransactionTemplate transaction;
+
+  Shop() {
+    this("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+  }
+
+  Shop(String url) {
+    DataSource source = new DriverManagerDataSource(url);
+    TestPropertyValues.of("tenure.store=memory:", "tenure.lease-ttl=5m").applyTo(context);
+    context.registerBean(DataSource.class, () -> source);
+    context.register(Persistence.class, Service.class, TenureAutoConfiguration.class);
+    context.refresh();
+    jdbc = new JdbcTemplate(source);
+    jdbc.execute("DROP TABLE Total");
+    service = context.getBean(Service.class);
+    entities =
+        SharedEntityManagerCreator.createSharedEntityManager(
+            context.getBean(EntityManagerFactory.class));
+    transaction = new TransactionTemplate(context.getBean(JpaTransactionManager.class));
+  }
+
+  /** Stores one purchase with a line, a remark and a tag, and nothing else. */
+  void reset() {
+    deleteAll();
+    Purchase purchase = new Purchase();
+    purchase.tags.add("gift");
+    purchase.lines.add(line(purchase, 1));
+    purchase.remarks.add(new Remark());
+    transaction.executeWithoutResult(status -> entities.persist(purchase));
+  }
+
+  void deleteAll() {
+    Stream.of("Line", "Remark", "Purchase_tags", "Purchase")
+        .forEach(table -> meanwhile("DELETE FROM " + table));
+  }
+
+  static Line line(Purchase purchase, long id) {
+    Line line = new Line();
+    line.id = id;
+    line.purchase = purchase;
+    return line;
+  }
+
+  void withPurchase(Consumer<Purchase> work) {
+    transaction.executeWithoutResult(status -> work.accept(entities.find(Purchase.class, 1L)));
+  }
+
+  /** Keeps one session for several transactions, as open-in-view does. */
+  void inView(Consumer<Purchase> work) {
+    EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
+    try (EntityManager view = factory.createEntityManager()) {
+      TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(view));
+      work.accept(view.find(Purchase.class, 1L));
+    } finally {
+      TransactionSynchronizationManager.unbindResource(factory);
+    }
+  }
+
+  /** Commits a statement outside the thread's transaction. */
+  void meanwhile(String sql) {
+    CompletableFuture.runAsync(() -> jdbc.execute(sql)).join();
+  }
+
+  int number(String query) {
+    return jdbc.queryForObject(query, Integer.class);
+  }
+
+  @Override
+  public void close() {
+    context.close();
+  }
+}
