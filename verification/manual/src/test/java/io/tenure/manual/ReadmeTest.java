@@ -46,7 +46,8 @@ final class ReadmeTest {
         + " verification/proofs/src/test/java/io/tenure/cas/MapStoreProvider.java"
         + " verification/proofs/src/test/java/io/tenure/cas/MapContractTest.java",
     "docs/internals/simulation.md, manual/StorePageLines",
-    "docs/guides/testing.md, test/NightlyJobTest test/SimulatedTaskTest test/FrozenProcessTest",
+    "docs/guides/testing.md, test/NightlyJobTest test/SimulatedTaskTest test/FrozenProcessTest"
+        + " integrations/spring-boot/src/test/java/io/tenure/spring/ExportsTest.java",
     "docs/guides/kubernetes.md,"
         + " integrations/kubernetes/src/test/java/io/tenure/kubernetes/ReportsReplica.java",
     "docs/guides/fencing.md,"
