@@ -1,5 +1,7 @@
 package io.tenure.jdbc;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.tenure.internal.support.Backoff;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.DaemonThread;
@@ -54,7 +56,12 @@ final class PoolConnection implements Connections {
   private long lastExchangeNanos;
   private CompletableFuture<?> exchange = CompletableFuture.completedFuture(true);
   private boolean mayKeep;
-  private CompletableFuture<Boolean> spare = CompletableFuture.completedFuture(false);
+
+  /** Whether the source is no pool but lends one connection to everyone, and cannot replace it. */
+  private boolean isFixed;
+
+  private CompletableFuture<Optional<Connection>> spare =
+      CompletableFuture.completedFuture(Optional.empty());
   private long nextSpareCheckNanos = System.nanoTime();
   private final Backoff spareChecks =
       Backoff.withoutJitter(Duration.ofSeconds(1), Duration.ofMinutes(10));
@@ -77,7 +84,7 @@ final class PoolConnection implements Connections {
       lastUseNanos = System.nanoTime();
       try {
         T result = work.on(borrowed.connection());
-        mayKeep = mayKeep || hasSpare();
+        lookForSpare(borrowed.connection());
         kept = mayKeep ? borrowed : null;
         startExchangeIfDue();
         return result;
@@ -85,7 +92,10 @@ final class PoolConnection implements Connections {
         kept = mayKeep && isLockConflict(e) ? borrowed : null;
         throw e;
       } catch (ReadOnlyServer e) {
-        discards.discard(borrowed.connection());
+        lookForSpare(borrowed.connection());
+        if (!isFixed) {
+          discards.discard(borrowed.connection());
+        }
         throw e;
       } finally {
         if (kept == null) {
@@ -156,30 +166,45 @@ final class PoolConnection implements Connections {
   }
 
   /**
-   * Returns whether the pool can lend a second connection while this client holds the first. After
-   * each failed check, it waits longer before it checks again, and returns false meanwhile.
+   * Finds out whether the pool can lend a second connection while this client holds the first, and
+   * whether that is the same one. After each failed check, it waits longer before it checks again.
    */
-  private boolean hasSpare() {
-    if (!spare.isDone() || System.nanoTime() - nextSpareCheckNanos < 0) {
-      return false;
+  private void lookForSpare(Connection held) {
+    if (mayKeep || !spare.isDone() || System.nanoTime() - nextSpareCheckNanos < 0) {
+      return;
     }
-    spare = CompletableFuture.supplyAsync(this::lendsAnother, PoolConnection::inBackground);
-    boolean hasSpare =
-        spare.copy().completeOnTimeout(false, SPARE_WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
-    if (!hasSpare) {
+    spare = CompletableFuture.supplyAsync(this::tryAnother, PoolConnection::inBackground);
+    Optional<Connection> another =
+        spare
+            .copy()
+            .completeOnTimeout(Optional.empty(), SPARE_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+            .join();
+    mayKeep = another.isPresent();
+    isFixed = mayKeep && another.equals(Optional.of(underlying(held)));
+    if (!mayKeep) {
       nextSpareCheckNanos = System.nanoTime() + spareChecks.nextNanos();
     }
-    return hasSpare;
+  }
+
+  /** Looks behind proxies such as Spring's, which may be new for each loan. */
+  private static Connection underlying(Connection lent) {
+    try {
+      return requireNonNullElse(lent.getMetaData().getConnection(), lent);
+    } catch (SQLException | RuntimeException e) {
+      return lent;
+    }
   }
 
   private static void inBackground(Runnable task) {
     DaemonThread.of("tenure-jdbc-pool-check", task).start();
   }
 
-  private boolean lendsAnother() {
+  /** Borrows another connection for a moment. The result is only good for a comparison. */
+  private Optional<Connection> tryAnother() {
     Optional<Connection> another = borrowAnother();
+    Optional<Connection> underlying = another.map(PoolConnection::underlying);
     another.ifPresent(Connections::closeQuietly);
-    return another.isPresent();
+    return underlying;
   }
 
   private Optional<Connection> borrowAnother() {

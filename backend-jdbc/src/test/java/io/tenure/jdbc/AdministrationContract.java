@@ -1,6 +1,7 @@
 package io.tenure.jdbc;
 
 import static io.tenure.internal.testkit.MySqlCommands.asRoot;
+import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -105,6 +106,31 @@ abstract class AdministrationContract extends ServerContract {
     nanos.addAndGet(Duration.ofSeconds(1).toNanos());
     requests.run();
     assertThat(ids).hasSize(2);
+  }
+
+  @Test
+  void aSourceOfOneFixedConnectionKeepsItWhileTheServerIsReadOnly() throws Exception {
+    Connection only = closing(DriverManager.getConnection(url));
+    PoolConnection client =
+        new PoolConnection(
+            DataSources.fixed(only),
+            Duration.ofMinutes(1),
+            new IdleCheck(),
+            new Discards(System::nanoTime),
+            System::nanoTime);
+    closing(client::close);
+    // The client has examined the source once it keeps its connection.
+    eventually(
+        () -> {
+          Connection first = client.use(lent -> lent);
+          assertThat(client.<Connection>use(lent -> lent)).isSameAs(first);
+        });
+
+    setGlobal("read_only", "ON");
+    assertFails(Outcome.NOT_DONE, "is read-only", () -> client.use(MySql::identifyPrimary));
+    setGlobal("read_only", "OFF");
+
+    assertThat(client.use(MySql::identifyPrimary)).isNotEmpty();
   }
 
   private void alterUser(String change) {

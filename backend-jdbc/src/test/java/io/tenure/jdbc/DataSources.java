@@ -18,6 +18,15 @@ final class DataSources {
 
   /** Returns a source of the given connections, which it never closes, aborts or resets. */
   static DataSource lending(Callable<Connection> connections) {
+    return ignoring("close|abort", connections);
+  }
+
+  /** Imitates Spring's {@code SingleConnectionDataSource}, which ignores only {@code close()}. */
+  static DataSource fixed(Connection connection) {
+    return ignoring("close", () -> connection);
+  }
+
+  private static DataSource ignoring(String methods, Callable<Connection> connections) {
     return proxy(
         DataSource.class,
         (source, getConnection, none) -> {
@@ -25,9 +34,7 @@ final class DataSources {
           return proxy(
               Connection.class,
               (self, method, arguments) ->
-                  method.getName().matches("close|abort")
-                      ? null
-                      : forward(lent, method, arguments));
+                  method.getName().matches(methods) ? null : forward(lent, method, arguments));
         });
   }
 
