@@ -34,7 +34,8 @@ class RecordedQuarantineTest {
     assertThat(application.connection.problems())
         .singleElement()
         .asString()
-        .contains("will last 300s", "tenure quarantine lower 20s");
+        .contains(
+            "will last 300s", "give this one the same settings", "tenure quarantine lower 20s");
     assertThat(once.connection.problems()).isEmpty();
   }
 

@@ -62,8 +62,9 @@ final class RecordedQuarantine {
         .map(
             recorded ->
                 ("The next quarantine of %s will last %s, and not this client's %s, because a client"
-                        + " with a greater maxTtl or oldPrimaryTimeout has used the store. Once all"
-                        + " such clients have stopped, run 'tenure quarantine lower %3$s'")
+                        + " with a greater maxTtl or oldPrimaryTimeout has used the store. If such a"
+                        + " client is still in use, give this one the same settings. Only if none is,"
+                        + " run 'tenure quarantine lower %3$s'")
                     .formatted(context.settings.store(), text(recorded), text(own)));
   }
 
