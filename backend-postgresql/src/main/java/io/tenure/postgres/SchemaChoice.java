@@ -46,8 +46,12 @@ final class SchemaChoice {
         AND has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'UPDATE')
       ORDER BY pg_table_is_visible(c.oid) DESC, 1""";
 
+  /**
+   * Another client may create the tables between two statements. The list of schemas comes first,
+   * so that it never has tables that the search path has merely not seen yet.
+   */
   private static final Sql SURVEY =
-      Sql.single(String.join(";\n", PATH, "SET LOCAL search_path TO DEFAULT", PATH, WRITABLE));
+      Sql.single(String.join(";\n", WRITABLE, PATH, "SET LOCAL search_path TO DEFAULT", PATH));
 
   private final Optional<String> inAddress;
   private final Warnings warnings;
@@ -103,11 +107,11 @@ final class SchemaChoice {
       return known();
     }
     List<List<Row>> survey = SURVEY.run(db, Map.of());
-    List<String> writable = survey.get(2).stream().map(row -> row.text(0)).toList();
-    SearchPath current = SearchPath.of(survey.get(0));
+    List<String> writable = survey.get(0).stream().map(row -> row.text(0)).toList();
+    SearchPath current = SearchPath.of(survey.get(1));
     return (inAddress.isPresent()
             ? Optional.of(fromAddress(inAddress.get(), current, writable))
-            : fromSearchPath(current, SearchPath.of(survey.get(1)), writable))
+            : fromSearchPath(current, SearchPath.of(survey.get(2)), writable))
         .map(Schema::new);
   }
 

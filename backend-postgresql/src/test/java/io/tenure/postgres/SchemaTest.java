@@ -158,7 +158,7 @@ class SchemaTest extends WithDatabase {
     assertThat(client.health().problems())
         .singleElement()
         .asString()
-        .contains("[public, app]", "tenure.schema");
+        .contains("[app, public]", "tenure.schema");
   }
 
   @Test
