@@ -33,7 +33,8 @@ public final class StaleTokenException extends CoordinationException {
             + "', which has already seen token "
             + highWaterMark.value()
             + ": there is a newer holder, so writes with this token are refused. If this lease is"
-            + " still held, the store was replaced or has lost data: run 'tenure generation"
+            + " still held, and no other lock or election uses this resource,"
+            + " the store was replaced or has lost data: run 'tenure generation"
             + " raise'");
     this.resource = resource;
     this.presented = presented.value();

@@ -198,7 +198,8 @@ class FencingVerifierTest {
             "{\"type\":\"urn:tenure:claim:stale\",\"title\":\"The token is"
                 + " stale\",\"status\":409,\"detail\":\"token 10 is stale for resource"
                 + " 'accounts/42', which has already seen token 12: there is a newer holder,"
-                + " so writes with this token are refused. If this lease is still held, the"
+                + " so writes with this token are refused. If this lease is still held,"
+                + " and no other lock or election uses this resource, the"
                 + " store was replaced or has lost data: run 'tenure generation raise'\","
                 + "\"expectedToken\":\"12\"}");
   }

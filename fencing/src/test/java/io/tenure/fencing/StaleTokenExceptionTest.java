@@ -20,7 +20,8 @@ class StaleTokenExceptionTest {
         .hasMessage(
             "token 14 is stale for resource 'accounts/42', which has already seen token 18: there"
                 + " is a newer holder, so writes with this token are refused. If this lease"
-                + " is still held, the store was replaced or has lost data: run 'tenure"
+                + " is still held, and no other lock or election uses this resource,"
+                + " the store was replaced or has lost data: run 'tenure"
                 + " generation raise'");
   }
 
