@@ -1,12 +1,16 @@
 package io.tenure.internal.spring.lock;
 
 import java.lang.reflect.Array;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.IntStream;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.hibernate.Hibernate;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SessionImplementor;
@@ -18,13 +22,9 @@ import org.jspecify.annotations.Nullable;
 /** A copy of an entity's unflushed changes, with which further changes can be recognized. */
 final class Changes {
   /**
-   * @param place the index of a property, or the key or position of a collection's element
+   * @param place the index of a property, the key or position of an element, or a set's role
    */
-  private record Change(Object place, Type type, @Nullable Object copy) {
-    boolean isSame(Change other) {
-      return place.equals(other.place) && type == other.type && type.isSame(copy, other.copy);
-    }
-  }
+  private record Change(Object place, Type type, @Nullable Object copy) {}
 
   private final SessionImplementor session;
   private final boolean isRemoved;
@@ -72,6 +72,8 @@ final class Changes {
     Type elementType = type.getElementType(session.getFactory());
     if (collection instanceof Map<?, ?> map) {
       map.forEach((key, value) -> add(Objects.requireNonNullElse(key, ""), elementType, value));
+    } else if (collection instanceof Set<?> set) {
+      set.forEach(element -> add(type.getRole(), elementType, element));
     } else {
       Object array = collection instanceof Collection<?> all ? all.toArray() : collection;
       for (int i = 0; i < Array.getLength(array); i++) {
@@ -92,10 +94,42 @@ final class Changes {
     return !isRemoved && changes.isEmpty();
   }
 
-  boolean isSame(Changes other) {
-    return isRemoved == other.isRemoved
-        && changes.size() == other.changes.size()
-        && IntStream.range(0, changes.size())
-            .allMatch(i -> changes.get(i).isSame(other.changes.get(i)));
+  /** A merge replaces each unsaved entity with a managed copy, which is no further change. */
+  boolean isSame(Changes later) {
+    if (isRemoved != later.isRemoved || changes.size() != later.changes.size()) {
+      return false;
+    }
+    Deque<Change> unmatched = new ArrayDeque<>(later.changes);
+    List<Change> replaced = new ArrayList<>();
+    for (Change change : changes) {
+      if (!take(unmatched, change, other -> change.type.isSame(change.copy, other.copy))) {
+        if (!isUnsaved(change)) {
+          return false;
+        }
+        replaced.add(change);
+      }
+    }
+    return replaced.stream()
+        .allMatch(
+            change -> take(unmatched, change, other -> other.copy != null && !isUnsaved(other)));
+  }
+
+  private static boolean take(Deque<Change> candidates, Change change, Predicate<Change> matches) {
+    for (Iterator<Change> each = candidates.iterator(); each.hasNext(); ) {
+      Change other = each.next();
+      if (change.place.equals(other.place) && change.type == other.type && matches.test(other)) {
+        each.remove();
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isUnsaved(Change change) {
+    Object value = change.copy;
+    return change.type.isEntityType()
+        && value != null
+        && Hibernate.isInitialized(value)
+        && session.getPersistenceContextInternal().getEntry(Hibernate.unproxy(value)) == null;
   }
 }

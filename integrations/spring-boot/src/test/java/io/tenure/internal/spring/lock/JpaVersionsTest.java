@@ -104,6 +104,23 @@ class JpaVersionsTest {
                 }));
   }
 
+  @Test
+  void theCallerMayMergeChildrenThatTheLockedMethodHasAdded() {
+    afterUpdate(
+        purchase -> {
+          shop.service.locked(
+              () -> {
+                for (long id = 2; id <= 5; id++) {
+                  Shop.Remark remark = new Shop.Remark();
+                  remark.id = id;
+                  purchase.remarks.add(remark);
+                }
+              });
+          shop.entities.merge(purchase);
+        });
+    assertThat(shop.number("SELECT count(*) FROM Remark")).isEqualTo(5);
+  }
+
   static Stream<Named<Runnable>> nextSteps() {
     return Stream.of(
         Named.of("a flush", () -> shop.entities.flush()),
