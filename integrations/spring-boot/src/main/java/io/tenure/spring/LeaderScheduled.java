@@ -110,8 +110,8 @@ public @interface LeaderScheduled {
    * return {@code void}. Other transactions, threads and services are not protected.
    *
    * <p>Of the method's own {@code @Transactional}, the transaction manager, the isolation and the
-   * timeout apply. If that manager has another data source, both transactions are guarded. A
-   * transaction that cannot be guarded is refused at startup.
+   * timeout apply. If that manager has another data source, both transactions are guarded. If the
+   * second cannot be guarded, Tenure warns at startup.
    *
    * <p>If the application's database is also the store, regardless of how the client was
    * configured, the transaction begins with {@link SpringLeaseGuard#require}. In that case <b>the

@@ -19,7 +19,6 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
-import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -81,18 +80,15 @@ final class FencedRun {
     try {
       plan.obtain();
     } catch (SetupException e) {
-      if (!(e.getCause() instanceof SQLException cause && isOutage(cause))) {
-        throw new IllegalArgumentException(
-            "the database of its @Transactional cannot be guarded, so create the table, or define a SpringFencingGuard for that DataSource: "
-                + e.getMessage(),
-            e);
-      }
       // An application may start before its database. The first run tries again.
     }
   }
 
-  private static boolean isOutage(SQLException e) {
-    return e instanceof SQLTransientException || String.valueOf(e.getSQLState()).startsWith("08");
+  /** PostgreSQL has states of its own for a server that starts or stops, and for a full one. */
+  private static boolean isOutage(SetupException e) {
+    return e.getCause() instanceof SQLException cause
+        && (cause instanceof SQLTransientException
+            || String.valueOf(cause.getSQLState()).matches("(08|57P|53).*"));
   }
 
   void run(Lease lease, Body body) throws Throwable {
@@ -105,14 +101,19 @@ final class FencedRun {
     }
     DeclaredTransaction method = declared.get();
     int propagation = method.attribute.getPropagationBehavior();
-    if (propagation == TransactionDefinition.PROPAGATION_NOT_SUPPORTED) {
-      throw new IllegalArgumentException(
-          "with NOT_SUPPORTED, its writes are outside the guarded transaction: remove that propagation, or fenced = true");
-    }
     TransactionManager named = method.manager(beans);
     PlatformTransactionManager main =
         beans.getBeanProvider(PlatformTransactionManager.class).getIfUnique();
     Optional<DataSource> source = dataSource(named);
+    if (propagation == TransactionDefinition.PROPAGATION_NOT_SUPPORTED) {
+      if (main == null
+          || named.equals(main)
+          || (source.isPresent() && source.equals(dataSource(main)))) {
+        throw new IllegalArgumentException(
+            "with NOT_SUPPORTED, its writes are outside the guarded transaction: remove that propagation, or fenced = true");
+      }
+      return onlyMain("its @Transactional has NOT_SUPPORTED");
+    }
     if (named instanceof PlatformTransactionManager own) {
       if (main == null || own.equals(main)) {
         return single(method, own, propagation == TransactionDefinition.PROPAGATION_REQUIRES_NEW);
@@ -128,14 +129,14 @@ final class FencedRun {
     if (source.isPresent() && named instanceof PlatformTransactionManager own) {
       return withSecond(method, own, source.get());
     }
-    String sentence =
-        "its @Transactional uses a %s, which has no DataSource, so that transaction cannot be guarded: move it to a method of another bean, or remove fenced = true"
-            .formatted(named.getClass().getName());
-    if (named instanceof ResourceTransactionManager) {
-      throw new IllegalArgumentException(sentence);
-    }
-    // Such a manager may have no writes of its own, or pass them on to the guarded transaction.
-    warnings.accept(sentence);
+    return onlyMain(
+        "its @Transactional uses a %s, which has no DataSource"
+            .formatted(named.getClass().getName()));
+  }
+
+  /** The job is not refused, because it may write only to the main database. */
+  private Plan onlyMain(String reason) {
+    warnings.accept("only its writes to the main database are fenced, because " + reason);
     return this::runInMain;
   }
 
@@ -182,7 +183,17 @@ final class FencedRun {
   private Plan withSecond(
       DeclaredTransaction method, PlatformTransactionManager manager, DataSource source) {
     method.checkLending();
-    Consumer<Lease> guard = fencing.guardOf(source);
+    Consumer<Lease> guard;
+    try {
+      guard = fencing.guardOf(source);
+    } catch (SetupException e) {
+      if (isOutage(e)) {
+        throw e;
+      }
+      return onlyMain(
+          "the database of its @Transactional has no guard. If the job writes there, create the table, or define a SpringFencingGuard for that DataSource: "
+              + e.getMessage());
+    }
     return (lease, body) ->
         runInMain(
             fencing.guardBeside(source, lease),

@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
@@ -123,6 +122,15 @@ class DeclaredTransactionTest {
     @Override
     @LeaderScheduled(name = "job", cron = "0 0 0 1 1 *", fenced = true, attempts = 1)
     @Transactional(value = "billing", readOnly = true)
+    public void run(Lease lease) throws Exception {
+      work();
+    }
+  }
+
+  static class OutsideBilling extends Job {
+    @Override
+    @LeaderScheduled(name = "job", cron = "0 0 0 1 1 *", fenced = true, attempts = 1)
+    @Transactional(value = "billing", propagation = Propagation.NOT_SUPPORTED)
     public void run(Lease lease) throws Exception {
       work();
     }
@@ -336,23 +344,30 @@ class DeclaredTransactionTest {
   }
 
   @Test
-  void aTransactionThatCannotBeGuardedIsRefusedAtStartup() {
+  void aJobThatSuspendsTheGuardedTransactionIsRefusedAtStartup() {
+    application(Outside.class)
+        .run(context -> assertThat(context).getFailure().hasStackTraceContaining("NOT_SUPPORTED"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"has NOT_SUPPORTED", "has no DataSource", "create the table"})
+  void theMainDatabaseStaysFencedIfTheSecondResourceCannotBe(String reason) {
     new JdbcTemplate(billing).execute("CREATE USER clerk PASSWORD ''");
     String url = ((DriverManagerDataSource) billing).getUrl().replace(";DB_CLOSE_DELAY=-1", "");
-    Map.of(
-            application(Outside.class), "NOT_SUPPORTED",
-            application(
-                    OnBilling.class,
-                    new JmsTransactionManager(new ActiveMQConnectionFactory("vm://unused"))),
-                "has no DataSource",
-            application(
-                    OnBilling.class,
-                    new DataSourceTransactionManager(
-                        new DriverManagerDataSource(url, "clerk", ""))),
-                "create the table")
-        .forEach(
-            (refused, message) ->
-                refused.run(
-                    context -> assertThat(context).getFailure().hasStackTraceContaining(message)));
+    String broker = "vm://" + UUID.randomUUID() + "?broker.persistent=false&broker.useJmx=false";
+    PlatformTransactionManager second =
+        reason.equals("has no DataSource")
+            ? new JmsTransactionManager(new ActiveMQConnectionFactory(broker))
+            : new DataSourceTransactionManager(new DriverManagerDataSource(url, "clerk", ""));
+    application(reason.equals("has NOT_SUPPORTED") ? OutsideBilling.class : OnBilling.class, second)
+        .run(
+            context -> {
+              assertThat(succeeds(context, () -> write(main))).isTrue();
+              assertThat(context.getBean(LeaderScheduledTasks.class).problems().toString())
+                  .contains("only its writes to the main database are fenced", reason);
+              depose(main);
+              assertThat(succeeds(context, () -> write(main))).isFalse();
+              assertThat(invoices(main)).isOne();
+            });
   }
 }
