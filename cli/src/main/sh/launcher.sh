@@ -7,5 +7,7 @@ else
   set -- -jar "$0" "$@"
 fi
 # From JDK 24 on, the property silences a warning about the libraries of etcd's client.
+# Ctrl+\ makes the JVM list its threads, which must not end up in the output of the program of "exec".
 # shellcheck disable=SC2086 # TENURE_JAVA_OPTS may contain several options.
-exec "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Dsun.misc.unsafe.memory.access=allow -XX:TieredStopAtLevel=1 ${TENURE_JAVA_OPTS-} "$@"
+exec "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Dsun.misc.unsafe.memory.access=allow -XX:TieredStopAtLevel=1 -XX:+DisplayVMOutputToStderr \
+  ${TENURE_JAVA_OPTS-} "$@"

@@ -47,6 +47,17 @@ public interface JobDetails {
   Optional<Instant> runningSince();
 
   /**
+   * Returns when the next attempt of a failed run is due, by the leader's clock. A new leader does
+   * not wait for that time.
+   *
+   * @return empty unless the state is {@link State#RETRYING}. It is also empty for a moment after
+   *     the failure, and if the leader has an earlier version of Tenure
+   */
+  default Optional<Instant> nextAttempt() {
+    return Optional.empty();
+  }
+
+  /**
    * Returns the latest attempt that failed or was given up. A later success does not erase it,
    * unless the leader has an earlier version of Tenure.
    *

@@ -12,6 +12,7 @@ import io.tenure.internal.session.BlockingStore;
 import io.tenure.internal.session.GenerationCell;
 import io.tenure.internal.support.Artifacts;
 import io.tenure.internal.support.RecordsQuarantine;
+import io.tenure.internal.support.ReportsHeartbeats;
 import io.tenure.spi.Backend;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Entry;
@@ -30,11 +31,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * Administrative access to a namespace. An operator lists the holders and waiters of locks and
@@ -192,6 +196,52 @@ public final class Operator implements AutoCloseable {
           queues.values().removeIf(List::isEmpty);
           return queues;
         });
+  }
+
+  /**
+   * Finds the holders and waiters that have sent no heartbeat for longer than their TTL. The SQL
+   * databases, Redis and Kubernetes list such a client until another client ends its session. The
+   * other stores remove it themselves, so there the result is empty and costs no I/O.
+   *
+   * <p>The times come from the store's clock, and on Kubernetes from the clocks of that client and
+   * of this machine. <b>Use them only for display.</b> If a clock is wrong, a client in the result
+   * may still hold its lease.
+   *
+   * @param inUse names with the prefix {@code lock/} or {@code election/}
+   * @return for how long each of these clients has been silent
+   * @throws IllegalArgumentException if a name is not allowed
+   * @throws InterruptedException if the thread is interrupted
+   */
+  public Map<Candidate, Duration> silentClients(Collection<String> inUse)
+      throws InterruptedException {
+    List<QueueName> queues = inUse.stream().map(names::queue).toList();
+    if (queues.isEmpty() || !(store instanceof ReportsHeartbeats heartbeats)) {
+      return Map.of();
+    }
+    return request("reading the heartbeats", () -> silentClients(queues, heartbeats));
+  }
+
+  private Map<Candidate, Duration> silentClients(
+      List<QueueName> queues, ReportsHeartbeats heartbeats) throws InterruptedException {
+    List<Entry> entries =
+        requests.readAll(queues, queue -> store.read(queue, Detail.PAYLOADS)).values().stream()
+            .flatMap(view -> view.entries().stream())
+            .toList();
+    if (entries.isEmpty()) {
+      return Map.of();
+    }
+    Set<String> sessions = entries.stream().map(Entry::locator).collect(Collectors.toSet());
+    Map<String, Duration> ages = requests.read(() -> heartbeats.sinceHeartbeat(sessions));
+    int generation = GenerationCell.of(readGenerationCell());
+    Map<Candidate, Duration> silent = new LinkedHashMap<>();
+    for (Entry entry : entries) {
+      Contender contender = contender(entry, generation, List.of());
+      Duration age = ages.getOrDefault(entry.locator(), Duration.ZERO);
+      if (age.compareTo(contender.ttl()) > 0) {
+        silent.put(contender.candidate(), age);
+      }
+    }
+    return silent;
   }
 
   /**

@@ -2,6 +2,7 @@ package io.tenure.jdbc;
 
 import io.tenure.cas.CasDriver;
 import io.tenure.internal.cas.ChangingIdentity;
+import io.tenure.internal.cas.ExistingStore;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
@@ -82,7 +83,7 @@ final class Database implements CasDriver.Factory, ChangingIdentity {
     String name = connection.getMetaData().getDatabaseProductName();
     Product product = Product.named(name).orElseThrow(() -> unsupported(name));
     if (!createsTable) {
-      ExistingStore.requireTable(connection, product, schema);
+      requireTable(connection, product);
     }
     return switch (product) {
       case MYSQL, MARIADB ->
@@ -94,6 +95,19 @@ final class Database implements CasDriver.Factory, ChangingIdentity {
       case SQLITE -> Sqlite.prepare(connection, schema);
       case H2 -> H2.prepare(connection, schema);
     };
+  }
+
+  /** Throws if the table is missing. A missing database is an error of the query. */
+  private void requireTable(Connection connection, Product product) throws SQLException {
+    Sql query =
+        product == Product.SQLITE
+            ? Sql.of("SELECT name FROM main.sqlite_master WHERE name = ?", Dialect.TABLE)
+            : Sql.of(
+                "SHOW TABLES FROM `%s` LIKE '%s'"
+                    .formatted(schema.inMySql(connection), Dialect.TABLE));
+    if (query.queryText(connection).isEmpty()) {
+      throw new ExistingStore.Unused("the database has no table " + Dialect.TABLE);
+    }
   }
 
   private static StoreException unsupported(String product) {

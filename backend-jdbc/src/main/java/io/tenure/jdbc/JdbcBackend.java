@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.tenure.cas.CasBackend;
 import io.tenure.internal.cas.ChangingIdentity.Successors;
+import io.tenure.internal.cas.ExistingStore;
 import io.tenure.jdbc.Connector.Login;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;

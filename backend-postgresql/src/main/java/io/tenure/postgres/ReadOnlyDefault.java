@@ -55,6 +55,9 @@ final class ReadOnlyDefault {
 
   private volatile long refusedAtNanos = System.nanoTime();
 
+  /** Whether the client has set out to write. One that only reads overrides nothing. */
+  private volatile boolean writes;
+
   /** The setting as a connection got it at its login or with a reload, and where it came from. */
   record Value(boolean isOn, String source) {
     static Value parse(String text) {
@@ -86,6 +89,14 @@ final class ReadOnlyDefault {
         .formatted(suffix);
   }
 
+  /** Notes that the client is about to write, so that its next transaction can warn. */
+  synchronized void expectWrites() {
+    if (!writes && !wasWritable) {
+      acceptedAtNanos = OptionalLong.empty();
+    }
+    writes = true;
+  }
+
   synchronized Question question() {
     boolean isRecent =
         acceptedAtNanos.isPresent()
@@ -106,7 +117,7 @@ final class ReadOnlyDefault {
     }
     if (!accept(value)) {
       warnings.clear(FROM_THE_START);
-    } else if (FOR_EVERYONE.contains(value.source())) {
+    } else if (writes && FOR_EVERYONE.contains(value.source())) {
       warnings.report(
           FROM_THE_START,
           "PostgreSQL's default_transaction_read_only was already on for the whole database or"

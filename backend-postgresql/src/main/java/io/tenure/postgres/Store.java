@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.tenure.Subscription;
 import io.tenure.Versioned;
+import io.tenure.internal.support.ReportsHeartbeats;
 import io.tenure.internal.support.Stages;
 import io.tenure.internal.support.Warnings;
 import io.tenure.spi.ClientLog;
@@ -43,7 +44,7 @@ import java.util.stream.Stream;
  * <p>Ordinary requests share a few threads. A separate thread with its own connection, called the
  * <i>keeper</i>, opens and renews sessions and runs the watches.
  */
-final class Store implements StoreConnection {
+final class Store implements StoreConnection, ReportsHeartbeats {
   private static final ClientLog log = ClientLog.of(Store.class);
 
   /**
@@ -201,6 +202,7 @@ final class Store implements StoreConnection {
 
   @Override
   public CompletionStage<StoreSession> openSession() {
+    checks.readOnly().expectWrites();
     return NoConnectionException.endingAcquire(
         sessions.open(
             key ->
@@ -290,6 +292,7 @@ final class Store implements StoreConnection {
 
   @Override
   public CompletionStage<WriteOutcome> write(List<Mutation> writes) {
+    checks.readOnly().expectWrites();
     return ask(db -> tables.prepared(db, inSchema -> writeWithoutSession(inSchema, writes)));
   }
 
@@ -311,7 +314,13 @@ final class Store implements StoreConnection {
   }
 
   @Override
+  public CompletionStage<Map<String, Duration>> sinceHeartbeat(Set<String> owners) {
+    return ask(db -> tables.ifPresent(db, Map.of(), it -> HeartbeatAges.read(it, owners)));
+  }
+
+  @Override
   public CompletionStage<Boolean> change(Entry entry, Optional<byte[]> payload) {
+    checks.readOnly().expectWrites();
     if (payload.isPresent()) {
       Requests.Work<Boolean> update =
           db -> Entries.update(db, Entries.NO_SESSION, entry, payload.get());

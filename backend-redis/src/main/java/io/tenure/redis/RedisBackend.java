@@ -3,6 +3,7 @@ package io.tenure.redis;
 import static java.util.Objects.requireNonNull;
 
 import io.tenure.cas.CasBackend;
+import io.tenure.internal.cas.ExistingStore;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.PemFiles;
@@ -39,10 +40,12 @@ import javax.net.ssl.SSLContext;
 public final class RedisBackend implements Backend {
   private final Settings settings;
   private final CasBackend engine;
+  private final boolean setsUpStore;
 
-  private RedisBackend(Settings settings, CasBackend engine) {
+  private RedisBackend(Settings settings, CasBackend engine, boolean setsUpStore) {
     this.settings = settings;
     this.engine = engine;
+    this.setsUpStore = setsUpStore;
   }
 
   /**
@@ -88,7 +91,7 @@ public final class RedisBackend implements Backend {
 
   @Override
   public StoreConnection open(ClientSpec spec) {
-    return engine.open(spec);
+    return setsUpStore ? engine.open(spec) : new ExistingStore(engine.open(spec));
   }
 
   @Override
@@ -107,6 +110,7 @@ public final class RedisBackend implements Backend {
     private Duration oldPrimaryTimeout = Duration.ofSeconds(12);
     private boolean allowsTwoHolders;
     private boolean waitsOutQuarantine;
+    private boolean setsUpStore = true;
 
     private Builder(RedisAddress address) {
       this.address = address;
@@ -242,6 +246,11 @@ public final class RedisBackend implements Backend {
       return this;
     }
 
+    /** See {@link StoreAccess#mayCreateTables}. */
+    void setsUpStore(boolean isAllowed) {
+      setsUpStore = isAllowed;
+    }
+
     /**
      * Creates the backend. This method does no I/O.
      *
@@ -266,7 +275,7 @@ public final class RedisBackend implements Backend {
       if (waitsOutQuarantine) {
         engine.waitOutQuarantine();
       }
-      return new RedisBackend(settings, engine.build());
+      return new RedisBackend(settings, engine.build(), setsUpStore);
     }
   }
 }

@@ -41,6 +41,7 @@ public class RedisStoreProvider implements StoreProvider {
     if (access.tls() || access.trust().isPresent() || access.certificate().isPresent()) {
       builder.tls(PemFiles.context(access));
     }
+    builder.setsUpStore(access.mayCreateTables());
     return builder.build();
   }
 

@@ -1,11 +1,13 @@
 package io.tenure.cli;
 
+import static io.tenure.cli.Option.BUSY_EXIT_CODE;
 import static io.tenure.cli.Option.CONFIRM;
 import static io.tenure.cli.Option.DUE;
 import static io.tenure.cli.Option.FORCE;
 import static io.tenure.cli.Option.JSON;
 import static io.tenure.cli.Option.KILL_AFTER;
 import static io.tenure.cli.Option.NAMES;
+import static io.tenure.cli.Option.ONCE_WITHIN;
 import static io.tenure.cli.Option.TO;
 import static io.tenure.cli.Option.TOKEN;
 import static io.tenure.cli.Option.TTL;
@@ -37,7 +39,7 @@ enum Action {
   GENERATION_SHOW("generation show", "", JSON),
   GENERATION_RAISE("generation raise", "", TO, JSON),
   QUARANTINE_LOWER("quarantine lower", "TIME", CONFIRM, JSON),
-  EXEC("exec", "NAME", WAIT, TTL, KILL_AFTER),
+  EXEC("exec", "NAME", WAIT, TTL, KILL_AFTER, ONCE_WITHIN, BUSY_EXIT_CODE),
   SIDECAR("sidecar", "DIR");
 
   private final List<String> words;
@@ -91,6 +93,11 @@ enum Action {
   /** Returns whether the command makes sense on a store that no client has used yet. */
   boolean setsUpStore() {
     return this == EXEC || this == SIDECAR || this == GENERATION_RAISE;
+  }
+
+  /** Returns whether the command's output is its only effect. */
+  boolean onlyReads() {
+    return List.of(STATUS, JOB_LIST, JOB_SHOW, LIST, SHOW, GENERATION_SHOW).contains(this);
   }
 
   /** Returns the command's own options, without those of the store. */

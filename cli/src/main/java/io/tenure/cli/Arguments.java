@@ -29,6 +29,8 @@ import java.util.regex.Pattern;
  * @param ttl the time to live of the lock's session, or empty for the store's default
  * @param killAfter how long the program may keep running after SIGTERM, or empty to let it run for
  *     as long as the lock is held
+ * @param onceWithin how recent a run must be for {@code exec} to skip the program
+ * @param busyExitCode the exit code of {@code exec} if the lock was not free in time
  * @param program the program to run, and its arguments
  * @param directory the crash directory that the sidecar watches; empty for other actions
  * @param store the store and the namespace
@@ -47,10 +49,13 @@ record Arguments(
     Optional<Instant> due,
     Optional<Duration> ttl,
     Optional<Duration> killAfter,
+    Optional<Duration> onceWithin,
+    int busyExitCode,
     List<String> program,
     Optional<Path> directory,
     Store store) {
   private static final String LOCK = "lock/";
+  private static final int MAX_EXIT_CODE = 255;
   private static final Pattern ADDRESS_WITH_PASSWORD =
       Pattern.compile(
           "(?is)(jdbc:)?(postgres(ql)?|mysql|mariadb|rediss?)://([^/?]*:[^/?]*@|.*password=).*");
@@ -74,6 +79,9 @@ record Arguments(
     if (action == Action.EXEC && !name.startsWith(LOCK)) {
       throw new IllegalArgumentException("exec holds a lock, not an election");
     }
+    if (duration(line, Option.ONCE_WITHIN).filter(Duration::isZero).isPresent()) {
+      throw new IllegalArgumentException(Option.ONCE_WITHIN + " needs a time above 0, such as 10m");
+    }
     if (action == Action.SIDECAR && operand.isEmpty()) {
       throw new IllegalArgumentException(
           "give the application's crash directory: tenure sidecar DIR");
@@ -94,6 +102,8 @@ record Arguments(
         line.value(Option.DUE).map(Arguments::dueTime),
         duration(line, Option.TTL),
         duration(line, Option.KILL_AFTER),
+        duration(line, Option.ONCE_WITHIN),
+        number(line, Option.BUSY_EXIT_CODE, MAX_EXIT_CODE).map(Long::intValue).orElse(TenureCommand.NOT_DONE),
         line.program(),
         operand.filter(any -> action == Action.SIDECAR).map(Path::of),
         new StoreOptions(line, environment).storeFor(action));

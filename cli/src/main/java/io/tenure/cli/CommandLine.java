@@ -59,7 +59,17 @@ public final class CommandLine {
       return Optional.of(topic.subList(1, topic.size()));
     }
     boolean isAsked = own.contains("--help") || words.stream().anyMatch(HELP::contains);
-    return isAsked ? Optional.of(topic) : Optional.empty();
+    return isAsked && !lacksDashes() ? Optional.of(topic) : Optional.empty();
+  }
+
+  /**
+   * Tells whether a program follows the name of {@code exec} without {@code --}. The options after
+   * it, such as {@code -h}, are then the program's.
+   */
+  private boolean lacksDashes() {
+    return begins(Action.EXEC.toString())
+        && words.size() > 2
+        && words.stream().limit(3).noneMatch(word -> word.startsWith("-"));
   }
 
   boolean asksForVersion() {
@@ -76,6 +86,9 @@ public final class CommandLine {
    * @throws IllegalArgumentException with a message for the user, if it does not
    */
   Action action() {
+    if (lacksDashes()) {
+      throw Mistakes.unexpectedArgument(Action.EXEC);
+    }
     if (!parsed.errors().isEmpty()) {
       throw malformed(parsed.errors().get(0));
     }

@@ -2,18 +2,19 @@ package io.tenure.cli;
 
 import io.tenure.ClientBuilder;
 import io.tenure.CoordinationClient;
-import io.tenure.DistributedLock;
 import io.tenure.Lease;
-import io.tenure.spi.Printable;
-import java.io.PrintStream;
+import io.tenure.cli.RecentRun.Finding;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
  * Implements {@code tenure exec}, which runs a program while holding a lock.
@@ -26,84 +27,144 @@ final class Execution {
   private static final int PARTS = 6;
   private static final long POLL_MILLIS = 100;
 
+  /** Matches the name of an open file other than the standard streams, such as /dev/fd/63. */
+  private static final Pattern OPEN_FILE =
+      Pattern.compile("(?:^|[=@])(/(?:dev|proc/self)/fd/(?:[3-9]|[1-9][0-9]+))$");
+
   private final Arguments arguments;
   private final List<byte[]> program;
-  private final PrintStream err;
+  private final Consumer<String> warn;
   private final CoordinationClient client;
+  private final Optional<RecentRun> recent;
+  private final Optional<TerminalSignals> terminal;
   private final CountDownLatch finished = new CountDownLatch(1);
-  private Optional<ProcessGroup> running = Optional.empty();
+  private Optional<Program> running = Optional.empty();
   private boolean stopping;
 
   private Execution(
-      Arguments arguments, List<byte[]> program, PrintStream err, CoordinationClient client) {
+      Arguments arguments, List<byte[]> program, Consumer<String> warn, CoordinationClient client, Optional<TerminalSignals> terminal) {
     this.arguments = arguments;
     this.program = program;
-    this.err = err;
+    this.warn = warn;
     this.client = client;
+    this.terminal = terminal;
+    this.recent =
+        arguments.onceWithin().map(window -> new RecentRun(client, arguments.lock(), window, warn));
   }
 
   /**
    * Waits for the lock and runs the program.
    *
    * @param program the program and its arguments, as they were typed
-   * @return the program's exit code, or {@link TenureCommand#NOT_DONE} if the lock was lost and the
-   *     program still exited with 0
-   * @throws IllegalStateException if the lock was not free in time
+   * @return the exit code of the command
    */
-  static int run(Arguments arguments, List<byte[]> program, PrintStream err)
+  static int run(Arguments arguments, List<byte[]> program, Consumer<String> warn)
       throws InterruptedException {
+    warnOfOpenFiles(arguments.program(), warn);
     ClientBuilder builder =
         CoordinationClient.builder(arguments.backend()).namespace(arguments.namespace());
     arguments.ttl().ifPresent(builder::leaseTtl);
+    Optional<TerminalSignals> terminal = TerminalSignals.install();
     try (CoordinationClient client = builder.build()) {
-      Execution execution = new Execution(arguments, program, err, client);
+      Execution execution = new Execution(arguments, program, warn, client, terminal);
       Runtime.getRuntime().addShutdownHook(new Thread(execution::shutDown, "tenure-exec-shutdown"));
       return execution.run();
+    } finally {
+      terminal.ifPresent(TerminalSignals::restore);
     }
   }
 
+  /** Java closes all descriptors but the standard streams when it starts a process. */
+  private static void warnOfOpenFiles(List<String> words, Consumer<String> warn) {
+    words.stream()
+        .flatMap(word -> OPEN_FILE.matcher(word).results())
+        .findFirst()
+        .ifPresent(
+            file ->
+                warn.accept(
+                    "the program inherits no file descriptor above 2, so it cannot open "
+                        + file.group(1)
+                        + "; use a pipe, or put the <(...) into bash -c '...'"));
+  }
+
   private int run() throws InterruptedException {
-    DistributedLock lock = client.lock(arguments.lock());
-    Optional<Lease> acquired =
-        arguments.waitTimeout().isPresent()
-            ? lock.tryAcquire(arguments.waitTimeout().get())
-            : Optional.of(lock.acquire());
+    LockWait wait = new LockWait(client, arguments, warn);
+    Finding found = recent.isPresent() ? recent.get().look() : Finding.NONE;
+    if (found == Finding.SUCCEEDED) {
+      return TenureCommand.DONE;
+    }
+    // The entry of a run that has crashed may still be there, and only an attempt can tell.
+    Optional<Lease> acquired = found == Finding.BEGUN ? wait.tryOnce() : Optional.empty();
+    if (acquired.isEmpty() && found == Finding.BEGUN && isNeedless()) {
+      return TenureCommand.DONE;
+    }
+    acquired = acquired.isPresent() ? acquired : wait.await();
     if (acquired.isEmpty()) {
-      throw new IllegalStateException(arguments.name() + " was not free in time");
+      if (isNeedless()) {
+        return TenureCommand.DONE;
+      }
+      warn.accept(wait.refusal());
+      return arguments.busyExitCode();
     }
     try (Lease lease = acquired.get()) {
-      return run(lease);
+      return recent.isEmpty() || recent.get().begin(lease) ? run(lease) : TenureCommand.DONE;
     } finally {
       finished.countDown();
     }
   }
 
+  private boolean isNeedless() throws InterruptedException {
+    return recent.isPresent() && recent.get().hasSucceededOrRuns();
+  }
+
   private int run(Lease lease) throws InterruptedException {
     Duration part = lease.remaining().dividedBy(PARTS);
     Duration reserve = part.multipliedBy(2);
-    ProcessGroup group = start(lease);
+    Program group = start(lease);
     boolean kept = awaitEnd(group.leader(), lease, reserve);
-    if (kept && isStopping()) {
+    boolean wasAskedToStop = isStopping();
+    if (kept && wasAskedToStop) {
       kept = awaitEnd(group, lease, reserve);
     }
+    boolean hasLeftovers = kept && group.isRunning();
     // Stop the process group even if the program ended by itself, because the program may have left
     // background processes. They get a sixth of the lease's duration between SIGTERM and SIGKILL.
     // If the lease is already lost, they get only a twelfth: after a revocation, the next holder
     // waits only for the safety margin, and a twelfth is shorter than that margin.
     group.stop(lease.isHeld() ? part : part.dividedBy(2));
     int code = group.leader().waitFor();
+    if (terminal.isPresent()) {
+      terminal.get().ended(code);
+    }
+    if (hasLeftovers) {
+      warn.accept(
+          "stopped what the program left in the background, because it would run without "
+              + arguments.name()
+              + "; start a service with setsid or a service manager");
+    }
     if (!kept) {
-      err.println(
-          Printable.line("tenure: stopped the program, since " + arguments.name() + " was lost"));
+      warn.accept("stopped the program, since " + arguments.name() + " was lost");
+    } else if (code == 0 && !wasAskedToStop && recent.isPresent()) {
+      recent.get().succeeded(lease);
     }
     return kept || code != 0 ? code : TenureCommand.NOT_DONE;
   }
 
-  private synchronized ProcessGroup start(Lease lease) throws InterruptedException {
+  private synchronized Program start(Lease lease) {
     if (stopping) {
       throw new IllegalStateException("stopped before the program was started");
     }
-    ProcessGroup group = ProcessGroup.start(program, arguments.lock(), lease.token().toString());
+    ProcessBuilder builder = new ProcessBuilder().inheritIO();
+    Map<String, String> variables = builder.environment();
+    variables.put("TENURE_LOCK", arguments.lock());
+    variables.put("TENURE_FENCING_TOKEN", lease.token().toString());
+    builder.command(ProgramWords.command(arguments.lock(), program, variables.keySet()));
+    // Ctrl+Z may have suspended this process since the grant.
+    Runnable check = () -> lease.ensureHeld(Duration.ZERO);
+    Program group =
+        terminal.isPresent()
+            ? terminal.get().start(builder, check, warn)
+            : ProcessGroup.start(builder);
     running = Optional.of(group);
     return group;
   }
@@ -112,7 +173,7 @@ final class Execution {
     return stopping;
   }
 
-  private synchronized Optional<ProcessGroup> askToStop() {
+  private synchronized Optional<Program> askToStop() {
     stopping = true;
     return running;
   }
@@ -124,7 +185,7 @@ final class Execution {
    */
   private void shutDown() {
     try {
-      Optional<ProcessGroup> group = askToStop();
+      Optional<Program> group = askToStop();
       if (group.isPresent() && finished.getCount() > 0) {
         group.get().terminate();
         if (arguments.killAfter().isPresent()
@@ -133,10 +194,14 @@ final class Execution {
         }
         finished.await();
       }
+      client.close();
+      if (terminal.isPresent()) {
+        terminal.get().repeatInterrupt();
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+      client.close();
     }
-    client.close();
   }
 
   /**
@@ -168,7 +233,7 @@ final class Execution {
    * Waits for the program's child processes to exit, because they may still be saving their work.
    * Returns false if the lease's remaining time drops to {@code reserve} first.
    */
-  private static boolean awaitEnd(ProcessGroup group, Lease lease, Duration reserve)
+  private static boolean awaitEnd(Program group, Lease lease, Duration reserve)
       throws InterruptedException {
     while (group.isRunning()) {
       if (lease.remaining().compareTo(reserve) <= 0) {

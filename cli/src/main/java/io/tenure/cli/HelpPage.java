@@ -19,7 +19,7 @@ record HelpPage(String summary, String details, String example) {
       case STATUS ->
           new HelpPage(
               "Show all jobs, elections and locks.",
-              "Problems of the store, such as a quarantine, come first.\n",
+              "Problems of the store, such as a quarantine, and dead clients come first.\n",
               "status --watch");
       case JOB_LIST -> new HelpPage("List the jobs.", "", "job list --names");
       case JOB_SHOW -> new HelpPage("Show everything about one job.", "", "job show reports");
@@ -98,6 +98,8 @@ record HelpPage(String summary, String details, String example) {
               TENURE_FENCING_TOKEN. If the lock is being lost, the command first stops the
               program and all its child processes. If the command gets SIGTERM, it forwards
               the signal to those processes, and holds the lock until they have ended.
+              To run a cron job on only one of several hosts, add --once-within with a time
+              far below the job's period.
               """,
               "exec backup --wait 10s -- pg_dump --file=/backup/shop.sql shop");
       case SIDECAR ->

@@ -1,5 +1,6 @@
 package io.tenure.cli;
 
+import io.tenure.JobDetails;
 import io.tenure.JobRun;
 import io.tenure.JobStatus;
 import io.tenure.Jobs;
@@ -52,13 +53,21 @@ record JobOperations(Jobs jobs, Arguments arguments, Consumer<String> progress) 
   }
 
   private Answer runNow(String name) throws InterruptedException {
+    Optional<JobDetails> before = jobs.details(name);
     Instant due = jobs.runNow(name);
+    Optional<JobDetails> joined = before.filter(job -> job.status().requested().equals(Optional.of(due)));
     Map<String, Object> json = json("requested");
     json.put("due", due.toString());
+    joined.ifPresent(any -> json.put("alreadyRequested", true));
+    Optional<JobDetails> begun = joined.filter(job -> job.status().running().equals(Optional.of(due)));
+    Optional<String> nothingNew = begun.map(job -> "job " + name + ": nothing was started, because the run for " + due + phase(job));
     if (arguments.waitTimeout().isEmpty()) {
-      return new Answer(List.of("job " + name + " will run for " + due), json);
+      begun.flatMap(JobDetails::nextAttempt).ifPresent(time -> json.put("nextAttempt", time.toString()));
+      return new Answer(List.of(nothingNew.orElse("job " + name + " will run for " + due)), json);
     }
+    nothingNew.ifPresent(progress);
     RunWatch watch = new RunWatch(jobs, name, due, progress);
+    joined.ifPresent(watch::reportEarlierAttempts);
     Optional<JobRun.Outcome> outcome = watch.await(arguments.waitTimeout().get());
     json.put("failedAttempts", watch.failures().stream().map(OverviewJson::run).toList());
     outcome.ifPresent(known -> json.put("result", OverviewJson.word(known)));
@@ -68,6 +77,16 @@ record JobOperations(Jobs jobs, Arguments arguments, Consumer<String> progress) 
     Answer answer =
         new Answer(List.of("job " + name + ": the run for " + due + " " + ending), json);
     return succeeded ? answer : answer.notDone();
+  }
+
+  private static String phase(JobDetails job) {
+    if (job.state() != JobDetails.State.RETRYING) {
+      return " is already in progress";
+    }
+    JobText text = new JobText(OverviewText.current());
+    return " has failed and waits for its retry"
+        + job.nextAttempt().map(time -> " at " + text.future(time)).orElse("")
+        + "; to start afresh, end it with job cancel first";
   }
 
   /** Scripts may read the first wording, so it stays for a run that has had three attempts. */

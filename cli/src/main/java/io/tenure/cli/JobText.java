@@ -18,17 +18,19 @@ import java.util.stream.Stream;
  * exact, because {@code job cancel --due} needs them so.
  */
 record JobText(OverviewText times) {
-  List<String> lines(JobDetails details, List<Contender> replicas) {
+  List<String> lines(JobDetails details, List<Contender> replicas, Silences silences) {
     JobStatus job = details.status();
     List<String> lines = new ArrayList<>();
     add(lines, "Name", job.name());
     add(lines, "State", words(details.state()));
+    add(lines, "Problem", silences.problems().stream());
     add(lines, "Paused since", job.pausedSince().map(this::past).stream());
     add(lines, "Leader", replicas.isEmpty() ? Stream.of("none") : replica(replicas.get(0)));
     add(lines, "Standbys", replicas.stream().skip(1).flatMap(JobText::replica));
     add(lines, "Too old", job.outdatedReplicas().stream().map(id -> id + " ignores commands"));
     add(lines, "Current run", job.running().map(due -> "due " + due).stream());
     add(lines, "Running for", details.runningSince().map(this::runningFor).stream());
+    add(lines, "Next attempt", details.nextAttempt().map(this::future).stream());
     add(lines, "Requested", job.requested().map(this::past).stream());
     add(lines, "Next due", nextDue(details));
     add(lines, "Last run", attempt(job.lastRun()));
@@ -82,6 +84,11 @@ record JobText(OverviewText times) {
             "started " + past(run.started()),
             "took " + OverviewText.span(run.duration())),
         run.error().map(error -> "error " + error).stream());
+  }
+
+  /** Formats a time that lies ahead, or says by how much it is late. */
+  String future(Instant time) {
+    return time.truncatedTo(SECONDS) + " (" + times.until(time) + ")";
   }
 
   private String past(Instant time) {

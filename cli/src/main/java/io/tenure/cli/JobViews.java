@@ -12,21 +12,31 @@ record JobViews(Operator operator, Arguments arguments) {
   Answer list() throws InterruptedException {
     List<JobDetails> jobs = operator.jobs().details();
     List<String> names = jobs.stream().map(JobViews::name).toList();
-    Answer answer =
-        arguments.namesOnly()
-            ? new Answer(names, names)
-            : Answer.ofTable(
-                OverviewText.current().jobs(jobs), jobs.stream().map(OverviewJson::job).toList());
+    Answer answer = arguments.namesOnly() ? new Answer(names, names) : table(jobs);
     return jobs.isEmpty() ? answer.foundNothing("no jobs", arguments.store()) : answer;
+  }
+
+  private Answer table(List<JobDetails> jobs) throws InterruptedException {
+    Silences silences =
+        Silences.read(operator, jobs.stream().map(job -> "election/" + name(job)).toList());
+    Answer answer =
+        Answer.ofTable(
+            OverviewText.current().jobs(jobs, silences),
+            jobs.stream().map(job -> OverviewJson.job(job, silences)).toList());
+    List<String> problems = silences.problems();
+    return problems.isEmpty() ? answer : answer.withWarning(String.join("; ", problems));
   }
 
   Answer show() throws InterruptedException {
     Optional<JobDetails> found = operator.jobs().details(arguments.name());
     JobDetails job = found.isPresent() ? found.get() : findInList();
-    List<Contender> replicas = operator.queue("election/" + arguments.name());
-    Map<String, Object> json = OverviewJson.job(job);
-    json.put("replicas", replicas.stream().map(Operations::json).toList());
-    return new Answer(new JobText(OverviewText.current()).lines(job, replicas), json);
+    String election = "election/" + arguments.name();
+    List<Contender> replicas = operator.queue(election);
+    Silences silences = Silences.read(operator, List.of(election));
+    Map<String, Object> json = OverviewJson.job(job, silences);
+    json.put("replicas", replicas.stream().map(it -> Operations.json(it, silences)).toList());
+    silences.addProblemsTo(json);
+    return new Answer(new JobText(OverviewText.current()).lines(job, replicas, silences), json);
   }
 
   /** The list also has the jobs of which only the name is left. */

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The commands that show or change a namespace. */
 final class Operations {
@@ -96,13 +97,12 @@ final class Operations {
             .map(Contender::takeover)
             .max(Comparator.naturalOrder());
     lines.add(name + (queue.isEmpty() ? " is free" : ""));
-    if (queue.isEmpty() && arguments.isLock()) {
-      String election = "election/" + arguments.lock();
-      if (!operator.queue(election).isEmpty()) {
-        lines.add("  but " + election + " is in use");
-      }
-    }
+    Optional<String> election =
+        queue.isEmpty() ? electionWith(contender -> true) : Optional.empty();
+    election.ifPresent(it -> lines.add("  but " + it + " is in use"));
     queue.forEach(contender -> lines.add(line(contender)));
+    Silences silences = queue.isEmpty() ? Silences.NONE : Silences.read(operator, List.of(name));
+    silences.problems().forEach(problem -> lines.add("  Problem: " + problem));
     takeover.ifPresent(
         longest ->
             lines.add(
@@ -111,9 +111,30 @@ final class Operations {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("name", name);
     takeover.ifPresent(longest -> json.put("takeoverMillis", longest.toMillis()));
-    json.put("queue", queue.stream().map(Operations::json).toList());
+    json.put("queue", queue.stream().map(it -> json(it, silences)).toList());
+    silences.addProblemsTo(json);
     Answer answer = new Answer(lines, json);
+    if (election.isPresent()) {
+      return answer.withWarning(hint("show " + quoted(election.get())));
+    }
     return queue.isEmpty() ? answer.foundNothing("nobody holds it", arguments.store()) : answer;
+  }
+
+  /** Returns the election that has the lock's name, if it has such a contender. */
+  private Optional<String> electionWith(Predicate<Contender> wanted) throws InterruptedException {
+    if (!arguments.isLock()) {
+      return Optional.empty();
+    }
+    String election = "election/" + arguments.lock();
+    return operator.queue(election).stream().filter(wanted).findAny().map(any -> election);
+  }
+
+  private static String hint(String command) {
+    return "a name without a prefix means a lock; for the election, type: tenure " + command;
+  }
+
+  private static String quoted(String word) {
+    return word.matches("[\\w/.:@%+=,-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 
   private static String line(Contender contender) {
@@ -123,17 +144,13 @@ final class Operations {
     String since = contender.isHolder() ? "(in the queue since %s)  " : "since %s  ";
     return (contender.isHolder() ? "  holds " : "  waits ")
         + contender.since().map(since::formatted).orElse("")
-        + who.id()
-        + " (host "
-        + who.host()
-        + ", process "
-        + who.pid()
-        + ")  token "
+        + Silences.describe(who)
+        + "  token "
         + who.token()
         + (contender.isRevoked() ? "  revoked" : "");
   }
 
-  static Map<String, Object> json(Contender contender) {
+  static Map<String, Object> json(Contender contender, Silences silences) {
     Candidate who = contender.candidate();
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("holds", contender.isHolder());
@@ -146,12 +163,23 @@ final class Operations {
     json.put("token", who.token().toString());
     contender.since().ifPresent(since -> json.put("since", since.toString()));
     json.put("ttlMillis", contender.ttl().toMillis());
+    silences.addTo(json, who);
     return json;
   }
 
   private Answer revoke(FencingToken token) throws InterruptedException {
-    Contender contender =
-        find(token).orElseThrow(() -> new IllegalStateException(name + " has no token " + token));
+    Optional<Contender> found = find(token);
+    if (found.isEmpty()) {
+      String options = " --token " + token + (arguments.force() ? " --force" : "");
+      throw new IllegalStateException(
+          name
+              + " has no token "
+              + token
+              + electionWith(it -> it.candidate().token().revision() == token.revision())
+                  .map(election -> ": " + hint("revoke " + quoted(election) + options))
+                  .orElse(""));
+    }
+    Contender contender = found.get();
     String who = contender.candidate().id();
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("name", name);

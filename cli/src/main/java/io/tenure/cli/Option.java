@@ -25,6 +25,13 @@ enum Option {
   TTL("--ttl", "TIME", "How long the lock stays blocked after a crash of this machine."),
   KILL_AFTER(
       "--kill-after", "TIME", "Kill the processes that are still running this long after SIGTERM."),
+  ONCE_WITHIN(
+      "--once-within",
+      "TIME",
+      "Skip the program, and exit with 0, if a run that began within this time has succeeded or is"
+          + " still running."),
+  BUSY_EXIT_CODE(
+      "--busy-exit-code", "N", "The exit code if the lock was not free in time. The default is 1."),
 
   STORE("--store", "URI", "The store's address. The default is TENURE_STORE."),
   NAMESPACE(

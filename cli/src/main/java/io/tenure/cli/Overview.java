@@ -16,9 +16,10 @@ import java.util.stream.Stream;
  *
  * @param elections the elections that do not belong to a job
  * @param problems what is wrong with the store, such as a quarantine
+ * @param silences the holders and waiters that seem dead
  */
 record Overview(
-    List<JobDetails> jobs, List<Queue> elections, List<Queue> locks, List<String> problems) {
+    List<JobDetails> jobs, List<Queue> elections, List<Queue> locks, List<String> problems, Silences silences) {
   /** A lock or an election that has at least one holder. */
   record Queue(String name, List<Candidate> holders, int waiting) {}
 
@@ -26,11 +27,24 @@ record Overview(
     List<JobDetails> jobs = operator.jobs().details();
     Set<String> ofJobs = jobs.stream().map(job -> job.status().name()).collect(Collectors.toSet());
     Map<String, List<Operator.Contender>> queues = operator.queues();
+    Silences silences = Silences.read(operator, queues.keySet());
     return new Overview(
         jobs,
         ofKind("election/", queues).filter(queue -> !ofJobs.contains(queue.name())).toList(),
         ofKind("lock/", queues).toList(),
-        operator.problems());
+        operator.problems(),
+        silences);
+  }
+
+  /** Returns the problems of the store and of its clients. */
+  List<String> allProblems() {
+    return Stream.concat(problems.stream(), silences.problems().stream()).toList();
+  }
+
+  /** Tells whether anything has changed, other than that silent clients have stayed silent. */
+  boolean differsFrom(Overview earlier) {
+    return !equals(new Overview(earlier.jobs, earlier.elections, earlier.locks, earlier.problems, silences))
+        || !silences.ages().keySet().equals(earlier.silences.ages().keySet());
   }
 
   boolean isEmpty() {
@@ -54,7 +68,8 @@ record Overview(
 
   /**
    * Returns a sentence for each job and election whose leader has changed since the earlier
-   * overview, and one when the store's problems begin or end.
+   * overview, one when the store's problems begin or end, and one when a client falls silent or is not
+   * silent any more.
    */
   List<String> changesSince(Overview earlier) {
     Map<String, Candidate> before = earlier.leaders();
@@ -64,6 +79,14 @@ record Overview(
     if (problems.size() != earlier.problems.size()) {
       changes.addAll(problems.isEmpty() ? List.of("the store has no more problems") : problems);
     }
+    Map<String, String> silent = silences.byClient();
+    Map<String, String> wereSilent = earlier.silences.byClient();
+    silent.entrySet().stream()
+        .filter(client -> !wereSilent.containsKey(client.getKey()))
+        .forEach(client -> changes.add(client.getValue()));
+    wereSilent.keySet().stream()
+        .filter(client -> !silent.containsKey(client))
+        .forEach(client -> changes.add(client + " has left, or sends heartbeats again"));
     now.forEach(
         (name, leader) -> {
           Candidate former = before.get(name);

@@ -18,17 +18,18 @@ final class OverviewJson {
 
   static Map<String, Object> of(Overview overview) {
     Map<String, Object> json = new LinkedHashMap<>();
-    json.put("jobs", overview.jobs().stream().map(OverviewJson::job).toList());
-    json.put("elections", overview.elections().stream().map(OverviewJson::election).toList());
-    json.put("locks", overview.locks().stream().map(OverviewJson::lock).toList());
-    json.put("problems", overview.problems());
+    Silences silences = overview.silences();
+    json.put("jobs", overview.jobs().stream().map(it -> job(it, silences)).toList());
+    json.put("elections", overview.elections().stream().map(it -> election(it, silences)).toList());
+    json.put("locks", overview.locks().stream().map(it -> lock(it, silences)).toList());
+    json.put("problems", overview.allProblems());
     return json;
   }
 
-  static Map<String, Object> job(JobDetails details) {
+  static Map<String, Object> job(JobDetails details, Silences silences) {
     JobStatus job = details.status();
     Map<String, Object> json = named(job.name());
-    job.leader().ifPresent(leader -> json.put("leader", holder(leader)));
+    job.leader().ifPresent(leader -> json.put("leader", holder(leader, silences)));
     job.lastRun().ifPresent(run -> json.put("lastRun", run(run)));
     job.lastSuccess().ifPresent(time -> json.put("lastSuccess", time.toString()));
     job.nextDue().ifPresent(time -> json.put("nextDue", time.toString()));
@@ -38,6 +39,7 @@ final class OverviewJson {
     json.put("outdatedReplicas", job.outdatedReplicas());
     json.put("state", word(details.state()));
     details.runningSince().ifPresent(time -> json.put("runningSince", time.toString()));
+    details.nextAttempt().ifPresent(time -> json.put("nextAttempt", time.toString()));
     details.lastFailure().ifPresent(run -> json.put("lastFailure", run(run)));
     return json;
   }
@@ -59,22 +61,25 @@ final class OverviewJson {
     return constant.name().toLowerCase(Locale.ROOT);
   }
 
-  private static Map<String, Object> election(Overview.Queue election) {
+  private static Map<String, Object> election(Overview.Queue election, Silences silences) {
     Map<String, Object> json = named(election.name());
-    json.put("leader", holder(election.holders().get(0)));
+    json.put("leader", holder(election.holders().get(0), silences));
     json.put("standbys", election.waiting());
     return json;
   }
 
-  private static Map<String, Object> lock(Overview.Queue lock) {
+  private static Map<String, Object> lock(Overview.Queue lock, Silences silences) {
     Map<String, Object> json = named(lock.name());
-    json.put("holders", lock.holders().stream().map(OverviewJson::holder).toList());
+    json.put("holders", lock.holders().stream().map(it -> holder(it, silences)).toList());
     json.put("waiting", lock.waiting());
     return json;
   }
 
-  private static Map<String, Object> holder(Candidate holder) {
-    return new TreeMap<>(Map.of("candidate", holder.id(), "token", holder.token().toString()));
+  private static Map<String, Object> holder(Candidate holder, Silences silences) {
+    Map<String, Object> json =
+        new TreeMap<>(Map.of("candidate", holder.id(), "token", holder.token().toString()));
+    silences.addTo(json, holder);
+    return json;
   }
 
   private static Map<String, Object> named(String name) {

@@ -34,25 +34,25 @@ record OverviewText(ZonedDateTime now, Terminal terminal) {
    */
   List<String> lines(Overview overview, String place) {
     Table elections = new Table("ELECTION", "LEADER", "TOKEN", "STANDBYS");
-    overview.elections().forEach(election -> add(elections, election));
+    overview.elections().forEach(election -> add(elections, election, overview.silences()));
     Table locks = new Table("LOCK", "HOLDER", "TOKEN", "WAITING");
-    overview.locks().forEach(lock -> add(locks, lock));
+    overview.locks().forEach(lock -> add(locks, lock, overview.silences()));
     return paragraphs(
         List.of(
-            alarming(overview.problems().stream()),
+            alarming(overview.allProblems().stream()),
             overview.isEmpty() ? nothingIn(place) : List.of(),
-            jobs(overview.jobs()),
+            jobs(overview.jobs(), overview.silences()),
             elections.lines(terminal),
             locks.lines(terminal)));
   }
 
   /** Formats the table of the jobs, and the remarks below it. */
-  List<String> jobs(List<JobDetails> jobs) {
+  List<String> jobs(List<JobDetails> jobs, Silences silences) {
     Table table = new Table("JOB", "LEADER", "LAST RUN", "NEXT RUN");
     jobs.forEach(
         job ->
             table.add(
-                needsAttention(job),
+                needsAttention(job) || job.status().leader().flatMap(silences::of).isPresent(),
                 job.status().name(),
                 job.status().leader().map(Candidate::id).orElse("none"),
                 job.status().lastRun().map(this::lastRun).orElse("-"),
@@ -81,11 +81,11 @@ record OverviewText(ZonedDateTime now, Terminal terminal) {
     return sentences.flatMap(terminal::wrap).map(terminal::red).toList();
   }
 
-  private static void add(Table table, Overview.Queue queue) {
+  private static void add(Table table, Overview.Queue queue, Silences silences) {
     Candidate first = queue.holders().get(0);
     int others = queue.holders().size() - 1;
     table.add(
-        false,
+        queue.holders().stream().anyMatch(holder -> silences.of(holder).isPresent()),
         queue.name(),
         first.id() + (others == 0 ? "" : " +" + others),
         first.token().toString(),

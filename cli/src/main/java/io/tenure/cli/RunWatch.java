@@ -66,23 +66,35 @@ final class RunWatch {
     return List.copyOf(failures);
   }
 
+  /** Reports the attempts that ended before this command began, so that they do not look new. */
+  void reportEarlierAttempts(JobDetails job) {
+    attempts(job).forEach(run -> report(run, sentence -> progress.accept("before this command, " + sentence)));
+  }
+
   private void reportAttempts(JobDetails job) {
-    Stream.concat(job.lastFailure().stream(), job.status().lastRun().stream())
-        .forEach(this::report);
+    attempts(job).forEach(this::report);
+  }
+
+  private static Stream<JobRun> attempts(JobDetails job) {
+    return Stream.concat(job.lastFailure().stream(), job.status().lastRun().stream());
   }
 
   /** Reports an attempt, unless it belongs to another run or was seen before. */
   void report(JobRun run) {
+    report(run, progress);
+  }
+
+  private void report(JobRun run, Consumer<String> say) {
     if (!run.manual() || !run.due().equals(due) || !isNew(run)) {
       return;
     }
     for (int missed = lastAttempt + 1; missed < run.attempt(); missed++) {
-      progress.accept("attempt " + missed + " failed");
+      say.accept("attempt " + missed + " failed");
     }
     lastAttempt = run.attempt();
     if (run.outcome() != JobRun.Outcome.SUCCEEDED) {
       failures.add(run);
-      progress.accept(
+      say.accept(
           "attempt %d %s on %s after %s%s"
               .formatted(
                   run.attempt(),

@@ -67,7 +67,7 @@ final class StatusCommand {
    */
   private void update(Overview shown, Overview next) {
     if (arguments.json()) {
-      if (!next.equals(shown)) {
+      if (next.differsFrom(shown)) {
         print(next);
       }
       return;

@@ -7,7 +7,10 @@ import io.tenure.internal.support.Causes;
 import io.tenure.internal.support.SettingText;
 import io.tenure.spi.Printable;
 import java.io.FileDescriptor;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +25,12 @@ public final class TenureCommand {
   static final int UNKNOWN = 3;
 
   private static final String NAME = "tenure";
+
+  /** The bits of a file's mode that give its type, and two of the types. */
+  private static final int TYPE_BITS = 0xF000;
+
+  private static final int PIPE = 0x1000;
+  private static final int SOCKET = 0xC000;
 
   private TenureCommand() {}
 
@@ -81,7 +90,28 @@ public final class TenureCommand {
     } else {
       return run(out, err, invocation, Arguments.parse(line, invocation.environment()));
     }
+    return written(out, err);
+  }
+
+  /**
+   * Returns the exit code of a command whose output is its only effect. A reader that closes its
+   * pipe early, as {@code head} does, is no failure.
+   */
+  private static int written(PrintStream out, PrintStream err) {
+    if (out.checkError() && isOutputAFile()) {
+      err.println(NAME + ": the output could not be written; the disk may be full");
+      return NOT_DONE;
+    }
     return DONE;
+  }
+
+  private static boolean isOutputAFile() {
+    try {
+      int type = (int) Files.getAttribute(Path.of("/dev/fd/1"), "unix:mode") & TYPE_BITS;
+      return type != PIPE && type != SOCKET;
+    } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
+      return false;
+    }
   }
 
   private static int run(
@@ -91,7 +121,7 @@ public final class TenureCommand {
     arguments.store().warning().ifPresent(warn);
     if (arguments.action() == Action.EXEC) {
       SettingText.suspiciousName("the name", arguments.lock()).ifPresent(warn);
-      return Execution.run(arguments, invocation.last(arguments.program().size()), err);
+      return Execution.run(arguments, invocation.last(arguments.program().size()), warn);
     }
     if (arguments.action() == Action.SIDECAR) {
       Sidecar.run(arguments);
@@ -102,7 +132,7 @@ public final class TenureCommand {
     SettingText.suspiciousName("the namespace", arguments.namespace()).ifPresent(warn);
     if (arguments.action() == Action.STATUS) {
       new StatusCommand(arguments, out, err).run();
-      return DONE;
+      return written(out, err);
     }
     Answer answer = Operations.run(arguments, warn);
     if (arguments.json()) {
@@ -112,7 +142,10 @@ public final class TenureCommand {
       answer.remark().ifPresent(warn);
     }
     answer.warning().ifPresent(warn);
-    return answer.isDone() ? DONE : NOT_DONE;
+    if (!answer.isDone()) {
+      return NOT_DONE;
+    }
+    return arguments.action().onlyReads() ? written(out, err) : DONE;
   }
 
   private static String version() {

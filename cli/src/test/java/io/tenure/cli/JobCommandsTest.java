@@ -84,6 +84,27 @@ class JobCommandsTest {
   }
 
   @Test
+  void aWaitFailsWhenItsTimeIsUpAndASecondRequestStartsNothing() throws InterruptedException {
+    client.jobs().named("invoices").schedule(Schedule.every(Duration.ofDays(3650)), (lease, due) -> {
+              throw new IOException("on purpose");
+            });
+    eventually(() -> assertThat(client.jobs().status("invoices")).isPresent());
+    client.jobs().runNow("invoices");
+    eventually(() -> assertThat(tenure("job show invoices").out()).contains("Next attempt:"));
+
+    assertThat(tenure("job run invoices").out()).contains("nothing was started", "its retry at");
+    CommandResult waited = tenure("job run invoices --wait 100ms");
+    assertThat(waited.code()).isEqualTo(TenureCommand.NOT_DONE);
+    assertThat(waited.out()).contains("has not finished yet");
+    assertThat(waited.err()).contains("before this command, attempt 1 failed");
+  }
+
+  @Test
+  void theNameOfAnElectionLeadsToItsPrefix() {
+    assertThat(tenure("show reports").err()).contains("type: tenure show election/reports");
+  }
+
+  @Test
   void jobsAreListedAndFoundByName() {
     assertThat(tenure("job list").out()).containsPattern("reports +billing-1 .* paused");
     assertThat(tenure("job list --names").out().lines()).containsExactly("reports");

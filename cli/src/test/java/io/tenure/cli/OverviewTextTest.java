@@ -78,7 +78,7 @@ class OverviewTextTest {
 
   private static Overview overview(
       List<JobDetails> jobs, List<Overview.Queue> elections, List<Overview.Queue> locks) {
-    return new Overview(jobs, elections, locks, List.of());
+    return new Overview(jobs, elections, locks, List.of(), Silences.NONE);
   }
 
   @Test
@@ -182,8 +182,8 @@ class OverviewTextTest {
   @Test
   void aProblemIsAChangeWhenItBeginsAndEndsButNotWhenItCountsDown() {
     Overview healthy = overview(List.of(), List.of(), List.of());
-    Overview first = new Overview(List.of(), List.of(), List.of(), List.of("9 more seconds"));
-    Overview later = new Overview(List.of(), List.of(), List.of(), List.of("8 more seconds"));
+    Overview first = new Overview(List.of(), List.of(), List.of(), List.of("9 more seconds"), Silences.NONE);
+    Overview later = new Overview(List.of(), List.of(), List.of(), List.of("8 more seconds"), Silences.NONE);
 
     assertThat(first.changesSince(healthy)).containsExactly("9 more seconds");
     assertThat(later.changesSince(first)).isEmpty();
@@ -211,7 +211,7 @@ class OverviewTextTest {
 
     List<String> lines =
         new JobText(new OverviewText(NOW, Terminal.NONE))
-            .lines(job, List.of(replica("billing-2", 2), replica("billing-1", 6)));
+            .lines(job, List.of(replica("billing-2", 2), replica("billing-1", 6)), Silences.NONE);
 
     assertThat(Files.readString(Path.of("../docs/guides/cli.md")))
         .contains(String.join("\n", lines));

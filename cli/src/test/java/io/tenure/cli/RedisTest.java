@@ -32,6 +32,9 @@ class RedisTest {
   void theStatusShowsAQuarantineWithTheTimeThatIsLeft() {
     try (StoreServer server = Servers.redis().start()) {
       String status = "status --store " + server.url() + "?maxTtl=10m";
+      assertThat(CommandResult.command(status).out()).contains("There are no jobs");
+      assertThat(RedisCommands.run(server, "INFO", "keyspace")).doesNotContain("keys=");
+      CommandResult.command(status.replace("status", "generation raise --namespace default"));
 
       CommandResult ran = CommandResult.command(status);
 
@@ -46,7 +49,7 @@ class RedisTest {
   void theStatusShowsALongerRecordedQuarantineUntilItIsLowered() {
     try (StoreServer server = Servers.redis().start()) {
       String store = " --store " + server.url() + "?allowTwoHoldersAfterDataLoss=true";
-      CommandResult.command("list" + store);
+      CommandResult.command("generation raise --namespace default" + store);
       String layout = RedisCommands.run(server, "GET", "{tenure}:layout");
       String longer = layout.replace("quarantineMillis=0", "quarantineMillis=3600000");
       RedisCommands.run(server, "SET", "{tenure}:layout", longer);

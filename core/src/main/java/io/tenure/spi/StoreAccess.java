@@ -90,11 +90,11 @@ public interface StoreAccess {
   }
 
   /**
-   * Tells whether the backend may create its file and its tables as soon as it connects. A store
-   * that creates them only for a write can ignore this setting.
+   * Tells whether the backend may create its file, its tables and its first records as soon as it
+   * connects. A store that creates them only for a write can ignore this setting.
    *
-   * @return true by default. If it is false, a missing file is an error, and a database without the
-   *     tables reads as empty
+   * @return true by default. If it is false, a missing file is an error, and a store without the
+   *     tables or records reads as empty
    */
   default boolean mayCreateTables() {
     return true;

@@ -1,22 +1,28 @@
 package io.tenure.internal.cas;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.tenure.cas.CasDriver.Stored;
 import io.tenure.internal.support.Causes;
 import io.tenure.internal.support.Stages;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Reads buckets past the cache, for lists and during the quarantine. It writes nothing, so it shows
+ * Reads records past the cache, for lists and during the quarantine. It writes nothing, so it shows
  * the rows of dead sessions too, and it treats a missing bucket as empty. Any thread may call it.
  */
 final class Browser {
@@ -42,13 +48,37 @@ final class Browser {
           }
           AtomicReference<Bucket> found = new AtomicReference<>(Bucket.EMPTY);
           List<String> key = List.of(context.keys.bucketOf(name));
-          return limited(answer -> readPages(key, found::set, answer))
+          return limited(answer -> readPages(key, buckets(found::set), answer))
               .thenApply(read -> look.apply(found.get()));
         });
   }
 
   /** Shows the buckets to a visitor on the lane, with only one page in memory at a time. */
   CompletableFuture<Boolean> scan(List<String> keys, Consumer<Bucket> visitor) {
+    return scanRecords(keys, buckets(visitor));
+  }
+
+  /** Reads how long ago sessions were renewed, by the store's clock. */
+  CompletableFuture<Map<String, Duration>> sinceHeartbeat(Set<String> sessions) {
+    Map<String, String> byKey = new HashMap<>();
+    sessions.forEach(session -> byKey.put(Keys.session(session), session));
+    Map<String, Duration> ages = new HashMap<>();
+    return scanRecords(
+            List.copyOf(byKey.keySet()),
+            (key, stored) -> {
+              String session = requireNonNull(byKey.get(key));
+              long renewedMicros = SessionRecord.decode(session, stored.value()).renewedMicros();
+              ages.put(session, Duration.of(layout.storeMicros() - renewedMicros, ChronoUnit.MICROS));
+            })
+        .thenApply(scanned -> ages);
+  }
+
+  private static BiConsumer<String, Stored> buckets(Consumer<Bucket> visitor) {
+    return (key, stored) -> visitor.accept(Bucket.decode(key, stored.value()));
+  }
+
+  private CompletableFuture<Boolean> scanRecords(
+      List<String> keys, BiConsumer<String, Stored> visitor) {
     return limited(
         answer ->
             layout
@@ -83,7 +113,7 @@ final class Browser {
   }
 
   private CompletableFuture<Boolean> readPages(
-      List<String> keys, Consumer<Bucket> visitor, CompletableFuture<Boolean> answer) {
+      List<String> keys, BiConsumer<String, Stored> visitor, CompletableFuture<Boolean> answer) {
     if (keys.isEmpty() || answer.isDone()) {
       return completedFuture(true);
     }
@@ -94,7 +124,7 @@ final class Browser {
         .read(false, page)
         .thenCompose(
             found -> {
-              found.forEach((key, stored) -> visitor.accept(Bucket.decode(key, stored.value())));
+              found.forEach(visitor);
               return readPages(keys.subList(size, keys.size()), visitor, answer);
             });
   }

@@ -6,6 +6,7 @@ import io.tenure.cas.CasBackend;
 import io.tenure.cas.CasDriver;
 import io.tenure.internal.support.DataLossReports;
 import io.tenure.internal.support.RecordsQuarantine;
+import io.tenure.internal.support.ReportsHeartbeats;
 import io.tenure.internal.support.Stages;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.ClientSpec;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +37,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /** One client's connection, with the requests that need no session. */
-public final class CasConnection implements StoreConnection, DataLossReports, RecordsQuarantine {
+public final class CasConnection implements StoreConnection, DataLossReports, RecordsQuarantine, ReportsHeartbeats {
   private static final ClientLog log = ClientLog.of(CasBackend.class);
 
   private final Engine engine;
@@ -68,6 +70,11 @@ public final class CasConnection implements StoreConnection, DataLossReports, Re
     Executor checks = check -> DaemonThread.of("tenure-cas-address-check", check).start();
     AsyncDriver driver = new ThreadedDriver(settings.store(), spec, drivers, timer, checks);
     return new CasConnection(settings, spec, driver, Ticker.system(), timer);
+  }
+
+  /** Keeps this connection from setting up an empty store. Call it before the first request. */
+  void leaveEmptyStoreAlone() {
+    context.lane.execute(engine.layout::leaveEmptyStoreAlone);
   }
 
   @Override
@@ -171,6 +178,11 @@ public final class CasConnection implements StoreConnection, DataLossReports, Re
                     .filter(it -> it.startsWith(prefix) && it.indexOf('/', prefix.length()) < 0)
                     .forEach(name -> found.add(name.substring(prefix.length()))))
         .thenApply(scanned -> List.copyOf(found));
+  }
+
+  @Override
+  public CompletionStage<Map<String, Duration>> sinceHeartbeat(Set<String> sessions) {
+    return engine.browser.sinceHeartbeat(sessions);
   }
 
   @Override

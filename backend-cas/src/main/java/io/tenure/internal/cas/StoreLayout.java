@@ -48,6 +48,7 @@ final class StoreLayout {
   private long clockMicros;
   private long clockReadNanos;
   private boolean notifies;
+  private boolean setsUpStore = true;
 
   /**
    * The layout record as this client last read it, or null if the store is not known to be set up
@@ -88,6 +89,10 @@ final class StoreLayout {
   /** Tells whether the store wakes waiters, so that they need to poll only as a fallback. */
   boolean notifies() {
     return notifies;
+  }
+
+  void leaveEmptyStoreAlone() {
+    setsUpStore = false;
   }
 
   List<String> problems() {
@@ -238,6 +243,9 @@ final class StoreLayout {
 
   private CompletableFuture<Boolean> check(@Nullable Stored stored, boolean hasBuckets) {
     String id = requireNonNull(server);
+    if (stored == null && !setsUpStore) {
+      throw new ExistingStore.Unused(context.settings.store() + " has none of Tenure's records");
+    }
     if (stored == null) {
       byte[] first = quarantine.first(id, storeMicros()).encode();
       return requests

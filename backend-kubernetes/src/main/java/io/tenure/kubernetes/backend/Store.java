@@ -3,6 +3,7 @@ package io.tenure.kubernetes.backend;
 import io.tenure.Subscription;
 import io.tenure.Versioned;
 import io.tenure.internal.kubernetes.Json;
+import io.tenure.internal.support.ReportsHeartbeats;
 import io.tenure.kubernetes.backend.RegressionDetector.Mark;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.Detail;
@@ -17,6 +18,7 @@ import io.tenure.spi.StoreSession;
 import io.tenure.spi.Ticker;
 import io.tenure.spi.WriteOutcome;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -27,10 +29,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** One client's connection to the store. */
-final class Store implements StoreConnection {
+final class Store implements StoreConnection, ReportsHeartbeats {
   private static final int MAX_BYTES = 64 * 1024;
 
   private final Settings settings;
@@ -217,6 +220,21 @@ final class Store implements StoreConnection {
                     .filter(queue -> queue.directory().equals(directory))
                     .map(QueueName::name)
                     .toList());
+  }
+
+  @Override
+  public CompletionStage<Map<String, Duration>> sinceHeartbeat(Set<String> owners) {
+    return server
+        .listSessions()
+        .thenApply(
+            reply ->
+                Json.list(reply.body(), "items").stream()
+                    .map(item -> SessionLease.of(Json.object(item)))
+                    .filter(lease -> owners.contains(lease.id()))
+                    .collect(
+                        Collectors.toMap(
+                            SessionLease::id,
+                            lease -> Duration.between(lease.renewTime(), Instant.now()))));
   }
 
   @Override

@@ -38,10 +38,13 @@ final class JobRuns {
 
   private volatile CompletableFuture<Void> woken = CompletableFuture.completedFuture(null);
 
-  /** When the scheduled run may be retried, on the ticker. No command changes that time. */
-  private long scheduledRetryNanos;
+  /** When the scheduled run may be retried. No command changes that time. */
+  private Retry scheduledRetry;
 
-  private long manualRetryNanos;
+  private Retry manualRetry;
+
+  /** The time of a retry on the ticker, which decides, and on the wall clock for operators. */
+  private record Retry(long atNanos, Optional<Instant> shown) {}
 
   JobRuns(QueueContext context, TaskTerm term, JobDefinition job, Recovery.Memory memory) {
     this.context = context;
@@ -53,8 +56,8 @@ final class JobRuns {
     this.commands = new CommandCell(new JobCell(context, term, JobCell.COMMANDS));
     this.planned = new PlannedCell(context, term, job.schedule());
     this.journal = new RunJournal(context, term.lease);
-    this.scheduledRetryNanos = context.ticker.read();
-    this.manualRetryNanos = scheduledRetryNanos;
+    this.scheduledRetry = new Retry(context.ticker.read(), Optional.empty());
+    this.manualRetry = scheduledRetry;
     term.lease.entriesRemoved().thenRun(() -> running.ifPresent(Attempt::stopWatching));
   }
 
@@ -93,8 +96,16 @@ final class JobRuns {
 
   /** Returns how long a run has to wait for its next attempt, which may be zero or less. */
   long retryInNanos(OpenRun run) {
-    long atNanos = run.manual() ? manualRetryNanos : scheduledRetryNanos;
-    return run.starts() == 0 ? 0 : atNanos - context.ticker.read();
+    return run.starts() == 0 ? 0 : retryOf(run).atNanos() - context.ticker.read();
+  }
+
+  /** Returns when a run's next attempt is due, or empty if no attempt has failed in this term. */
+  Optional<Instant> retryAt(OpenRun run) {
+    return retryOf(run).shown();
+  }
+
+  private Retry retryOf(OpenRun run) {
+    return run.manual() ? manualRetry : scheduledRetry;
   }
 
   void runScheduled(JobProgress record, Instant due) {
@@ -143,7 +154,7 @@ final class JobRuns {
       resignIfRefused(attempt);
     }
     if (ended.outcome() == JobRun.Outcome.FAILED) {
-      scheduledRetryNanos = nextRetryNanos();
+      scheduledRetry = nextRetry();
     }
     next.openRun().ifPresent(run -> giveUpIfLast(next, run));
   }
@@ -171,7 +182,7 @@ final class JobRuns {
       resignIfRefused(attempt);
     }
     if (ended.outcome() == JobRun.Outcome.FAILED) {
-      manualRetryNanos = nextRetryNanos();
+      manualRetry = nextRetry();
     }
     commands.known().manualRun().ifPresent(open -> giveUpIfLast(record, open));
   }
@@ -222,10 +233,11 @@ final class JobRuns {
     }
   }
 
-  private long nextRetryNanos() {
+  private Retry nextRetry() {
     Instant now = now();
     Duration untilNext = Duration.between(now, JobProgress.next(job.schedule(), now));
-    return context.ticker.read() + Math.min(Durations.nanos(untilNext) / 4, MAX_PAUSE_NANOS);
+    long pauseNanos = Math.min(Durations.nanos(untilNext) / 4, MAX_PAUSE_NANOS);
+    return new Retry(context.ticker.read() + pauseNanos, Optional.of(now.plusNanos(pauseNanos)));
   }
 
   void giveUp(JobProgress record, OpenRun run) {

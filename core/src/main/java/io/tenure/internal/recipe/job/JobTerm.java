@@ -91,7 +91,7 @@ final class JobTerm {
     } else {
       showPause(told.paused());
       Optional<OpenRun> open = told.manualRun().or(record::openRun);
-      runs.journal.plan(record.first(schedule), wasPaused, open);
+      runs.journal.plan(record.first(schedule), wasPaused, open, open.flatMap(runs::retryAt));
       long retryInNanos = open.map(runs::retryInNanos).orElse(0L);
       if (told.manualRun().isEmpty() && (wasPaused || due.isEmpty())) {
         await(record);

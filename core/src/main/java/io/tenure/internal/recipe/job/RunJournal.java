@@ -69,12 +69,13 @@ final class RunJournal {
    * Publishes the next due time, and the latest run if that has not been stored yet.
    *
    * @param waiting the open run, none of whose attempts is in progress
+   * @param retry when its next attempt is due
    */
-  void plan(Instant nextDue, boolean paused, Optional<OpenRun> waiting) {
+  void plan(Instant nextDue, boolean paused, Optional<OpenRun> waiting, Optional<Instant> retry) {
     Optional<RunRecord.Phase> phase =
         waiting
             .filter(run -> run.starts() > 0)
-            .map(run -> new RunRecord.Phase(run, Optional.empty()));
+            .map(run -> new RunRecord.Phase(run, Optional.empty(), retry));
     record = record.dueAt(nextDue).in(phase);
     save();
     JobEvent event = new JobEvent.Planned(name, record.lastSuccess(), record.nextDue(), paused);
@@ -87,7 +88,7 @@ final class RunJournal {
   /** Publishes that an attempt begins. A first attempt that is on time needs no write. */
   void begins(OpenRun run, Instant now) {
     if (run.starts() > 1 || now.isAfter(run.due().plus(ON_TIME))) {
-      record = record.in(Optional.of(new RunRecord.Phase(run, Optional.of(now))));
+      record = record.in(Optional.of(new RunRecord.Phase(run, Optional.of(now), Optional.empty())));
       save();
     }
   }

@@ -31,8 +31,9 @@ record RunRecord(
    * Says whether the latest attempt of an open run is in progress.
    *
    * @param began when that attempt began, or empty if it is over
+   * @param retry when the next attempt is due, if the run waits for it
    */
-  record Phase(OpenRun run, Optional<Instant> began) {}
+  record Phase(OpenRun run, Optional<Instant> began, Optional<Instant> retry) {}
 
   Optional<Instant> lastSuccess() {
     return success.map(Success::ended);
@@ -88,6 +89,10 @@ record RunRecord(
     return hasFailed ? Optional.empty() : Optional.of(run.due());
   }
 
+  Optional<Instant> nextAttempt(OpenRun run) {
+    return phase.filter(it -> it.run().equals(run)).flatMap(Phase::retry);
+  }
+
   byte[] encode() {
     Fields fields = new Fields(FORMAT);
     lastRun.ifPresent(run -> put(fields, "", run));
@@ -102,7 +107,8 @@ record RunRecord(
                 .put("open.due", it.run().due())
                 .put("open.starts", it.run().starts())
                 .put("open.manual", it.run().manual())
-                .putIfPresent("open.began", it.began()));
+                .putIfPresent("open.began", it.began())
+                .putIfPresent("open.retry", it.retry()));
     return fields.encode();
   }
 
@@ -148,7 +154,7 @@ record RunRecord(
             due,
             Integer.parseInt(fields.required("open.starts")),
             Boolean.parseBoolean(fields.required("open.manual")));
-    return new Phase(run, fields.time("open.began"));
+    return new Phase(run, fields.time("open.began"), fields.time("open.retry"));
   }
 
   private static Optional<JobRun> run(Fields fields, String prefix) {

@@ -166,13 +166,19 @@ record StoredJob(
             commands.requested(),
             commands.paused(),
             replicasBelow(OBEYS_COMMANDS));
-    return new Details(status, state(), running().flatMap(runs::runningSince), runs.lastFailure());
+    return new Details(
+        status,
+        state(),
+        running().flatMap(runs::runningSince),
+        retrying().filter(run -> !commands.cancels(run)).flatMap(runs::nextAttempt),
+        runs.lastFailure());
   }
 
   private record Details(
       JobStatus status,
       JobDetails.State state,
       Optional<Instant> runningSince,
+      Optional<Instant> nextAttempt,
       Optional<JobRun> lastFailure)
       implements JobDetails {}
 }

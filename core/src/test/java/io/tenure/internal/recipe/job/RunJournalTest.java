@@ -145,6 +145,35 @@ class RunJournalTest extends JobFixture {
   }
 
   @Test
+  void theDetailsSayWhenTheRetryIsDue() throws InterruptedException {
+    work =
+        (lease, due) -> {
+          turns.sleep(MINUTE);
+          FAIL.run(lease, due);
+        };
+    replica("a");
+    passUntil(at(2));
+    assertThat(details().nextAttempt()).contains(at(6));
+
+    passUntil(at(6));
+
+    assertThat(details().runningSince()).contains(at(6));
+    assertThat(details().nextAttempt()).isEmpty();
+  }
+
+  @Test
+  void theRecordedTimeOfARetryIsRead() throws InterruptedException {
+    client("other").leaderLatch(JOB).start();
+    put("schedule:", "done=" + at(-1) + " running=" + NOON + " starts=1");
+    put(
+        "runs:",
+        "tenure-runs/1 open.due=2027-01-05T12:00:00Z open.starts=1 open.manual=false"
+            + " open.retry=2027-01-05T12:06:00Z");
+
+    assertThat(details().nextAttempt()).contains(at(6));
+  }
+
+  @Test
   void theDetailsSayWhenALateRunBegan() throws InterruptedException {
     replica("a").close();
     passUntil(at(30));
@@ -177,6 +206,7 @@ class RunJournalTest extends JobFixture {
             .formatted(NOON, NOON));
     assertThat(details().state()).isEqualTo(JobDetails.State.RETRYING);
     assertThat(details().lastFailure()).contains(lastRun());
+    assertThat(details().nextAttempt()).isEmpty();
 
     put("schedule:", "done=" + at(-1) + " running=" + NOON + " starts=2");
 

@@ -1,10 +1,11 @@
-package io.tenure.jdbc;
+package io.tenure.internal.cas;
 
 import io.tenure.Subscription;
 import io.tenure.Versioned;
 import io.tenure.internal.support.Causes;
 import io.tenure.internal.support.DataLossReports;
 import io.tenure.internal.support.RecordsQuarantine;
+import io.tenure.internal.support.ReportsHeartbeats;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Entry;
 import io.tenure.spi.Mutation;
@@ -15,47 +16,42 @@ import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
 import io.tenure.spi.WriteOutcome;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * A connection that {@linkplain io.tenure.spi.StoreAccess#mayCreateTables creates nothing}. While
- * the table is missing, reads find nothing, and all other requests are refused.
+ * A connection that {@linkplain io.tenure.spi.StoreAccess#mayCreateTables creates nothing}. Until
+ * another client has set up the store, reads find nothing, and all other requests are refused.
  */
-record ExistingStore(StoreConnection engine)
-    implements StoreConnection, DataLossReports, RecordsQuarantine {
-  private static final class NoTable extends StoreException {
+public final class ExistingStore
+    implements StoreConnection, DataLossReports, RecordsQuarantine, ReportsHeartbeats {
+  private final CasConnection engine;
+
+  /** Says that no client has set up the store. */
+  public static final class Unused extends StoreException {
     private static final long serialVersionUID = 1L;
 
-    NoTable() {
-      super(Outcome.REFUSED, "the database has no table " + Dialect.TABLE);
+    public Unused(String message) {
+      super(Outcome.REFUSED, message);
     }
   }
 
-  /** Throws if the table is missing. A missing database is an error of the query. */
-  static void requireTable(Connection connection, Product product, SchemaChoice schema)
-      throws SQLException {
-    Sql query =
-        product == Product.SQLITE
-            ? Sql.of("SELECT name FROM main.sqlite_master WHERE name = ?", Dialect.TABLE)
-            : Sql.of(
-                "SHOW TABLES FROM `%s` LIKE '%s'"
-                    .formatted(schema.inMySql(connection), Dialect.TABLE));
-    if (query.queryText(connection).isEmpty()) {
-      throw new NoTable();
-    }
+  /** Wraps a connection that a {@link io.tenure.cas.CasBackend} has just opened. */
+  public ExistingStore(StoreConnection opened) {
+    engine = (CasConnection) opened;
+    engine.leaveEmptyStoreAlone();
   }
 
   private static <T> CompletionStage<T> orElse(CompletionStage<T> read, T nothing) {
     return read.exceptionallyCompose(
         failure ->
-            Causes.chain(failure).stream().anyMatch(NoTable.class::isInstance)
+            Causes.chain(failure).stream().anyMatch(Unused.class::isInstance)
                 ? CompletableFuture.completedFuture(nothing)
                 : CompletableFuture.failedFuture(failure));
   }
@@ -76,13 +72,18 @@ record ExistingStore(StoreConnection engine)
   }
 
   @Override
+  public CompletionStage<Map<String, Duration>> sinceHeartbeat(Set<String> sessions) {
+    return orElse(engine.sinceHeartbeat(sessions), Map.of());
+  }
+
+  @Override
   public void onDataLoss(Runnable listener) {
-    ((DataLossReports) engine).onDataLoss(listener);
+    engine.onDataLoss(listener);
   }
 
   @Override
   public CompletionStage<Duration> lowerQuarantine(Duration limit) {
-    return orElse(((RecordsQuarantine) engine).lowerQuarantine(limit), Duration.ZERO);
+    return orElse(engine.lowerQuarantine(limit), Duration.ZERO);
   }
 
   @Override

@@ -1,0 +1,213 @@
+package io.tenure.cli;
+
+import static java.util.stream.Collectors.toMap;
+
+import io.tenure.spi.DaemonThread;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * A program that shares a terminal with its caller.
+ *
+ * <p>The program stays in this process's group, as it would without a wrapper. A terminal serves
+ * only one group at a time, so in a group of its own the program would take the keyboard away from
+ * a pager in the same pipeline, and Ctrl+C away from the calling script.
+ *
+ * <p>Those other processes must not be stopped with the program, so its processes are picked out of
+ * the group one by one. They are its descendants, and the orphans that have inherited its
+ * <i>mark</i>. The mark is a random number, which stands in the name of an environment variable and
+ * in the soft limit on file locks. Linux does not enforce that limit, and it outlasts {@code env
+ * -i} and a change of the process's title.
+ */
+final class TerminalJob implements Program {
+  /** Bash and BusyBox call the limit on file locks {@code -x}, and Dash calls it {@code -w}. */
+  private static final String MARK_AND_EXEC =
+      """
+      { ulimit -S -x "$1" || ulimit -S -w "$1"; } 2>/dev/null
+      shift
+      exec "$@"
+      """;
+
+  private static final long SMALLEST_MARK = 100_000_000_000_000L;
+  private static final long WATCH_MILLIS = 250;
+  private static final long STEP_MILLIS = 20;
+
+  private final Process leader;
+  private final long sharedGroup;
+  private final String mark;
+
+  /** The start times of the program's processes, by their ids. */
+  private final Map<Long, Long> known = new HashMap<>();
+
+  private TerminalJob(Process leader, long sharedGroup, String mark) {
+    this.leader = leader;
+    this.sharedGroup = sharedGroup;
+    this.mark = mark;
+    ProcessStatus.of(leader.pid()).ifPresent(it -> known.put(it.pid(), it.startTicks()));
+  }
+
+  /** Starts the builder's command in this process's group. */
+  static TerminalJob start(ProcessBuilder builder, Consumer<String> warn) {
+    String mark = "" + ThreadLocalRandom.current().nextLong(SMALLEST_MARK, 10 * SMALLEST_MARK);
+    builder.environment().put("TENURE_EXEC_" + mark, "");
+    // Like a shell, nice exits with 126 or 127 if it cannot start the program.
+    List<String> command =
+        new ArrayList<>(
+            ProgramWords.passThroughShells(builder.environment().keySet())
+                ? List.of("sh", "-c", MARK_AND_EXEC, "sh", mark)
+                : List.of("nice", "-n", "0"));
+    command.addAll(builder.command());
+    long group = ProcessStatus.own().orElseThrow().group();
+    try {
+      TerminalJob job = new TerminalJob(builder.command(command).start(), group, mark);
+      DaemonThread.of("tenure-exec-job", () -> job.watch(warn)).start();
+      return job;
+    } catch (IOException e) {
+      throw new IllegalStateException("exec cannot start " + command.get(0), e);
+    }
+  }
+
+  /**
+   * Resumes the group whenever a part of it is suspended in the foreground. This process is never
+   * suspended, so the shell takes the job for running: it neither takes the terminal back after
+   * Ctrl+Z, nor resumes the job after {@code fg}.
+   */
+  private void watch(Consumer<String> warn) {
+    Set<Long> strangers = new HashSet<>();
+    boolean hasWarned = false;
+    try {
+      while (!leader.waitFor(WATCH_MILLIS, TimeUnit.MILLISECONDS)) {
+        List<ProcessStatus> neighbours = neighbours(strangers);
+        if (neighbours.stream().anyMatch(it -> it.isSuspended() && it.isInForeground())) {
+          Program.signal("CONT", List.of(-sharedGroup, -leader.pid()));
+        }
+        List<ProcessStatus> stuck =
+            members(neighbours).stream()
+                .filter(it -> it.isSuspended() && !it.isInForeground())
+                .toList();
+        if (!stuck.isEmpty() && !hasWarned) {
+          warn.accept(
+              "the program is suspended in the background and keeps the lock; "
+                  + (stuck.get(0).group() == sharedGroup
+                      ? "continue it with fg"
+                      : "it has left the terminal's process group, as timeout does without"
+                          + " --foreground"));
+        }
+        hasWarned = !stuck.isEmpty();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * Lists the shared group, and the group that the program may have made for itself. Parents come
+   * first, so that a script gets a signal before it can react to the end of its child.
+   *
+   * @param strangers the processes that are known to be in neither group, which need not be read
+   */
+  private List<ProcessStatus> neighbours(Set<Long> strangers) {
+    Set<Long> pids = new HashSet<>(ProcessStatus.pids());
+    strangers.retainAll(pids);
+    pids.removeAll(strangers);
+    List<ProcessStatus> found =
+        pids.stream()
+            .flatMap(pid -> ProcessStatus.of(pid).stream())
+            .filter(it -> it.group() == sharedGroup || it.group() == leader.pid())
+            .sorted(
+                Comparator.comparingLong(ProcessStatus::startTicks)
+                    .thenComparingLong(ProcessStatus::pid))
+            .toList();
+    found.forEach(it -> pids.remove(it.pid()));
+    strangers.addAll(pids);
+    return found;
+  }
+
+  private List<ProcessStatus> members() {
+    return members(neighbours(new HashSet<>()));
+  }
+
+  private List<ProcessStatus> members(List<ProcessStatus> neighbours) {
+    Set<Long> parents = new HashSet<>();
+    List<ProcessStatus> members = new ArrayList<>();
+    for (ProcessStatus process : neighbours) {
+      if (process.group() != sharedGroup
+          || parents.contains(process.parent())
+          || isKnown(process)
+          || process.file("limits").contains(mark)
+          || process.file("environ").contains(mark)) {
+        parents.add(process.pid());
+        members.add(process);
+      }
+    }
+    remember(members);
+    return members;
+  }
+
+  private synchronized boolean isKnown(ProcessStatus process) {
+    return known.getOrDefault(process.pid(), -1L) == process.startTicks();
+  }
+
+  private synchronized void remember(List<ProcessStatus> members) {
+    known.keySet().removeIf(pid -> ProcessStatus.of(pid).isEmpty());
+    known.putAll(members.stream().collect(toMap(ProcessStatus::pid, ProcessStatus::startTicks)));
+  }
+
+  @Override
+  public Process leader() {
+    return leader;
+  }
+
+  @Override
+  public void terminate() throws InterruptedException {
+    List<ProcessStatus> members = members();
+    members.forEach(it -> ProcessHandle.of(it.pid()).ifPresent(ProcessHandle::destroy));
+    List<Long> suspended =
+        members.stream().filter(ProcessStatus::isSuspended).map(ProcessStatus::pid).toList();
+    if (!suspended.isEmpty()) {
+      Program.signal("CONT", suspended);
+    }
+  }
+
+  @Override
+  public void stop(Duration grace) throws InterruptedException {
+    long startNanos = System.nanoTime();
+    try {
+      terminate();
+      while (System.nanoTime() - startNanos < grace.toNanos() && isRunning()) {
+        TimeUnit.MILLISECONDS.sleep(STEP_MILLIS);
+      }
+    } finally {
+      kill();
+    }
+  }
+
+  /** Kills until no new process turns up, because a process may fork before its signal arrives. */
+  private void kill() {
+    Set<Long> tried = new HashSet<>();
+    int before;
+    do {
+      before = tried.size();
+      for (ProcessStatus process : members()) {
+        if (tried.add(process.pid())) {
+          ProcessHandle.of(process.pid()).ifPresent(ProcessHandle::destroyForcibly);
+        }
+      }
+    } while (tried.size() > before);
+  }
+
+  @Override
+  public boolean isRunning() {
+    return !members().isEmpty();
+  }
+}
