@@ -103,7 +103,9 @@ record Arguments(
         duration(line, Option.TTL),
         duration(line, Option.KILL_AFTER),
         duration(line, Option.ONCE_WITHIN),
-        number(line, Option.BUSY_EXIT_CODE, MAX_EXIT_CODE).map(Long::intValue).orElse(TenureCommand.NOT_DONE),
+        number(line, Option.BUSY_EXIT_CODE, MAX_EXIT_CODE)
+            .map(Long::intValue)
+            .orElse(TenureCommand.NOT_DONE),
         line.program(),
         operand.filter(any -> action == Action.SIDECAR).map(Path::of),
         new StoreOptions(line, environment).storeFor(action));

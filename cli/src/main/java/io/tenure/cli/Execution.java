@@ -42,7 +42,11 @@ final class Execution {
   private boolean stopping;
 
   private Execution(
-      Arguments arguments, List<byte[]> program, Consumer<String> warn, CoordinationClient client, Optional<TerminalSignals> terminal) {
+      Arguments arguments,
+      List<byte[]> program,
+      Consumer<String> warn,
+      CoordinationClient client,
+      Optional<TerminalSignals> terminal) {
     this.arguments = arguments;
     this.program = program;
     this.warn = warn;

@@ -93,13 +93,8 @@ record HelpPage(String summary, String details, String example) {
           new HelpPage(
               "Run a program while holding a lock.",
               """
-              The command waits for the lock, without a limit unless --wait sets one, and
-              returns the program's exit code. The program finds its fencing token in
-              TENURE_FENCING_TOKEN. If the lock is being lost, the command first stops the
-              program and all its child processes. If the command gets SIGTERM, it forwards
-              the signal to those processes, and holds the lock until they have ended.
-              To run a cron job on only one of several hosts, add --once-within with a time
-              far below the job's period.
+              The command returns the program's exit code, and stops it before the lock is
+              lost. The program finds its fencing token in TENURE_FENCING_TOKEN.
               """,
               "exec backup --wait 10s -- pg_dump --file=/backup/shop.sql shop");
       case SIDECAR ->

@@ -37,7 +37,8 @@ final class InterruptWitness {
 
   static InterruptWitness start() {
     try {
-      Process shell = new ProcessBuilder("sh", "-c", SCRIPT).redirectError(Redirect.DISCARD).start();
+      Process shell =
+          new ProcessBuilder("sh", "-c", SCRIPT).redirectError(Redirect.DISCARD).start();
       if (shell.getInputStream().read() < 0) {
         throw new IllegalStateException("stopped before the program was started");
       }

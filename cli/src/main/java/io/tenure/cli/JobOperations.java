@@ -55,14 +55,21 @@ record JobOperations(Jobs jobs, Arguments arguments, Consumer<String> progress) 
   private Answer runNow(String name) throws InterruptedException {
     Optional<JobDetails> before = jobs.details(name);
     Instant due = jobs.runNow(name);
-    Optional<JobDetails> joined = before.filter(job -> job.status().requested().equals(Optional.of(due)));
+    Optional<JobDetails> joined =
+        before.filter(job -> job.status().requested().equals(Optional.of(due)));
     Map<String, Object> json = json("requested");
     json.put("due", due.toString());
     joined.ifPresent(any -> json.put("alreadyRequested", true));
-    Optional<JobDetails> begun = joined.filter(job -> job.status().running().equals(Optional.of(due)));
-    Optional<String> nothingNew = begun.map(job -> "job " + name + ": nothing was started, because the run for " + due + phase(job));
+    Optional<JobDetails> begun =
+        joined.filter(job -> job.status().running().equals(Optional.of(due)));
+    Optional<String> nothingNew =
+        begun.map(
+            job ->
+                "job " + name + ": nothing was started, because the run for " + due + phase(job));
     if (arguments.waitTimeout().isEmpty()) {
-      begun.flatMap(JobDetails::nextAttempt).ifPresent(time -> json.put("nextAttempt", time.toString()));
+      begun
+          .flatMap(JobDetails::nextAttempt)
+          .ifPresent(time -> json.put("nextAttempt", time.toString()));
       return new Answer(List.of(nothingNew.orElse("job " + name + " will run for " + due)), json);
     }
     nothingNew.ifPresent(progress);

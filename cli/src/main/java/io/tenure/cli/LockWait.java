@@ -64,7 +64,14 @@ record LockWait(CoordinationClient client, Arguments arguments, Consumer<String>
   /** Says nothing in a log, because cron would mail it. */
   private Optional<String> waiting() throws InterruptedException {
     return Terminal.showsErrors()
-        ? holder().map(who -> "waiting for " + arguments.name() + ", which " + Silences.describe(who) + " holds")
+        ? holder()
+            .map(
+                who ->
+                    "waiting for "
+                        + arguments.name()
+                        + ", which "
+                        + Silences.describe(who)
+                        + " holds")
         : Optional.empty();
   }
 
@@ -75,7 +82,8 @@ record LockWait(CoordinationClient client, Arguments arguments, Consumer<String>
           .map(
               silent ->
                   "%s; waiting for about one TTL to be sure, and then taking %s over"
-                      .formatted(Silences.sentence(silent.getKey(), silent.getValue()), arguments.name()));
+                      .formatted(
+                          Silences.sentence(silent.getKey(), silent.getValue()), arguments.name()));
     } catch (CoordinationException e) {
       // The attempt to get the lock reports a failure of the store.
       return Optional.empty();

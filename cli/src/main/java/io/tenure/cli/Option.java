@@ -28,10 +28,8 @@ enum Option {
   ONCE_WITHIN(
       "--once-within",
       "TIME",
-      "Skip the program, and exit with 0, if a run that began within this time has succeeded or is"
-          + " still running."),
-  BUSY_EXIT_CODE(
-      "--busy-exit-code", "N", "The exit code if the lock was not free in time. The default is 1."),
+      "Skip the program if a run that began within this time has succeeded or is running."),
+  BUSY_EXIT_CODE("--busy-exit-code", "N", "The exit code for a busy lock, instead of 1."),
 
   STORE("--store", "URI", "The store's address. The default is TENURE_STORE."),
   NAMESPACE(

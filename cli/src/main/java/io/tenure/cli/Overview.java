@@ -19,7 +19,11 @@ import java.util.stream.Stream;
  * @param silences the holders and waiters that seem dead
  */
 record Overview(
-    List<JobDetails> jobs, List<Queue> elections, List<Queue> locks, List<String> problems, Silences silences) {
+    List<JobDetails> jobs,
+    List<Queue> elections,
+    List<Queue> locks,
+    List<String> problems,
+    Silences silences) {
   /** A lock or an election that has at least one holder. */
   record Queue(String name, List<Candidate> holders, int waiting) {}
 
@@ -43,7 +47,9 @@ record Overview(
 
   /** Tells whether anything has changed, other than that silent clients have stayed silent. */
   boolean differsFrom(Overview earlier) {
-    return !equals(new Overview(earlier.jobs, earlier.elections, earlier.locks, earlier.problems, silences))
+    return !equals(
+            new Overview(
+                earlier.jobs, earlier.elections, earlier.locks, earlier.problems, silences))
         || !silences.ages().keySet().equals(earlier.silences.ages().keySet());
   }
 
@@ -68,8 +74,8 @@ record Overview(
 
   /**
    * Returns a sentence for each job and election whose leader has changed since the earlier
-   * overview, one when the store's problems begin or end, and one when a client falls silent or is not
-   * silent any more.
+   * overview, one when the store's problems begin or end, and one when a client falls silent or is
+   * not silent any more.
    */
   List<String> changesSince(Overview earlier) {
     Map<String, Candidate> before = earlier.leaders();

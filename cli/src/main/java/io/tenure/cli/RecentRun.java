@@ -123,7 +123,8 @@ final class RecentRun {
     try {
       write(lease, new ExecRecord(began, own.get().token(), Optional.of(began)));
     } catch (CoordinationException | IllegalStateException e) {
-      warn.accept("the program has succeeded, but another host may repeat it: " + Causes.message(e));
+      warn.accept(
+          "the program has succeeded, but another host may repeat it: " + Causes.message(e));
     }
   }
 
@@ -133,8 +134,16 @@ final class RecentRun {
     for (int i = 0; i < ATTEMPTS; i++) {
       try {
         Expected expected =
-            client.cells().get(key).map(it -> Expected.version(it.version())).orElse(Expected.absent());
-        if (client.cells().guardedBy(lease).compareAndSwap(key, expected, record.encode()).swapped()) {
+            client
+                .cells()
+                .get(key)
+                .map(it -> Expected.version(it.version()))
+                .orElse(Expected.absent());
+        if (client
+            .cells()
+            .guardedBy(lease)
+            .compareAndSwap(key, expected, record.encode())
+            .swapped()) {
           return;
         }
       } catch (BackendUnavailableException | OutcomeUnknownException e) {

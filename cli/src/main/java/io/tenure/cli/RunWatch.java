@@ -68,7 +68,9 @@ final class RunWatch {
 
   /** Reports the attempts that ended before this command began, so that they do not look new. */
   void reportEarlierAttempts(JobDetails job) {
-    attempts(job).forEach(run -> report(run, sentence -> progress.accept("before this command, " + sentence)));
+    attempts(job)
+        .forEach(
+            run -> report(run, sentence -> progress.accept("before this command, " + sentence)));
   }
 
   private void reportAttempts(JobDetails job) {

@@ -50,7 +50,10 @@ record Silences(Map<Candidate, Duration> ages) {
   }
 
   static String sentence(Candidate who, Duration age) {
-    return describe(who) + " has sent no heartbeat for " + OverviewText.span(age) + " and seems dead";
+    return describe(who)
+        + " has sent no heartbeat for "
+        + OverviewText.span(age)
+        + " and seems dead";
   }
 
   static String describe(Candidate who) {

@@ -75,7 +75,9 @@ record Terminal(boolean isInteractive, boolean hasColour, int width) {
     }
   }
 
-  /** Tells whether standard error is a terminal. The result is false on systems other than Linux. */
+  /**
+   * Tells whether standard error is a terminal. The result is false on systems other than Linux.
+   */
   static boolean showsErrors() {
     try {
       return Files.readSymbolicLink(Path.of("/proc/self/fd/2"))

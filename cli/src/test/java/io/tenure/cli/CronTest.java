@@ -32,7 +32,11 @@ class CronTest {
   @BeforeEach
   void connect(@TempDir Path directory) {
     store = "sqlite:" + directory.resolve("tenure.db");
-    other = CoordinationClient.builder(Backend.connect(store)).candidate("host-a").leaseTtl(Duration.ofMinutes(3)).build();
+    other =
+        CoordinationClient.builder(Backend.connect(store))
+            .candidate("host-a")
+            .leaseTtl(Duration.ofMinutes(3))
+            .build();
   }
 
   @AfterEach
@@ -69,7 +73,9 @@ class CronTest {
 
   @Test
   void aRecordedSuccessInTheFutureGivesAWarningAndARun() throws InterruptedException {
-    record("tenure-exec/1 began=2999-01-05T02:00:00Z token=8 succeeded=2999-01-05T02:00:00Z".getBytes(UTF_8));
+    record(
+        "tenure-exec/1 began=2999-01-05T02:00:00Z token=8 succeeded=2999-01-05T02:00:00Z"
+            .getBytes(UTF_8));
 
     CommandResult ran = exec("--once-within 10m -- false");
 

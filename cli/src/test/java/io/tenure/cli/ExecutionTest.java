@@ -237,6 +237,34 @@ class ExecutionTest {
     }
   }
 
+  @Test
+  void atATerminalARevocationKillsOrphansButNotThePipeline() throws Exception {
+    Path program =
+        Files.writeString(
+            directory.resolve("program"),
+            """
+            cd "${0%/*}"
+            trap '' TERM
+            (env -i sleep 100 & echo $! > orphan)
+            echo $TENURE_FENCING_TOKEN > token
+            read line; echo $line > seen
+            sleep 100
+            """);
+    Process terminal = atATerminal("exec tty --namespace shop -- sh " + program + " | cat");
+    try (Writer keyboard = terminal.outputWriter(UTF_8)) {
+      String token = read("token");
+      keyboard.write("canary\n");
+      keyboard.flush();
+      assertThat(read("seen")).isEqualTo("canary");
+
+      assertThat(run("revoke", "tty", "--token", token).code()).isZero();
+
+      eventually(() -> assertThat(isAlive(read("orphan"))).isFalse());
+      // The pipeline's last command is not a part of the program, so it ends by itself.
+      assertThat(terminal.waitFor()).isZero();
+    }
+  }
+
   /** As under cron. */
   @Test
   void withoutALocaleTheSameLockIsHeldAndTheProgramGetsWhatWasTyped() throws Exception {

@@ -85,7 +85,12 @@ class JobCommandsTest {
 
   @Test
   void aWaitFailsWhenItsTimeIsUpAndASecondRequestStartsNothing() throws InterruptedException {
-    client.jobs().named("invoices").schedule(Schedule.every(Duration.ofDays(3650)), (lease, due) -> {
+    client
+        .jobs()
+        .named("invoices")
+        .schedule(
+            Schedule.every(Duration.ofDays(3650)),
+            (lease, due) -> {
               throw new IOException("on purpose");
             });
     eventually(() -> assertThat(client.jobs().status("invoices")).isPresent());

@@ -53,7 +53,10 @@ class OperationsTest {
     Map<String, String> environment =
         Map.of("TENURE_STORE", "etcd://" + server.address(), "TENURE_NAMESPACE", "shop");
     CommandResult ran = CommandResult.command(environment, words);
-    boolean isQuiet = ran.err().isEmpty() || ran.err().contains(" in namespace 'shop' of ");
+    boolean isQuiet =
+        ran.err().isEmpty()
+            || ran.err().contains(" in namespace 'shop' of ")
+            || ran.err().contains("type: tenure show election/");
     assertThat(ran.code() == TenureCommand.DONE).as(ran.toString()).isEqualTo(isQuiet);
     return ran;
   }

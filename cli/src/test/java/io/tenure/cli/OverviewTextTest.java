@@ -182,8 +182,10 @@ class OverviewTextTest {
   @Test
   void aProblemIsAChangeWhenItBeginsAndEndsButNotWhenItCountsDown() {
     Overview healthy = overview(List.of(), List.of(), List.of());
-    Overview first = new Overview(List.of(), List.of(), List.of(), List.of("9 more seconds"), Silences.NONE);
-    Overview later = new Overview(List.of(), List.of(), List.of(), List.of("8 more seconds"), Silences.NONE);
+    Overview first =
+        new Overview(List.of(), List.of(), List.of(), List.of("9 more seconds"), Silences.NONE);
+    Overview later =
+        new Overview(List.of(), List.of(), List.of(), List.of("8 more seconds"), Silences.NONE);
 
     assertThat(first.changesSince(healthy)).containsExactly("9 more seconds");
     assertThat(later.changesSince(first)).isEmpty();

@@ -68,7 +68,8 @@ final class Browser {
             (key, stored) -> {
               String session = requireNonNull(byKey.get(key));
               long renewedMicros = SessionRecord.decode(session, stored.value()).renewedMicros();
-              ages.put(session, Duration.of(layout.storeMicros() - renewedMicros, ChronoUnit.MICROS));
+              ages.put(
+                  session, Duration.of(layout.storeMicros() - renewedMicros, ChronoUnit.MICROS));
             })
         .thenApply(scanned -> ages);
   }

@@ -37,7 +37,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /** One client's connection, with the requests that need no session. */
-public final class CasConnection implements StoreConnection, DataLossReports, RecordsQuarantine, ReportsHeartbeats {
+public final class CasConnection
+    implements StoreConnection, DataLossReports, RecordsQuarantine, ReportsHeartbeats {
   private static final ClientLog log = ClientLog.of(CasBackend.class);
 
   private final Engine engine;
