@@ -22,7 +22,6 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.TransactionStatus;
-import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.interceptor.MatchAlwaysTransactionAttributeSource;
 import org.springframework.transaction.interceptor.RollbackRuleAttribute;
 import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
@@ -131,14 +130,13 @@ final class DeclaredTransaction {
     }
   }
 
-  /** Runs work in which the method's advice uses the given transaction, and does not end it. */
-  void lend(TransactionStatus transaction, FencedRun.Body body) throws Throwable {
-    Loan loan = new Loan(method, transaction);
-    withLoan(loan, body);
-    if (loan.hasFailed) {
-      throw new UnexpectedRollbackException(
-          "the transaction of the fenced job is rolled back, because the method has thrown an exception that other advice has caught");
-    }
+  /**
+   * Runs work in which the method's advice uses the given transaction, and does not commit it. An
+   * exception restarts the transaction, because advice such as {@code @Retryable} may catch it and
+   * call the method again.
+   */
+  void lend(GuardedTransaction transaction, FencedRun.Body body) throws Throwable {
+    withLoan(new Loan(method, transaction, body), body);
   }
 
   private static void withLoan(@Nullable Loan loan, FencedRun.Body body) throws Throwable {
@@ -156,27 +154,29 @@ final class DeclaredTransaction {
   }
 
   /** Hands the transaction to Spring's advice, so that {@code currentTransactionStatus()} works. */
-  private static final class Loan implements PlatformTransactionManager {
-    final Method method;
-    final TransactionStatus transaction;
-    boolean hasFailed;
-
-    Loan(Method method, TransactionStatus transaction) {
-      this.method = method;
-      this.transaction = transaction;
-    }
-
+  private record Loan(Method method, GuardedTransaction transaction, FencedRun.Body body)
+      implements PlatformTransactionManager {
     @Override
     public TransactionStatus getTransaction(@Nullable TransactionDefinition definition) {
-      return transaction;
+      return transaction.status();
     }
 
+    /** JPA notices a conflict only when it flushes, and other advice may want to retry it. */
     @Override
-    public void commit(TransactionStatus status) {}
+    public void commit(TransactionStatus status) {
+      try {
+        if (!status.isRollbackOnly()) {
+          status.flush();
+        }
+      } catch (RuntimeException e) {
+        rollback(status);
+        throw e;
+      }
+    }
 
     @Override
     public void rollback(TransactionStatus status) {
-      hasFailed = true;
+      body.reconnect(transaction::restart);
     }
   }
 

@@ -40,14 +40,15 @@ final class FencedRun {
   /** The work of a run. */
   interface Body {
     void run() throws Throwable;
+
+    /** Runs an action, in the middle of the work, that replaces the work's connections. */
+    default void reconnect(Runnable action) {
+      action.run();
+    }
   }
 
   private interface Plan {
     void run(Lease lease, Body body) throws Throwable;
-  }
-
-  private interface InTransaction {
-    void run(TransactionStatus transaction) throws Throwable;
   }
 
   FencedRun(
@@ -154,9 +155,9 @@ final class FencedRun {
 
   private void runInMain(Runnable guard, Body body) throws Throwable {
     PlatformTransactionManager manager = beans.getBean(PlatformTransactionManager.class);
-    complete(
+    GuardedTransaction.run(
         manager,
-        manager.getTransaction(TransactionDefinition.withDefaults()),
+        () -> manager.getTransaction(TransactionDefinition.withDefaults()),
         guard,
         transaction -> body.run());
   }
@@ -171,9 +172,9 @@ final class FencedRun {
     }
     return (lease, body) -> {
       Runnable guard = fencing.guard(Map.of(lease.name(), lease));
-      complete(
+      GuardedTransaction.run(
           manager,
-          begin(manager, method.attribute),
+          () -> begin(manager, method.attribute),
           guard,
           lends ? transaction -> method.lend(transaction, body) : transaction -> body.run());
     };
@@ -198,9 +199,9 @@ final class FencedRun {
         runInMain(
             fencing.guardBeside(source, lease),
             () ->
-                complete(
+                GuardedTransaction.run(
                     manager,
-                    begin(manager, method.attribute),
+                    () -> begin(manager, method.attribute),
                     () -> guard.accept(lease),
                     transaction -> method.lend(transaction, body)));
   }
@@ -223,26 +224,5 @@ final class FencedRun {
       definition.setIsolationLevel(TransactionDefinition.ISOLATION_DEFAULT);
       return manager.getTransaction(definition);
     }
-  }
-
-  private static void complete(
-      PlatformTransactionManager manager,
-      TransactionStatus transaction,
-      Runnable guard,
-      InTransaction work)
-      throws Throwable {
-    try {
-      guard.run();
-      work.run(transaction);
-    } catch (Throwable failure) {
-      try {
-        manager.rollback(transaction);
-      } catch (RuntimeException e) {
-        // The job's record keeps one exception, and only the first says why the connection ended.
-        failure.addSuppressed(e);
-      }
-      throw failure;
-    }
-    manager.commit(transaction);
   }
 }

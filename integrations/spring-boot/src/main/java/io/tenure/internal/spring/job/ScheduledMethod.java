@@ -156,7 +156,7 @@ record ScheduledMethod(
   private void call(CoordinationClient client, Lease lease, Object[] arguments) throws Throwable {
     if (fencedBy.isPresent()) {
       try (StuckTransaction stuck = new StuckTransaction(client, lease)) {
-        fencedBy.get().run(lease, () -> stuck.run(() -> callFenced(arguments)));
+        fencedBy.get().run(lease, stuck.watch(() -> callFenced(arguments)));
       }
     } else {
       JobCall.run(bean, method, arguments);

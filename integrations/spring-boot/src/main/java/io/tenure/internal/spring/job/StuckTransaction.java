@@ -37,16 +37,28 @@ final class StuckTransaction implements AutoCloseable {
     this.events = client.onEvent(this::abortIfStuck);
   }
 
-  /** Calls the run's method in the job's thread, after the guard has used the connection. */
-  void run(FencedRun.Body body) throws Throwable {
-    replace(boundConnections());
-    try {
-      // A run that was reported as stuck before this point would not be reported again.
-      lease.ensureHeld(Duration.ZERO);
-      body.run();
-    } finally {
-      replace(List.of());
-    }
+  /** Returns work whose connections are watched. It runs after the guard has used them. */
+  FencedRun.Body watch(FencedRun.Body body) {
+    return new FencedRun.Body() {
+      @Override
+      public void run() throws Throwable {
+        replace(boundConnections());
+        try {
+          // A run that was reported as stuck before this point would not be reported again.
+          lease.ensureHeld(Duration.ZERO);
+          body.run();
+        } finally {
+          replace(List.of());
+        }
+      }
+
+      @Override
+      public void reconnect(Runnable action) {
+        replace(List.of());
+        action.run();
+        replace(boundConnections());
+      }
+    };
   }
 
   private static List<Connection> boundConnections() {

@@ -22,12 +22,16 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.framework.Advised;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -35,6 +39,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -47,6 +52,7 @@ import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** A fenced job has a {@code @Transactional} of its own. */
@@ -241,6 +247,99 @@ class DeclaredTransactionTest {
                     .isInstanceOf(IOException.class);
               }
               assertThat(invoices(main) + invoices(billing)).isZero();
+            });
+  }
+
+  /** Wraps the job's advice as {@code @Retryable} does, and calls the method a second time. */
+  private static void retryOnce(ApplicationContext context, Runnable beforeRetry) {
+    MethodInterceptor retry =
+        call -> {
+          try {
+            return ((ProxyMethodInvocation) call).invocableClone().proceed();
+          } catch (ConcurrencyFailureException e) {
+            beforeRetry.run();
+            return call.proceed();
+          }
+        };
+    ((Advised) context.getBean(Job.class)).addAdvice(1, retry);
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {OnBilling.class, Separate.class})
+  void adviceThatRetriesCommitsOnlyItsLastCallBehindTheGuard(Class<?> job) {
+    DataSource target = job == Separate.class ? main : billing;
+    AtomicInteger calls = new AtomicInteger();
+    application(job)
+        .run(
+            context -> {
+              retryOnce(context, () -> {});
+              Runnable failFirst =
+                  () -> {
+                    write(target);
+                    if (calls.incrementAndGet() == 1) {
+                      throw new ConcurrencyFailureException("a deadlock");
+                    }
+                  };
+              assertThat(succeeds(context, failFirst)).isTrue();
+              assertThat(calls).hasValue(2);
+              assertThat(invoices(target)).isOne();
+              assertThat(new JdbcTemplate(target).queryForList("SELECT * FROM tenure_fence"))
+                  .hasSize(1);
+            });
+  }
+
+  @Test
+  void aConflictThatOnlyAFlushShowsIsRetriedToo() {
+    AtomicInteger calls = new AtomicInteger();
+    TransactionSynchronization conflict =
+        new TransactionSynchronization() {
+          @Override
+          public void flush() {
+            throw new ConcurrencyFailureException("a newer version");
+          }
+        };
+    Runnable work =
+        () -> {
+          write(main);
+          if (calls.incrementAndGet() == 1) {
+            TransactionSynchronizationManager.registerSynchronization(conflict);
+          }
+        };
+    application(Separate.class)
+        .run(
+            context -> {
+              retryOnce(context, () -> {});
+              assertThat(succeeds(context, work)).isTrue();
+              assertThat(calls).hasValue(2);
+              assertThat(invoices(main)).isOne();
+            });
+  }
+
+  @Test
+  void aLeaderThatIsReplacedBeforeARetryCommitsNothing() {
+    TransactionSynchronization successor =
+        new TransactionSynchronization() {
+          @Override
+          public void afterCompletion(int status) {
+            depose(new DelegatingDataSource(main));
+          }
+        };
+    AtomicInteger calls = new AtomicInteger();
+    Runnable work =
+        () -> {
+          if (calls.incrementAndGet() == 1) {
+            TransactionSynchronizationManager.registerSynchronization(successor);
+            throw new ConcurrencyFailureException("a deadlock");
+          }
+          write(main);
+        };
+    application(Separate.class)
+        .run(
+            context -> {
+              assertThat(succeeds(context, () -> {})).isTrue();
+              retryOnce(context, () -> write(main));
+              assertThat(succeeds(context, work)).isFalse();
+              assertThat(invoices(main)).isZero();
             });
   }
 
