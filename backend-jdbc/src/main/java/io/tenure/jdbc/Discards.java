@@ -1,10 +1,11 @@
 package io.tenure.jdbc;
 
+import io.tenure.internal.support.Throttle;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.Ticker;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 
 /**
  * Makes a pool replace the connections that lead to a read-only server, which it would otherwise
@@ -12,19 +13,15 @@ import java.util.concurrent.TimeUnit;
  * clients of a backend share one instance. Thread-safe.
  */
 final class Discards {
-  private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-  private final Ticker ticker;
-  private long lastNanos;
+  private final Throttle throttle;
 
   Discards(Ticker ticker) {
-    this.ticker = ticker;
-    this.lastNanos = ticker.read() - INTERVAL_NANOS;
+    this.throttle = new Throttle(ticker, Duration.ofMillis(100));
   }
 
   /** Breaks a connection, unless another one has just been broken. The caller still closes it. */
   void discard(Connection connection) {
-    if (!isDue()) {
+    if (!throttle.tryPass()) {
       return;
     }
     try {
@@ -34,14 +31,5 @@ final class Discards {
     } catch (SQLException | RuntimeException e) {
       ClientLog.of(JdbcBackend.class).debug("a connection to a read-only server is discarded", e);
     }
-  }
-
-  private synchronized boolean isDue() {
-    long nowNanos = ticker.read();
-    if (nowNanos - lastNanos < INTERVAL_NANOS) {
-      return false;
-    }
-    lastNanos = nowNanos;
-    return true;
   }
 }

@@ -1,5 +1,6 @@
 package io.tenure.postgres;
 
+import io.tenure.internal.support.Throttle;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
@@ -11,8 +12,12 @@ final class ConnectionSlot {
   private final boolean isLent;
   private @Nullable OpenConnection connection;
 
-  /** Decides whether the connections of a client still lead to the right database. */
-  record Checks(ReadOnlyDefault readOnly, AddressCheck address) {}
+  /**
+   * Decides whether the connections of a client still lead to the right database.
+   *
+   * @param aborts limits how often a refusal costs a pool one of its connections
+   */
+  record Checks(ReadOnlyDefault readOnly, AddressCheck address, Throttle aborts) {}
 
   ConnectionSlot(
       AbandonedBackends.Quota quota,
@@ -58,11 +63,16 @@ final class ConnectionSlot {
 
   /**
    * Discards a connection on which a transaction was refused as read-only. It may keep the setting
-   * from its login after an administrator has turned it off again.
+   * from its login after an administrator has turned it off again. The application may still read
+   * through the same pool, so a burst of refusals must not break all of its connections.
    */
   void refusedAsReadOnly() {
     checks.readOnly().refused();
-    discard();
+    if (checks.aborts().tryPass()) {
+      discard();
+    } else {
+      close();
+    }
   }
 
   private void discard() {

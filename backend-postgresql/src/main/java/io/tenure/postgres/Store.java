@@ -6,6 +6,7 @@ import io.tenure.Subscription;
 import io.tenure.Versioned;
 import io.tenure.internal.support.ReportsHeartbeats;
 import io.tenure.internal.support.Stages;
+import io.tenure.internal.support.Throttle;
 import io.tenure.internal.support.Warnings;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.ClientSpec;
@@ -17,6 +18,7 @@ import io.tenure.spi.QueueView;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreSession;
+import io.tenure.spi.Ticker;
 import io.tenure.spi.WriteOutcome;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -97,7 +99,8 @@ final class Store implements StoreConnection, ReportsHeartbeats {
     this.checks =
         new ConnectionSlot.Checks(
             readOnly,
-            new AddressCheck(settings, readOnly, abandoned, spec.ttl(), spec.requestTimeout()));
+            new AddressCheck(settings, readOnly, abandoned, spec.ttl(), spec.requestTimeout()),
+            new Throttle(Ticker.system(), Duration.ofMillis(100)));
     this.requests = threads("request", abandoned, MAX_CONCURRENT_REQUESTS, () -> false);
     this.keeper = threads("keeper", abandoned, 1, this::needsKeeper);
     this.expiry = new Expiry(requests, tables, warnings);

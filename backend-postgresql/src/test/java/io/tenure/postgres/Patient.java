@@ -60,9 +60,11 @@ final class Patient implements AutoCloseable {
 
   /** The backend without the core, which would renew and retry. */
   StoreConnection store(String address) {
-    StoreConnection store =
-        PostgresBackend.connect(address)
-            .open(new ClientSpec("raw", TTL, TIMEOUT, TIMEOUT, TIMEOUT));
+    return store(PostgresBackend.connect(address));
+  }
+
+  StoreConnection store(Backend backend) {
+    StoreConnection store = backend.open(new ClientSpec("raw", TTL, TIMEOUT, TIMEOUT, TIMEOUT));
     stores.add(store);
     return store;
   }

@@ -20,11 +20,14 @@ import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -136,6 +139,42 @@ class ReadOnlyTest extends WithDatabase {
       database.awaitHeartbeat();
       assertThat(lease.isHeld()).isTrue();
     }
+  }
+
+  /** The application still reads from a frozen database, and needs its pool for that. */
+  @Test
+  void refusedRequestsBreakAtMostTenOfAPoolsConnectionsASecond() {
+    AtomicInteger aborts = new AtomicInteger();
+    try (HikariDataSource pool = pool("SELECT");
+        patient) {
+      StoreConnection store =
+          patient.store(PostgresBackend.using(DataSources.of(() -> counting(pool, aborts))));
+      answer(store.get("k"));
+      setDefault(ON);
+      endConnections();
+      eventually(() -> assertThat(failure(store.get("k"))).hasMessageContaining(REFUSAL));
+
+      aborts.set(0);
+      long startNanos = System.nanoTime();
+      for (int i = 0; i < 100; i++) {
+        assertThat(failure(store.get("k"))).isNotNull();
+      }
+      int broken = aborts.get();
+      long tenths = Duration.ofNanos(System.nanoTime() - startNanos).toMillis() / 100;
+      assertThat(broken).isLessThanOrEqualTo((int) tenths + 2);
+    }
+  }
+
+  private static Connection counting(DataSource pool, AtomicInteger aborts) throws SQLException {
+    Connection connection = pool.getConnection();
+    return DataSources.proxy(
+        Connection.class,
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("abort")) {
+            aborts.incrementAndGet();
+          }
+          return DataSources.forward(connection, method, arguments);
+        });
   }
 
   @Test
