@@ -165,10 +165,10 @@ class AddressCheckTest extends WithDatabase {
       database.awaitHeartbeat();
 
       assertThat(keeper()).isEqualTo(keeper);
-      assertThat(lease.isHeld()).isTrue();
       name.moveTo(SharedServer.SERVER.port());
       closing.heal();
       eventually(() -> assertThat(client.health().problems()).isEmpty());
+      assertThat(lease.isHeld()).isTrue();
     }
   }
 

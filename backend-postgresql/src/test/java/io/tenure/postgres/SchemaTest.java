@@ -112,8 +112,9 @@ class SchemaTest extends WithDatabase {
   void currentSchemaNamesASchemaBesideAnotherSet() throws Exception {
     patient.client(url).lock("x").acquire();
     CoordinationClient client = patient.client(url + "&currentSchema=app");
-    answer(client.lock("x").acquireAsync());
+    Lease lease = answer(client.lock("x").acquireAsync());
     assertThat(client.health().problems()).isEmpty();
+    assertThat(lease.isHeld()).isTrue();
     assertThat(schemasWithTables()).isEqualTo("app,public");
   }
 
@@ -129,8 +130,9 @@ class SchemaTest extends WithDatabase {
     DataSource pool = pointedAt("pg_catalog", roleWithItsOwnPath());
     database.execute(Tables.sql() + "SET search_path = own;" + Tables.sql());
     CoordinationClient client = patient.client(PostgresBackend.using(pool));
-    answer(client.lock("x").acquireAsync());
+    Lease lease = answer(client.lock("x").acquireAsync());
     assertThat(client.health().problems()).isEmpty();
+    assertThat(lease.isHeld()).isTrue();
     assertThat(database.number("SELECT count(*) FROM own.tenure_entry")).isOne();
   }
 
@@ -153,8 +155,9 @@ class SchemaTest extends WithDatabase {
   void severalSetsKeepWorkingWithAWarningIfNoSettingNamesOne() throws Exception {
     database.execute(Tables.sql() + "SET search_path = app;" + Tables.sql());
     CoordinationClient client = replica("app");
-    client.lock("x").acquire();
+    Lease lease = client.lock("x").acquire();
     assertThat(database.number("SELECT count(*) FROM app.tenure_entry")).isOne();
+    lease.close();
     assertThat(client.health().problems())
         .singleElement()
         .asString()

@@ -30,6 +30,9 @@ class MissingNeedTest {
   private final ScriptedStore store = script.store;
   private final StandardClient client = new StandardClient(script.context);
 
+  /** A lease that is dropped would be reported as a further problem after a garbage collection. */
+  private final List<Lease> held = new ArrayList<>();
+
   private Health health() {
     return client.health();
   }
@@ -68,11 +71,13 @@ class MissingNeedTest {
 
   @Test
   void aPlaceInAQueue() {
-    client.lock("a").acquireAsync();
+    var lease = client.lock("a").acquireAsync();
     expectDownBecauseOf("enqueue", "lock 'a': enqueue");
 
     store.enqueued(1, 7);
     expectUp();
+    script.callUsers();
+    assertThat(Script.now(lease).isHeld()).isTrue();
   }
 
   @Test
@@ -99,6 +104,7 @@ class MissingNeedTest {
     var lease = client.lock("a").acquireAsync();
     store.enqueued(1, 7);
     script.callUsers();
+    held.add(Script.now(lease));
     return Script.now(lease);
   }
 

@@ -9,6 +9,7 @@ import io.tenure.Candidate;
 import io.tenure.CoordinationClient;
 import io.tenure.LeaderElection;
 import io.tenure.LeaderLatch;
+import io.tenure.Lease;
 import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.internal.testkit.CrashDirectory;
 import io.tenure.testkit.server.ChildProgram;
@@ -155,8 +156,9 @@ final class CrashDirectoryTest {
     Path file = Files.createFile(directory.path().resolve("file"));
     Path tooLong = directory.path().resolve("x".repeat(80));
     for (Path unusable : List.of(file, Path.of("/proc"), tooLong)) {
-      try (CoordinationClient client = inMemory(unusable)) {
-        assertThat(client.lock("x").acquire().isHeld()).isTrue();
+      try (CoordinationClient client = inMemory(unusable);
+          Lease lease = client.lock("x").acquire()) {
+        assertThat(lease.isHeld()).isTrue();
         assertThat(client.health().problems())
             .singleElement()
             .asString()
