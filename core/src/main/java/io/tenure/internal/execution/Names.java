@@ -20,7 +20,9 @@ import java.util.stream.Stream;
  * proxy or client normalises. Names that look alike but differ in their bytes stay different.
  */
 public final class Names {
-  private static final int MAX_BYTES = 255;
+  /** The greatest length of a name in UTF-8. */
+  public static final int MAX_BYTES = 255;
+
   private static final String HEX = "0123456789ABCDEF";
 
   /** The path segments that can stand between a namespace and a user's name. */

@@ -1,5 +1,7 @@
 package io.tenure.internal.recipe.job;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.tenure.CasResult;
 import io.tenure.Cells;
 import io.tenure.ClientClosedException;
@@ -8,6 +10,7 @@ import io.tenure.EmptyCellException;
 import io.tenure.Expected;
 import io.tenure.LeaseLostException;
 import io.tenure.Versioned;
+import io.tenure.internal.execution.Names;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.cell.StoreCells;
 import io.tenure.internal.recipe.task.TaskTerm;
@@ -63,6 +66,17 @@ final class JobCell {
     this.term = term;
     this.key = prefix + term.lease.name();
     this.cells = new StoreCells(context).guardedBy(term.lease);
+  }
+
+  /** Throws if the name of an election is too long for the keys of a job's cells. */
+  static void checkName(String name) {
+    int maxBytes = Names.MAX_BYTES - PROGRESS.length();
+    int bytes = name.getBytes(UTF_8).length;
+    if (bytes > maxBytes) {
+      throw new IllegalArgumentException(
+          "a job's name must have at most %d bytes of UTF-8, which is less than an election's, but has %d"
+              .formatted(maxBytes, bytes));
+    }
   }
 
   Optional<Versioned> read() {

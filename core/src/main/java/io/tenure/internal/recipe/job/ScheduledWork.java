@@ -56,7 +56,7 @@ public final class ScheduledWork implements TaskTerm.Work {
               + "' was started already");
     }
     // Reject an invalid name or schedule now, instead of failing in every term.
-    context.names.cell(JobCell.PROGRESS + name);
+    JobCell.checkName(name);
     Instant next = JobProgress.next(schedule, context.config.clock().instant());
     if (schedule == Schedule.never()) {
       log.info("job '{}' is switched off in this replica", name);

@@ -295,8 +295,8 @@ public final class StoreJobs implements Jobs {
   }
 
   private void validate(String name) {
+    JobCell.checkName(requireNonNull(name, "a job's name"));
     names.election(name);
-    names.cell(JobCell.PROGRESS + name);
   }
 
   private int generation() throws InterruptedException {

@@ -147,4 +147,12 @@ class CommandsTest extends JobFixture {
     assertThatThrownBy(() -> jobs.pause(JOB)).hasMessageContaining("update Tenure in old");
     assertThatThrownBy(() -> jobs.runNow(JOB)).hasMessageContaining("update Tenure in old");
   }
+
+  @Test
+  void aNameThatFitsOnlyAnElectionIsRefusedWithTheLimitOfAJob() throws InterruptedException {
+    assertThat(jobs.status("x".repeat(246))).isEmpty();
+    assertThatThrownBy(() -> jobs.status("x".repeat(247)))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll("a job's name must have at most 246 bytes", "but has 247");
+  }
 }
