@@ -21,6 +21,7 @@ import io.tenure.spi.WriteOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,6 +103,19 @@ class RecordFormatTest {
     Settings durable = new Settings("the store", false, 1 << 20, quarantine, quarantine, false);
 
     assertThat(store.client(durable).connection.openSession()).isCompleted();
+  }
+
+  @Test
+  void aWriteYieldsToATurnInFormatOneUntilItIsOver() {
+    store.client().session();
+    store.put(Keys.TURN, "tenure 1\nbuckets=queues/7," + CELL_KEY + "\nroundTripMicros=20000\n");
+
+    CompletionStage<WriteOutcome> write =
+        store.client().connection.write(put("test/cell/c", BYTES));
+
+    assertThat(write).isNotCompleted();
+    store.advance(Duration.ofSeconds(1));
+    assertThat(answer(write)).isInstanceOf(WriteOutcome.Applied.class);
   }
 
   @ParameterizedTest

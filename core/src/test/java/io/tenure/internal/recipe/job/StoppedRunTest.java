@@ -238,6 +238,14 @@ class StoppedRunTest extends JobFixture {
     assertThat(status().outdatedReplicas()).isEmpty();
   }
 
+  @Test
+  void aRecordedCandidateThatCanCancelDoesNotPreventACancel() throws InterruptedException {
+    replica("a");
+    store.addCandidate("tenure/1\nid=other\ncommands=2\n");
+
+    assertThat(jobs.cancel(JOB)).isEmpty();
+  }
+
   @ParameterizedTest
   @CsvSource({"PT1S, PT10M", "PT1H, PT1H", "P30D, P1D"})
   void aRunThatOverrunsIsReportedOnceWithItsStack(Duration interval, Duration allowed) {
