@@ -70,7 +70,8 @@ public interface Schedule {
 
   /**
    * Returns a schedule that is due at each multiple of an interval since 1970-01-01T00:00:00Z. For
-   * example, {@code every(Duration.ofHours(1))} is due at each full hour.
+   * example, {@code every(Duration.ofHours(1))} is due at each full hour, and an interval of seven
+   * days on Thursdays.
    *
    * @param interval whole seconds, at least one
    * @return the schedule

@@ -29,15 +29,6 @@ public final class ScheduledJobExample {
     }
   }
 
-  /** Shows the main method of a service that only runs a scheduled job. */
-  static void runUntilStopped(
-      CoordinationClient client, Schedule schedule, SingletonTask.DueWork job)
-      throws InterruptedException {
-    client.jobs().named("reports").drainWithin(Duration.ofMinutes(10)).schedule(schedule, job);
-    Runtime.getRuntime().addShutdownHook(new Thread(client::close));
-    new CountDownLatch(1).await();
-  }
-
   /** Shows a job that must neither hang nor start twice. */
   static void sendInvoices(CoordinationClient client, SingletonTask.DueWork job) {
     client

@@ -7,32 +7,73 @@ import io.tenure.LeaderLatch;
 import io.tenure.LeadershipListener;
 import io.tenure.Lease;
 import io.tenure.LossReason;
+import io.tenure.Schedule;
 import io.tenure.SingletonTask;
 import io.tenure.Subscription;
+import io.tenure.fencing.JdbcFencingGuard;
 import io.tenure.spi.Backend;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.Optional;
+import javax.sql.DataSource;
 
 /**
- * The code of some guides, in a class that is compiled; {@link ReadmeTest} compares the two. It is
- * never run: the {@code …Example} classes are.
+ * The code of the README and of some guides, in a class that is compiled; {@link ReadmeTest}
+ * compares the two. It is never run: the {@code …Example} classes are.
  */
 @SuppressWarnings({"try", "unused"})
 abstract class ReadmeLines {
-  void task() throws InterruptedException {
-    try (var client = CoordinationClient.create(Backend.connect(System.getenv("TENURE_STORE")));
-        var latch = client.leaderLatch("reports").start();
-        var task =
-            SingletonTask.start(
-                latch,
-                lease -> {
-                  while (lease.isHeld()) {
-                    rebuild(lease.token());
-                    Thread.sleep(1_000);
-                  }
-                })) {
-      awaitShutdown();
+  void readme(DataSource dataSource) throws InterruptedException {
+    var client = CoordinationClient.create(Backend.connect("etcd://etcd-1,etcd-2,etcd-3"));
+    var guard = JdbcFencingGuard.onTable("tenure_fence");
+
+    SingletonTask.start(
+        client.leaderLatch("reports"),
+        lease -> {
+          while (lease.isHeld()) {
+            try (Connection tx = dataSource.getConnection()) {
+              tx.setAutoCommit(false);
+              guard.admit(tx, "reports", lease.token());
+              rebuildReports(tx);
+              tx.commit();
+            }
+            Thread.sleep(60_000);
+          }
+        });
+
+    try (Lease lease = client.lock("accounts/42").acquire()) {
+      transfer(lease.token());
     }
+  }
+
+  void task() throws InterruptedException {
+    var client = CoordinationClient.create(Backend.connect(System.getenv("TENURE_STORE")));
+    Runtime.getRuntime().addShutdownHook(new Thread(client::close));
+
+    LeaderLatch latch = client.leaderLatch("reports");
+    SingletonTask.start(
+        latch,
+        lease -> {
+          while (lease.isHeld()) {
+            System.out.println("leading with token " + lease.token());
+            Thread.sleep(1_000);
+          }
+        });
+    Thread.currentThread().join();
+  }
+
+  void job() throws InterruptedException {
+    var client = CoordinationClient.create(Backend.connect(System.getenv("TENURE_STORE")));
+    Runtime.getRuntime().addShutdownHook(new Thread(client::close));
+
+    client
+        .jobs()
+        .named("reports")
+        .schedule(
+            Schedule.every(Duration.ofMinutes(1)),
+            (lease, due) ->
+                System.out.println("report of " + due + " with token " + lease.token()));
+    Thread.currentThread().join();
   }
 
   void listen(LeaderLatch latch) {
@@ -57,7 +98,7 @@ abstract class ReadmeLines {
 
   void lock(CoordinationClient client) throws InterruptedException {
     try (Lease lease = client.lock("accounts/42").acquire()) {
-      transfer(lease);
+      System.out.println("holding the lock with token " + lease.token());
     }
     Optional<Lease> maybe = client.lock("accounts/42").tryAcquire(Duration.ofSeconds(2));
   }
@@ -70,11 +111,9 @@ abstract class ReadmeLines {
 
   abstract void stopConsumer();
 
-  abstract void rebuild(FencingToken token);
+  abstract void rebuildReports(Connection tx);
 
-  abstract void awaitShutdown() throws InterruptedException;
-
-  abstract void transfer(Lease lease);
+  abstract void transfer(FencingToken token);
 
   abstract void log(Optional<Candidate> leader);
 }

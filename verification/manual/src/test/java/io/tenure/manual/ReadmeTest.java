@@ -19,12 +19,12 @@ final class ReadmeTest {
 
   @ParameterizedTest
   @CsvSource({
-    "README.md, started/ReadmeJob",
+    "README.md, manual/ReadmeLines started/ReadmeJob",
     "docs/getting-started.md, started/Application started/Reports started/ReportsTest",
     "docs/guides/elections.md, manual/ReadmeLines main/FittestLeaderExample main/ShardsExample",
     "docs/guides/locks.md, manual/ReadmeLines main/LockExample main/SharedLockExample"
         + " integrations/spring-boot/src/test/java/io/tenure/spring/ReactorIdiomTest.java",
-    "docs/guides/scheduled-jobs.md, main/ScheduledJobExample",
+    "docs/guides/scheduled-jobs.md, manual/ReadmeLines main/ScheduledJobExample",
     "docs/guides/frameworks.md,"
         + " examples/frameworks/quarkus/src/main/java/com/example/Reports.java"
         + " examples/frameworks/micronaut/src/main/java/com/example/Reports.java",
@@ -107,6 +107,8 @@ final class ReadmeTest {
             .map((MatchResult block) -> block.group(1))
             // FirstProgramTest compiles and runs this block.
             .filter(block -> !block.contains(FirstProgramTest.DECLARATION))
+            // GettingStartedSamples builds and runs these blocks.
+            .filter(block -> !block.contains("class Reporter"))
             .flatMap(block -> Stream.of(block.split("\n\n")))
             .map(ReadmeTest::withoutLayout)
             .toList();
