@@ -27,6 +27,9 @@ final class Execution {
   private static final int PARTS = 6;
   private static final long POLL_MILLIS = 100;
 
+  /** A signal that ends a program adds its number to this exit code. */
+  private static final int SIGNALLED = 128;
+
   /** Matches the name of an open file other than the standard streams, such as /dev/fd/63. */
   private static final Pattern OPEN_FILE =
       Pattern.compile("(?:^|[=@])(/(?:dev|proc/self)/fd/(?:[3-9]|[1-9][0-9]+))$");
@@ -68,7 +71,7 @@ final class Execution {
     ClientBuilder builder =
         CoordinationClient.builder(arguments.backend()).namespace(arguments.namespace());
     arguments.ttl().ifPresent(builder::leaseTtl);
-    Optional<TerminalSignals> terminal = TerminalSignals.install();
+    Optional<TerminalSignals> terminal = TerminalSignals.install(warn);
     try (CoordinationClient client = builder.build()) {
       Execution execution = new Execution(arguments, program, warn, client, terminal);
       Runtime.getRuntime().addShutdownHook(new Thread(execution::shutDown, "tenure-exec-shutdown"));
@@ -126,7 +129,11 @@ final class Execution {
     Duration reserve = part.multipliedBy(2);
     Program group = start(lease);
     boolean kept = awaitEnd(group.leader(), lease, reserve);
-    boolean wasAskedToStop = isStopping();
+    // A signal for the whole group may end the program before the shutdown hook has begun.
+    boolean wasAskedToStop = isStopping() || (kept && wasGroupTerminated());
+    if (!kept || wasAskedToStop || group.leader().exitValue() > SIGNALLED) {
+      group.includeOtherGroups();
+    }
     if (kept && wasAskedToStop) {
       kept = awaitEnd(group, lease, reserve);
     }
@@ -168,7 +175,7 @@ final class Execution {
     Program group =
         terminal.isPresent()
             ? terminal.get().start(builder, check, warn)
-            : ProcessGroup.start(builder);
+            : TerminalJob.isPossible() ? TerminalJob.start(builder, warn) : ProcessGroup.start(builder);
     running = Optional.of(group);
     return group;
   }
@@ -191,7 +198,7 @@ final class Execution {
     try {
       Optional<Program> group = askToStop();
       if (group.isPresent() && finished.getCount() > 0) {
-        group.get().terminate();
+        passOnTermination(group.get());
         if (arguments.killAfter().isPresent()
             && !finished.await(arguments.killAfter().get().toMillis(), TimeUnit.MILLISECONDS)) {
           group.get().stop(Duration.ZERO);
@@ -205,6 +212,19 @@ final class Execution {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       client.close();
+    }
+  }
+
+  private boolean wasGroupTerminated() throws InterruptedException {
+    return terminal.isPresent() && terminal.get().wasGroupTerminated();
+  }
+
+  private void passOnTermination(Program group) throws InterruptedException {
+    group.includeOtherGroups();
+    if (group instanceof TerminalJob job && wasGroupTerminated()) {
+      job.terminateOtherGroups();
+    } else {
+      group.terminate();
     }
   }
 

@@ -8,7 +8,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Tells Ctrl+C from a SIGINT that was sent to this process alone, as Java cannot see who has sent a
- * signal. The witness is an idle shell in this process's group, which only Ctrl+C reaches.
+ * signal. The witness is an idle shell in this process's group, which only a signal for the whole
+ * group reaches.
  */
 final class InterruptWitness {
   /** Prints a line when it is ready and after each SIGINT, and ends with its input. */
@@ -25,6 +26,7 @@ final class InterruptWitness {
   private static final long TOGETHER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final long POLL_MILLIS = 10;
+  private static final int TERMINATED = 128 + 15;
 
   private final Process shell;
   private final Thread reader = DaemonThread.of("tenure-exec-witness", this::read);
@@ -86,5 +88,11 @@ final class InterruptWitness {
     }
     TimeUnit.NANOSECONDS.timedJoin(reader, TOGETHER_NANOS);
     return hasReported;
+  }
+
+  /** Ends the witness, and returns whether SIGTERM has done so already. */
+  boolean wasTerminated() throws InterruptedException {
+    end();
+    return shell.waitFor(TOGETHER_NANOS, TimeUnit.NANOSECONDS) && shell.exitValue() == TERMINATED;
   }
 }

@@ -1,32 +1,13 @@
 package io.tenure.cli;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** A program that has no terminal, and runs in a session and a process group of its own. */
 final class ProcessGroup implements Program {
-  /**
-   * A shell script that sends SIGTERM to the group, checks every 100 ms whether the group has
-   * ended, and finally kills what is left. A script is needed because Java cannot send a signal to
-   * a process group.
-   */
-  private static final String STOP =
-      """
-      kill -s TERM -- "-$1" 2>/dev/null || exit 0
-      while [ "$2" -gt 0 ] && kill -s 0 -- "-$1" 2>/dev/null; do
-        sleep 0.1
-        set -- "$1" "$(($2 - 1))"
-      done
-      kill -s KILL -- "-$1" 2>/dev/null
-      exit 0
-      """;
-
-  private static final String SIGNAL = "kill -s \"$2\" -- \"-$1\" 2>/dev/null";
-  private static final int STEP_MILLIS = 100;
-
   private final Process leader;
+  private volatile boolean includesOtherGroups;
 
   private ProcessGroup(Process leader) {
     this.leader = leader;
@@ -53,33 +34,47 @@ final class ProcessGroup implements Program {
   }
 
   @Override
-  public void terminate() throws InterruptedException {
-    run(SIGNAL, "TERM");
+  public void includeOtherGroups() {
+    includesOtherGroups = true;
   }
 
   @Override
-  public void stop(Duration grace) throws InterruptedException {
-    run(STOP, "" + grace.toMillis() / STEP_MILLIS);
+  public void terminate() throws InterruptedException {
+    signal("TERM");
+  }
+
+  @Override
+  public void kill() throws InterruptedException {
+    signal("KILL");
+    if (includesOtherGroups) {
+      // A process may have made another group before the signal arrived.
+      signal("KILL");
+    }
   }
 
   @Override
   public boolean isRunning() throws InterruptedException {
-    if (ProcessStatus.own().isEmpty()) {
-      return run(SIGNAL, "0") == 0;
-    }
-    return ProcessStatus.pids().stream()
-        .flatMap(pid -> ProcessStatus.of(pid).stream())
-        .anyMatch(process -> process.group() == leader.pid());
+    return ProcessStatus.own().isEmpty() ? signal("0") : members().findAny().isPresent();
   }
 
-  private int run(String script, String argument) throws InterruptedException {
+  private Stream<ProcessStatus> members() {
+    return ProcessStatus.pids().stream()
+        .flatMap(pid -> ProcessStatus.of(pid).stream())
+        .filter(it -> (includesOtherGroups ? it.session() : it.group()) == leader.pid());
+  }
+
+  private boolean signal(String name) throws InterruptedException {
+    Stream<Long> others =
+        includesOtherGroups && ProcessStatus.own().isPresent()
+            ? members().map(ProcessStatus::group)
+            : Stream.empty();
+    List<Long> groups =
+        Stream.concat(Stream.of(leader.pid()), others).distinct().map(group -> -group).toList();
     try {
-      return new ProcessBuilder("sh", "-c", script, "sh", "" + leader.pid(), argument)
-          .start()
-          .waitFor();
-    } catch (IOException e) {
+      return Program.signal(name, groups);
+    } catch (IllegalStateException e) {
       leader.destroyForcibly();
-      throw new IllegalStateException("cannot stop the program's process group", e);
+      throw e;
     }
   }
 }

@@ -21,6 +21,7 @@ record ProcessStatus(
     long pid,
     long parent,
     long group,
+    long session,
     boolean isSuspended,
     boolean hasTerminal,
     boolean isInForeground,
@@ -30,6 +31,7 @@ record ProcessStatus(
 
   private static final int PARENT = 1;
   private static final int GROUP = 2;
+  private static final int SESSION = 3;
   private static final int TERMINAL = 4;
   private static final int FOREGROUND_GROUP = 5;
   private static final int START = 19;
@@ -83,6 +85,7 @@ record ProcessStatus(
             Long.parseLong(line.substring(0, line.indexOf(' '))),
             Long.parseLong(fields.get(PARENT)),
             Long.parseLong(fields.get(GROUP)),
+            Long.parseLong(fields.get(SESSION)),
             fields.get(STATE).equals("T"),
             !fields.get(TERMINAL).equals("0"),
             fields.get(GROUP).equals(fields.get(FOREGROUND_GROUP)),

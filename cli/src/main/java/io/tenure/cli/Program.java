@@ -3,18 +3,41 @@ package io.tenure.cli;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** A program and all processes that it starts, except those that leave its group on purpose. */
 interface Program {
+  long STEP_MILLIS = 20;
+
   /** Returns the program's own process. */
   Process leader();
+
+  /**
+   * From now on, counts the processes that have left the program's group but not its session. Call
+   * it before the program is cut short: a service that a finished program has put there may stay,
+   * but {@code timeout} and shells with job control put unfinished work there too.
+   */
+  void includeOtherGroups();
 
   /** Sends SIGTERM to the processes. */
   void terminate() throws InterruptedException;
 
   /** Sends SIGTERM to the processes, and kills those that remain after the grace period. */
-  void stop(Duration grace) throws InterruptedException;
+  default void stop(Duration grace) throws InterruptedException {
+    long startNanos = System.nanoTime();
+    try {
+      terminate();
+      while (System.nanoTime() - startNanos < grace.toNanos() && isRunning()) {
+        TimeUnit.MILLISECONDS.sleep(STEP_MILLIS);
+      }
+    } finally {
+      kill();
+    }
+  }
+
+  /** Sends SIGKILL to the processes. */
+  void kill() throws InterruptedException;
 
   /** Tells whether any of the processes is still running. */
   boolean isRunning() throws InterruptedException;

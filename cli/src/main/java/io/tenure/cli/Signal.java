@@ -74,9 +74,8 @@ enum Signal {
 
   private IllegalStateException failure(ReflectiveOperationException cause) {
     return new IllegalStateException(
-        "exec must handle SIG%s on a terminal, which needs the module jdk.unsupported and a JVM"
-                .formatted(name())
-            + " without -Xrs",
+        "exec can handle SIG%s only on a JVM with the module jdk.unsupported and without -Xrs"
+            .formatted(name()),
         cause);
   }
 }

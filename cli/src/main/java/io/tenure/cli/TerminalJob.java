@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.toMap;
 
 import io.tenure.spi.DaemonThread;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -15,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * A program that shares a terminal with its caller.
@@ -30,30 +30,43 @@ import java.util.function.Consumer;
  * -i} and a change of the process's title.
  */
 final class TerminalJob implements Program {
-  /** Bash and BusyBox call the limit on file locks {@code -x}, and Dash calls it {@code -w}. */
+  /**
+   * Bash and BusyBox call the limit on file locks {@code -x}, and Dash calls it {@code -w}. Java 17
+   * starts a process with SIGQUIT blocked, which GNU's {@code env} can undo.
+   */
   private static final String MARK_AND_EXEC =
       """
       { ulimit -S -x "$1" || ulimit -S -w "$1"; } 2>/dev/null
       shift
+      if env --default-signal=QUIT true 2>/dev/null; then
+        exec env --default-signal=QUIT sh -c 'exec "$@"' sh "$@"
+      fi
       exec "$@"
       """;
 
   private static final long SMALLEST_MARK = 100_000_000_000_000L;
   private static final long WATCH_MILLIS = 250;
-  private static final long STEP_MILLIS = 20;
 
   private final Process leader;
   private final long sharedGroup;
+  private final long session;
   private final String mark;
+  private volatile boolean includesOtherGroups;
 
   /** The start times of the program's processes, by their ids. */
   private final Map<Long, Long> known = new HashMap<>();
 
-  private TerminalJob(Process leader, long sharedGroup, String mark) {
+  private TerminalJob(Process leader, ProcessStatus own, String mark) {
     this.leader = leader;
-    this.sharedGroup = sharedGroup;
+    this.sharedGroup = own.group();
+    this.session = own.session();
     this.mark = mark;
     ProcessStatus.of(leader.pid()).ifPresent(it -> known.put(it.pid(), it.startTicks()));
+  }
+
+  /** Tells whether this process has a terminal. */
+  static boolean isPossible() {
+    return ProcessStatus.own().filter(ProcessStatus::hasTerminal).isPresent();
   }
 
   /** Starts the builder's command in this process's group. */
@@ -67,9 +80,9 @@ final class TerminalJob implements Program {
                 ? List.of("sh", "-c", MARK_AND_EXEC, "sh", mark)
                 : List.of("nice", "-n", "0"));
     command.addAll(builder.command());
-    long group = ProcessStatus.own().orElseThrow().group();
+    ProcessStatus own = ProcessStatus.own().orElseThrow();
     try {
-      TerminalJob job = new TerminalJob(builder.command(command).start(), group, mark);
+      TerminalJob job = new TerminalJob(builder.command(command).start(), own, mark);
       DaemonThread.of("tenure-exec-job", () -> job.watch(warn)).start();
       return job;
     } catch (IOException e) {
@@ -111,10 +124,11 @@ final class TerminalJob implements Program {
   }
 
   /**
-   * Lists the shared group, and the group that the program may have made for itself. Parents come
-   * first, so that a script gets a signal before it can react to the end of its child.
+   * Lists the groups in which the program's processes are looked for: at first the shared one, and
+   * the one that the program may have made for itself. Parents come first, so that a script gets a
+   * signal before it can react to the end of its child.
    *
-   * @param strangers the processes that are known to be in neither group, which need not be read
+   * @param strangers the processes that are known to be in other groups, which need not be read
    */
   private List<ProcessStatus> neighbours(Set<Long> strangers) {
     Set<Long> pids = new HashSet<>(ProcessStatus.pids());
@@ -123,7 +137,7 @@ final class TerminalJob implements Program {
     List<ProcessStatus> found =
         pids.stream()
             .flatMap(pid -> ProcessStatus.of(pid).stream())
-            .filter(it -> it.group() == sharedGroup || it.group() == leader.pid())
+            .filter(this::isNeighbour)
             .sorted(
                 Comparator.comparingLong(ProcessStatus::startTicks)
                     .thenComparingLong(ProcessStatus::pid))
@@ -131,6 +145,13 @@ final class TerminalJob implements Program {
     found.forEach(it -> pids.remove(it.pid()));
     strangers.addAll(pids);
     return found;
+  }
+
+  private boolean isNeighbour(ProcessStatus process) {
+    return process.group() == sharedGroup
+        || process.group() == leader.pid()
+        || (includesOtherGroups
+            && (process.session() == session || process.session() == leader.pid()));
   }
 
   private List<ProcessStatus> members() {
@@ -141,7 +162,7 @@ final class TerminalJob implements Program {
     Set<Long> parents = new HashSet<>();
     List<ProcessStatus> members = new ArrayList<>();
     for (ProcessStatus process : neighbours) {
-      if (process.group() != sharedGroup
+      if (process.group() == leader.pid()
           || parents.contains(process.parent())
           || isKnown(process)
           || process.file("limits").contains(mark)
@@ -169,9 +190,28 @@ final class TerminalJob implements Program {
   }
 
   @Override
+  public void includeOtherGroups() {
+    includesOtherGroups = true;
+  }
+
+  @Override
   public void terminate() throws InterruptedException {
+    terminate(any -> true);
+  }
+
+  /**
+   * Passes on a SIGTERM that the shared group has got already, as from {@code kill %1}. A second
+   * one would end the commands with which a script has begun to clean up.
+   */
+  void terminateOtherGroups() throws InterruptedException {
+    terminate(process -> process.group() != sharedGroup);
+  }
+
+  private void terminate(Predicate<ProcessStatus> needsSignal) throws InterruptedException {
     List<ProcessStatus> members = members();
-    members.forEach(it -> ProcessHandle.of(it.pid()).ifPresent(ProcessHandle::destroy));
+    members.stream()
+        .filter(needsSignal)
+        .forEach(it -> ProcessHandle.of(it.pid()).ifPresent(ProcessHandle::destroy));
     List<Long> suspended =
         members.stream().filter(ProcessStatus::isSuspended).map(ProcessStatus::pid).toList();
     if (!suspended.isEmpty()) {
@@ -179,21 +219,9 @@ final class TerminalJob implements Program {
     }
   }
 
-  @Override
-  public void stop(Duration grace) throws InterruptedException {
-    long startNanos = System.nanoTime();
-    try {
-      terminate();
-      while (System.nanoTime() - startNanos < grace.toNanos() && isRunning()) {
-        TimeUnit.MILLISECONDS.sleep(STEP_MILLIS);
-      }
-    } finally {
-      kill();
-    }
-  }
-
   /** Kills until no new process turns up, because a process may fork before its signal arrives. */
-  private void kill() {
+  @Override
+  public void kill() {
     Set<Long> tried = new HashSet<>();
     int before;
     do {

@@ -27,14 +27,19 @@ final class TerminalSignals {
 
   private TerminalSignals() {}
 
-  /** Begins to handle SIGINT, and returns empty if this process has no terminal. */
-  static Optional<TerminalSignals> install() {
-    if (ProcessStatus.own().filter(ProcessStatus::hasTerminal).isEmpty()) {
+  /** Begins to handle SIGINT, and returns empty if there is no terminal or the JVM cannot. */
+  static Optional<TerminalSignals> install(Consumer<String> warn) {
+    if (!TerminalJob.isPossible()) {
       return Optional.empty();
     }
     TerminalSignals signals = new TerminalSignals();
-    signals.restorations.add(Signal.INT.handle(signals::interrupted));
-    return Optional.of(signals);
+    try {
+      signals.restorations.add(Signal.INT.handle(signals::interrupted));
+      return Optional.of(signals);
+    } catch (IllegalStateException e) {
+      warn.accept(e.getMessage() + "; Ctrl+C or Ctrl+Z may leave the program without the lock");
+      return Optional.empty();
+    }
   }
 
   /**
@@ -70,6 +75,11 @@ final class TerminalSignals {
     }
     diesOfInterrupt = program.isEmpty();
     System.exit(INTERRUPTED);
+  }
+
+  /** Tells whether SIGTERM has reached this process's whole group, and so the program too. */
+  boolean wasGroupTerminated() throws InterruptedException {
+    return witness.orElseThrow().wasTerminated();
   }
 
   /** Notes that the program's own process has ended. */

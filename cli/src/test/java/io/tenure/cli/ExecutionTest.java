@@ -33,9 +33,13 @@ import org.junit.jupiter.api.io.TempDir;
 @NeedsStore("etcd")
 @NeedsSystem(
     linux = true,
-    programs = {"setsid", "script"})
+    programs = {"setsid", "script", "timeout"})
 class ExecutionTest {
   private static final Duration TTL = Duration.ofSeconds(3);
+
+  /** {@code timeout} makes a process group for itself and its program, which ignores SIGTERM. */
+  private static final String IN_ANOTHER_GROUP =
+      "timeout 100 sh -c 'trap \"\" TERM; echo $$ > child; exec sleep 100' >/dev/null 2>&1";
 
   private static StoreServer server;
 
@@ -93,9 +97,44 @@ class ExecutionTest {
 
   @Test
   void whatTheProgramLeavesInTheBackgroundIsStoppedToo() {
-    assertThat(script("sleep 1000 & echo $! > left").code()).isZero();
+    CommandResult ran = script("nohup sleep 1000 >/dev/null 2>&1 & echo $! > left");
 
+    assertThat(ran.code()).isZero();
+    assertThat(ran.err()).contains("stopped what the program left in the background", "setsid");
     assertThat(isAlive(read("left"))).isFalse();
+  }
+
+  @Test
+  void aServiceInAGroupOfItsOwnOutlivesAProgramThatEndsByItself() {
+    CommandResult ran = script(IN_ANOTHER_GROUP + " & until [ -s child ]; do sleep 0.05; done");
+
+    ProcessHandle service = ProcessHandle.of(Long.parseLong(read("child"))).orElseThrow();
+    try {
+      assertThat(ran).isEqualTo(new CommandResult(0, "", ""));
+      assertThat(isAlive(read("child"))).isTrue();
+    } finally {
+      service.destroyForcibly();
+    }
+  }
+
+  @Test
+  void aRevocationStopsTheProcessesInOtherGroupsToo() {
+    CompletableFuture<CommandResult> running =
+        CompletableFuture.supplyAsync(
+            () -> script("echo $TENURE_FENCING_TOKEN > token; " + IN_ANOTHER_GROUP + "; true"));
+    String child = read("child");
+
+    assertThat(run("revoke", "backup", "--token", read("token")).code()).isZero();
+
+    assertThat(answer(running).err()).contains("since lock/backup was lost");
+    eventually(() -> assertThat(isAlive(child)).isFalse());
+  }
+
+  @Test
+  void anArgumentThatNamesAnOpenFileGivesAWarning() {
+    assertThat(run("exec", "backup", "--", "true", "--file=/dev/fd/63").err())
+        .contains("cannot open /dev/fd/63", "<(...)");
+    assertThat(run("exec", "backup", "--", "true", "/dev/fd/0").err()).isEmpty();
   }
 
   @Test
