@@ -172,10 +172,15 @@ final class Execution {
     builder.command(ProgramWords.command(arguments.lock(), program, variables.keySet()));
     // Ctrl+Z may have suspended this process since the grant.
     Runnable check = () -> lease.ensureHeld(Duration.ZERO);
-    Program group =
-        terminal.isPresent()
-            ? terminal.get().start(builder, check, warn)
-            : TerminalJob.isPossible() ? TerminalJob.start(builder, warn) : ProcessGroup.start(builder);
+    Program group;
+    if (terminal.isPresent()) {
+      group = terminal.get().start(builder, check, warn);
+    } else if (TerminalJob.isPossible()) {
+      check.run();
+      group = TerminalJob.start(builder, warn);
+    } else {
+      group = ProcessGroup.start(builder);
+    }
     running = Optional.of(group);
     return group;
   }

@@ -42,7 +42,10 @@ class CrashedHolderTest {
               .candidate("billing-1")
               .leaseTtl(Duration.parse(args[2]))
               .build()) {
-        client.jobs().named("reports").schedule(Schedule.every(Duration.ofDays(3650)), (l, d) -> {});
+        client
+            .jobs()
+            .named("reports")
+            .schedule(Schedule.every(Duration.ofDays(3650)), (l, d) -> {});
         eventually(() -> assertThat(client.jobs().status("reports")).isPresent());
         try (Lease lease = client.lock("backup").acquire()) {
           System.out.println("holds " + lease.token());
