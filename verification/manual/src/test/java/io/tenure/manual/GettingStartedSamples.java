@@ -88,7 +88,8 @@ final class GettingStartedSamples {
 
   private ChildProgram start(String... jarAndArguments) {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    List<String> command = new ArrayList<>(List.of(java, "-jar"));
+    List<String> command =
+        new ArrayList<>(List.of(java, "-Dorg.slf4j.simpleLogger.logFile=System.out", "-jar"));
     command.addAll(List.of(jarAndArguments));
     return ChildProgram.start(new ProcessBuilder(command).directory(folder.toFile()));
   }
