@@ -1,5 +1,6 @@
 package io.tenure.testkit.chaos;
 
+import java.util.Optional;
 import io.tenure.testkit.server.NodeNetwork;
 import io.tenure.testkit.server.Store;
 import io.tenure.testkit.server.StoreCluster;
@@ -9,7 +10,23 @@ import java.util.Collections;
 import java.util.List;
 
 /** Three nodes that elect a leader, each in a network namespace of its own. */
-record QuorumTestbed(Store store, StoreCluster cluster, NodeNetwork network) implements Testbed {
+final class QuorumTestbed implements Testbed {
+  private final Store store;
+  private final StoreCluster cluster;
+  private final NodeNetwork network;
+  private Optional<StoreServer> frozenLeader = Optional.empty();
+
+  QuorumTestbed(Store store, StoreCluster cluster, NodeNetwork network) {
+    this.store = store;
+    this.cluster = cluster;
+    this.network = network;
+  }
+
+  @Override
+  public StoreCluster cluster() {
+    return cluster;
+  }
+
   @Override
   public List<FaultKind> faults() {
     return FaultKind.OF_QUORUM;
@@ -35,7 +52,10 @@ record QuorumTestbed(Store store, StoreCluster cluster, NodeNetwork network) imp
     List<Integer> clients = List.of(NodeNetwork.CLIENTS);
     switch (kind) {
       case NODE_KILLED -> node.kill();
-      case NODE_FROZEN -> node.pause();
+      case NODE_FROZEN -> {
+        frozenLeader = Optional.of(node).filter(cluster.leader()::equals);
+        node.pause();
+      }
       case NODE_PARTITIONED -> {
         network.drop(self, peers);
         network.drop(peers, self);
@@ -54,6 +74,12 @@ record QuorumTestbed(Store store, StoreCluster cluster, NodeNetwork network) imp
   @Override
   public void repair() {
     network.heal();
+    if (store == Store.ETCD) {
+      // When a leader of etcd thaws, it can revoke sessions that its successor has just renewed. No
+      // client can prevent that, so docs/backends/etcd.md tells operators to restart the member.
+      frozenLeader.ifPresent(StoreServer::kill);
+    }
+    frozenLeader = Optional.empty();
     cluster.nodes().forEach(StoreServer::resume);
     cluster.nodes().stream().filter(node -> !node.isRunning()).forEach(StoreServer::start);
   }
