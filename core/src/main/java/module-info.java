@@ -17,6 +17,7 @@ module io.tenure.core {
       io.tenure.consul,
       io.tenure.etcd,
       io.tenure.fencing,
+      io.tenure.inmemory,
       io.tenure.jdbc,
       io.tenure.kubernetes,
       io.tenure.kubernetes.backend,

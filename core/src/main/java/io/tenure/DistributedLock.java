@@ -96,6 +96,11 @@ public interface DistributedLock {
    * throws in two cases: a request has failed, or {@code timeout} is at least as long as the
    * client's request timeout. In all other cases it returns empty.
    *
+   * <p>This method returns on time even if the holder seems to be dead, and the client logs that
+   * case once. On the SQL databases, Redis and Kubernetes, a program that lives for less than a TTL
+   * can therefore miss a dead holder's lock in several runs in a row. Such a program should end
+   * with {@link #tryAcquire()}, which waits until the dead holder's session has ended.
+   *
    * @param timeout how long to wait; zero is the same as {@link #tryAcquire()}
    * @return the lease, or empty if it was not granted in that time
    * @throws InterruptedException if the thread is interrupted; nothing is held and no entry is left

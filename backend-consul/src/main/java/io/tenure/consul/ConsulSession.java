@@ -5,6 +5,8 @@ import io.tenure.Subscription;
 import io.tenure.consul.Cells.Writer;
 import io.tenure.consul.ErrorMapper.Request;
 import io.tenure.consul.RegressionDetector.Mark;
+import io.tenure.internal.support.SingleAttempts;
+import io.tenure.spi.Detail;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntryListener;
@@ -29,6 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +52,7 @@ final class ConsulSession implements StoreSession {
   private final Mark openedAt;
   private final SessionRevisionKey revisionKey;
   private final Entries entries;
+  private final SingleAttempts attempts;
   private final Cells cells;
   private final Followers followers;
   private final Set<EntryWatch> entryWatches = ConcurrentHashMap.newKeySet();
@@ -75,6 +79,9 @@ final class ConsulSession implements StoreSession {
     this.ended = openedAt.regressed();
     this.revisionKey = new SessionRevisionKey(agent, keys, regressions, id);
     this.entries = new Entries(agent, keys, store.queues(), regressions, revisionKey, id);
+    this.attempts =
+        new SingleAttempts(
+            queue -> store.queues().read(queue, Detail.NAMES).thenApply(QueueView::entries));
     this.cells = store.cells();
     this.followers = store.followers();
   }
@@ -162,6 +169,18 @@ final class ConsulSession implements StoreSession {
   public CompletionStage<List<Enqueued>> enqueueAll(Map<QueueName, EntrySpec> specs) {
     Map<QueueName, EntrySpec> copy = new LinkedHashMap<>(specs);
     return request(() -> entries.enqueueAll(copy));
+  }
+
+  @Override
+  public CompletionStage<List<Enqueued>> tryEnqueue(
+      Map<QueueName, EntrySpec> specs, Predicate<List<Entry>> grants) {
+    Map<QueueName, EntrySpec> copy = new LinkedHashMap<>(specs);
+    return request(
+        () ->
+            attempts.attempt(
+                copy,
+                grants,
+                () -> StoreSession.super.tryEnqueue(copy, grants).toCompletableFuture()));
   }
 
   @Override

@@ -19,6 +19,8 @@ import java.util.stream.Stream;
  * Entries are ordered by the Raft index of their creation, which is unique.
  */
 final class Queues {
+  private static final int CHANGE_ATTEMPTS = 5;
+
   private final Agent agent;
   private final Keys keys;
 
@@ -75,6 +77,11 @@ final class Queues {
    * Overwrites or deletes an entry of any session. An overwritten key stays held by its session.
    */
   CompletableFuture<Boolean> change(Entry entry, Optional<byte[]> payload) {
+    return change(entry, payload, 1);
+  }
+
+  /** Reads the entry again if its owner has changed or removed it between the read and the write. */
+  private CompletableFuture<Boolean> change(Entry entry, Optional<byte[]> payload, int attempt) {
     String what = "change " + entry;
     String key = keys.entry(entry);
     return agent
@@ -103,7 +110,11 @@ final class Queues {
                                               : change)
                                           .send(agent, what)))
                   .orElseGet(() -> change.send(agent, what))
-                  .thenApply(result -> result.requireApplied(what));
+                  .thenCompose(
+                      result ->
+                          result.failure() != null && attempt < CHANGE_ATTEMPTS
+                              ? change(entry, payload, attempt + 1)
+                              : CompletableFuture.completedFuture(result.requireApplied(what)));
             });
   }
 

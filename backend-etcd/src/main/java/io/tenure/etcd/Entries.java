@@ -8,6 +8,7 @@ import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.tenure.etcd.ErrorMapper.Effect;
+import io.tenure.internal.support.SingleAttempts;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -87,11 +89,42 @@ final class Entries {
                               "only some of " + specs + " existed, so all were deleted");
                         });
               }
-              List<Enqueued> enqueued = new ArrayList<>();
-              specs.forEach(
-                  (queue, spec) ->
-                      enqueued.add(enqueued(queue, spec, answer, 2 * enqueued.size())));
-              return CompletableFuture.completedFuture(enqueued);
+              return CompletableFuture.completedFuture(enqueued(specs, answer));
+            });
+  }
+
+  /**
+   * Creates exclusive entries only if their queues are empty, and otherwise answers with an empty
+   * list.
+   *
+   * @param enqueue creates the entries unconditionally. It is called if the queues are not taken
+   *     after all, because their keys are foreign or were created by an earlier request
+   */
+  CompletableFuture<List<Enqueued>> enqueueIfFree(
+      Map<QueueName, EntrySpec> specs,
+      Predicate<List<Entry>> grants,
+      Supplier<CompletableFuture<List<Enqueued>>> enqueue) {
+    String what = "enqueue " + specs.values();
+    List<QueueName> queues = List.copyOf(specs.keySet());
+    TxnRequest.Builder conditional = creation(specs).toBuilder().addAllFailure(reads(specs));
+    queues.forEach(queue -> conditional.addCompare(Protocol.hasNoOwnedKey(keys.queue(queue))));
+    TxnRequest txn = conditional.build();
+    return (queues.size() == 1 ? groups.send(what, queues.get(0), txn) : requests.txn(what, txn))
+        .exceptionallyCompose(error -> readIfNoSpace(what, txn, specs, error))
+        .thenCompose(answer -> withOwners(what, specs.keySet(), answer))
+        .thenCompose(
+            answer -> {
+              if (answer.getSucceeded()) {
+                return CompletableFuture.completedFuture(enqueued(specs, answer));
+              }
+              List<Entry> present = new ArrayList<>();
+              for (int i = 0; i < queues.size(); i++) {
+                List<KeyValue> all = answer.getResponses(2 * i + 1).getResponseRange().getKvsList();
+                Queues.entries(keys, queues.get(i), all, Detail.NAMES).forEach(present::add);
+              }
+              return SingleAttempts.isTaken(specs, grants, present)
+                  ? CompletableFuture.completedFuture(List.of())
+                  : enqueue.get();
             });
   }
 
@@ -203,6 +236,12 @@ final class Entries {
               }
               return answer;
             });
+  }
+
+  private List<Enqueued> enqueued(Map<QueueName, EntrySpec> specs, TxnResponse answer) {
+    List<Enqueued> all = new ArrayList<>();
+    specs.forEach((queue, spec) -> all.add(enqueued(queue, spec, answer, 2 * all.size())));
+    return all;
   }
 
   /**

@@ -5,6 +5,8 @@ import io.etcd.jetcd.api.LeaseRevokeRequest;
 import io.tenure.Subscription;
 import io.tenure.etcd.ErrorMapper.Effect;
 import io.tenure.etcd.RegressionDetector.Mark;
+import io.tenure.internal.support.SingleAttempts;
+import io.tenure.spi.Detail;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntryListener;
@@ -28,6 +30,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +47,7 @@ final class EtcdSession implements StoreSession {
   private final RemovalCheck removalCheck;
   private final Queues queues;
   private final Entries entries;
+  private final SingleAttempts sharedAttempts;
   private final Cells cells;
   private final Optional<ClosureDetector> closure;
   private final Set<EtcdSession> siblings;
@@ -79,6 +83,8 @@ final class EtcdSession implements StoreSession {
     this.queues = new Queues(requests, keys);
     this.removalCheck = new RemovalCheck(requests, regressionDetector);
     this.entries = new Entries(requests, connection, keys, leaseId, removalCheck);
+    this.sharedAttempts =
+        new SingleAttempts(queue -> queues.read(queue, Detail.NAMES).thenApply(QueueView::entries));
     this.cells = new Cells(requests, keys);
     this.entryWatches = entryWatches(store, false);
     this.ownEntryWatches = entryWatches(store, true);
@@ -140,6 +146,20 @@ final class EtcdSession implements StoreSession {
   public CompletionStage<List<Enqueued>> enqueueAll(Map<QueueName, EntrySpec> specs) {
     Map<QueueName, EntrySpec> copy = new LinkedHashMap<>(specs);
     return request(() -> entries.enqueueAll(copy));
+  }
+
+  @Override
+  public CompletionStage<List<Enqueued>> tryEnqueue(
+      Map<QueueName, EntrySpec> specs, Predicate<List<Entry>> grants) {
+    Map<QueueName, EntrySpec> copy = new LinkedHashMap<>(specs);
+    return request(
+        () -> {
+          Supplier<CompletableFuture<List<Enqueued>>> enqueue =
+              () -> StoreSession.super.tryEnqueue(copy, grants).toCompletableFuture();
+          return SingleAttempts.areExclusive(copy)
+              ? entries.enqueueIfFree(copy, grants, enqueue)
+              : sharedAttempts.attempt(copy, grants, enqueue);
+        });
   }
 
   @Override

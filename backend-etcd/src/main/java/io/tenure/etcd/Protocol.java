@@ -50,6 +50,14 @@ final class Protocol {
         .build();
   }
 
+  /** Requires that no key with the prefix has a lease. The prefix must end with a slash. */
+  static Compare hasNoOwnedKey(ByteString prefixWithSlash) {
+    return compare(prefixWithSlash, CompareTarget.LEASE, CompareResult.EQUAL)
+        .setRangeEnd(Keys.end(prefixWithSlash))
+        .setLease(0)
+        .build();
+  }
+
   /** Requires that the key exists and has this value. */
   static Compare isValue(ByteString key, byte[] value) {
     return compare(key, CompareTarget.VALUE, CompareResult.EQUAL)

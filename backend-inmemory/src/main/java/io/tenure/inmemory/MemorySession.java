@@ -2,6 +2,8 @@ package io.tenure.inmemory;
 
 import io.tenure.Subscription;
 import io.tenure.inmemory.model.StoredSession;
+import io.tenure.internal.support.SingleAttempts;
+import io.tenure.spi.Detail;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntryListener;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The client's side of a session, which turns each call into a request to the store. */
@@ -56,6 +59,23 @@ record MemorySession(MemoryConnection connection, StoredSession stored) implemen
   public CompletionStage<List<Enqueued>> enqueueAll(Map<QueueName, EntrySpec> specs) {
     Map<QueueName, EntrySpec> copy = new LinkedHashMap<>(specs);
     return connection.send(model -> model.enqueueAll(stored, copy));
+  }
+
+  @Override
+  public CompletionStage<List<Enqueued>> tryEnqueue(
+      Map<QueueName, EntrySpec> specs, Predicate<List<Entry>> grants) {
+    Map<QueueName, EntrySpec> copy = new LinkedHashMap<>(specs);
+    return connection.send(
+        model -> {
+          stored.requireOpen();
+          List<Entry> present =
+              copy.keySet().stream()
+                  .flatMap(queue -> model.view(queue, Detail.NAMES).entries().stream())
+                  .toList();
+          return SingleAttempts.isTaken(copy, grants, present)
+              ? List.of()
+              : model.enqueueAll(stored, copy);
+        });
   }
 
   @Override

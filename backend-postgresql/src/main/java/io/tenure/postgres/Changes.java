@@ -35,8 +35,16 @@ final class Changes {
   private final Enqueuing enqueuing;
   private final RequestGroups<Change, Result> groups;
 
+  /** Only changes of one kind share a transaction. */
+  private enum Kind {
+    ADD,
+    ADD_IF_FREE,
+    REMOVE
+  }
+
   /** Either an enqueue or a removal. */
-  private record Change(QueueName queue, Optional<EntrySpec> added, Optional<Entry> removed) {}
+  private record Change(
+      Kind kind, QueueName queue, Optional<EntrySpec> added, Optional<Entry> removed) {}
 
   /**
    * What a transaction has added and removed, by queue path. A group has at most one change for
@@ -49,7 +57,7 @@ final class Changes {
     this.groups =
         RequestGroups.inLockstep(
             MAX_GROUP_SIZE,
-            change -> change.added.isPresent(),
+            Change::kind,
             LINGER,
             group ->
                 session.askIdempotent(
@@ -61,8 +69,17 @@ final class Changes {
    * transaction has not added the entry, and the caller tries again in a separate transaction.
    */
   CompletableFuture<Optional<Added>> add(QueueName queue, EntrySpec spec) {
+    return add(Kind.ADD, queue, spec);
+  }
+
+  /** Like {@link #add}, but answers {@link Added#TAKEN} if the queue has a live entry. */
+  CompletableFuture<Optional<Added>> addIfFree(QueueName queue, EntrySpec spec) {
+    return add(Kind.ADD_IF_FREE, queue, spec);
+  }
+
+  private CompletableFuture<Optional<Added>> add(Kind kind, QueueName queue, EntrySpec spec) {
     return groups
-        .send(queue, new Change(queue, Optional.of(spec), Optional.empty()))
+        .send(queue, new Change(kind, queue, Optional.of(spec), Optional.empty()))
         .thenApply(result -> Optional.ofNullable(result.added.get(queue.path())));
   }
 
@@ -73,7 +90,7 @@ final class Changes {
    */
   CompletableFuture<Boolean> remove(Entry entry) {
     return groups
-        .send(entry.queue(), new Change(entry.queue(), Optional.empty(), Optional.of(entry)))
+        .send(entry.queue(), new Change(Kind.REMOVE, entry.queue(), Optional.empty(), Optional.of(entry)))
         .thenApply(result -> result.removed.contains(entry.queue().path()));
   }
 
@@ -84,7 +101,7 @@ final class Changes {
   private Result attempt(Db db, Sessions.Key key, RecentWrites.Answer answer, List<Change> group)
       throws SQLException {
     try {
-      return group.get(0).removed.isPresent()
+      return group.get(0).kind == Kind.REMOVE
           ? remove(db.withShortLockTimeout(), key, answer, group)
           : add(db.withShortLockTimeout(), key, answer, group);
     } catch (SQLException e) {
@@ -100,7 +117,10 @@ final class Changes {
       throws SQLException {
     Map<QueueName, EntrySpec> specs = new LinkedHashMap<>();
     group.forEach(change -> specs.put(change.queue, change.added.orElseThrow()));
-    Map<String, Added> added = enqueuing.each(db, key, specs);
+    Map<String, Added> added =
+        group.get(0).kind == Kind.ADD
+            ? enqueuing.each(db, key, specs)
+            : enqueuing.eachIfFree(db, key, specs);
     added.values().forEach(one -> one.recordIn(answer));
     return new Result(added, Set.of());
   }

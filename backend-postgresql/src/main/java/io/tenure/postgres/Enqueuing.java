@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toSet;
 
+import io.tenure.internal.support.SingleAttempts;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntrySpec;
@@ -44,6 +45,11 @@ final class Enqueuing {
         ORDER BY revision OFFSET 0) e"""
           .formatted(FLOORS, ExpiryQueries.isLate(1));
 
+  private static final String IS_NOT_WITHDRAWN =
+      """
+      NOT EXISTS (SELECT FROM tenure_withdrawn
+        WHERE session = :session AND queue = n.queue AND id = n.id OFFSET 0)""";
+
   /**
    * An SQL condition that is true if the entry to be added is not yet in its queue, and has not
    * been withdrawn (cancelled) by its session.
@@ -52,8 +58,17 @@ final class Enqueuing {
       """
       NOT EXISTS (SELECT FROM tenure_entry
         WHERE queue = n.queue AND revision >= n.floor AND id = n.id OFFSET 0)
-      AND NOT EXISTS (SELECT FROM tenure_withdrawn
-        WHERE session = :session AND queue = n.queue AND id = n.id OFFSET 0)""";
+      AND
+      """
+          + IS_NOT_WITHDRAWN;
+
+  /** Like {@link #IS_NEW}, but also requires that the queue is empty. */
+  private static final String IS_FIRST =
+      """
+      NOT EXISTS (SELECT FROM tenure_entry WHERE queue = n.queue AND revision >= n.floor OFFSET 0)
+      AND
+      """
+          + IS_NOT_WITHDRAWN;
 
   /**
    * Adds independent entries to different queues, each with its own revision. The queues are read
@@ -63,6 +78,15 @@ final class Enqueuing {
    */
   private static final Sql EACH =
       Sql.locked(Entries.LOCK, PRESENT, insert("nextval('tenure_revision')", "1", IS_NEW));
+
+  /** Like {@link #EACH}, but adds nothing to a queue that has entries. */
+  private static final Sql EACH_IF_FREE =
+      Sql.locked(Entries.LOCK, PRESENT, insert("nextval('tenure_revision')", "1", IS_FIRST));
+
+  /** Adds a set of entries atomically if all their queues are empty. */
+  private static final Sql ALL_IF_FREE = Sql.locked(Entries.LOCK, PRESENT, insertAll(IS_FIRST));
+
+  private static final Sql READ = Sql.transaction(PRESENT);
 
   /**
    * Adds a set of entries atomically, after removing any partial set from an earlier attempt. The
@@ -83,10 +107,7 @@ final class Enqueuing {
           DELETE FROM tenure_entry WHERE ctid = ANY (ARRAY (TABLE own))
             AND (SELECT count(*) FROM own) < cardinality(:queues) AND (%s)"""
               .formatted(WANTED, Sessions.STATE),
-          insert(
-              "(SELECT nextval('tenure_revision'))",
-              "cardinality(:queues)",
-              "(SELECT bool_and(%s) FROM %s)".formatted(IS_NEW, WANTED)),
+          insertAll(IS_NEW),
           PRESENT,
           Sessions.STATE + " FOR KEY SHARE");
 
@@ -137,6 +158,14 @@ final class Enqueuing {
         .formatted(revision, together, WANTED, Sessions.STATE, condition);
   }
 
+  /** Builds an INSERT of entries with one revision, all of which have to meet the condition. */
+  private static String insertAll(String condition) {
+    return insert(
+        "(SELECT nextval('tenure_revision'))",
+        "cardinality(:queues)",
+        "(SELECT bool_and(%s) FROM %s)".formatted(condition, WANTED));
+  }
+
   private Map<String, ?> values(Sessions.Key session, Map<QueueName, EntrySpec> specs) {
     return session.and(
         Map.of(
@@ -150,10 +179,12 @@ final class Enqueuing {
   /**
    * The result of an enqueue.
    *
-   * @param enqueued the result for each queue
+   * @param enqueued the result for each queue, or an empty list if a single attempt was refused
    * @param late the other sessions in these queues that seem to be dead
    */
   record Added(List<Enqueued> enqueued, Set<Long> late) {
+    static final Added TAKEN = new Added(List.of(), Set.of());
+
     Added recordIn(RecentWrites.Answer answer) {
       enqueued.forEach(one -> answer.exists(one.self()));
       return this;
@@ -180,7 +211,61 @@ final class Enqueuing {
    */
   Map<String, Added> each(Db db, Sessions.Key session, Map<QueueName, EntrySpec> specs)
       throws SQLException {
-    List<List<Row>> found = EACH.run(db, values(session, specs));
+    return added(session, specs, EACH.run(db, values(session, specs)));
+  }
+
+  /** Like {@link #each}, for exclusive entries that are not added behind a live entry. */
+  Map<String, Added> eachIfFree(Db db, Sessions.Key session, Map<QueueName, EntrySpec> specs)
+      throws SQLException {
+    List<List<Row>> found = EACH_IF_FREE.run(db, values(session, specs));
+    Map<String, Added> added = added(session, specs, found);
+    List<Entry> live = live(found.get(0));
+    specs.forEach(
+        (queue, spec) -> {
+          if (SingleAttempts.isTaken(Map.of(queue, spec), List::isEmpty, live)) {
+            added.putIfAbsent(queue.path(), Added.TAKEN);
+          }
+        });
+    return added;
+  }
+
+  /**
+   * Adds all of some exclusive entries, or none if one of them would be behind a live entry.
+   *
+   * @return empty if {@link #all} has to decide
+   */
+  Optional<Added> allIfFree(Db db, Sessions.Key session, Map<QueueName, EntrySpec> specs)
+      throws SQLException {
+    List<List<Row>> found = ALL_IF_FREE.run(db, values(session, specs));
+    if (found.get(1).isEmpty()) {
+      return SingleAttempts.isTaken(specs, List::isEmpty, live(found.get(0)))
+          ? Optional.of(Added.TAKEN)
+          : Optional.empty();
+    }
+    long revision = found.get(1).get(0).number(1);
+    List<Enqueued> answers = new ArrayList<>();
+    specs.forEach(
+        (queue, spec) -> answers.add(enqueued(own(session, queue, spec, revision), List.of())));
+    return Optional.of(new Added(answers, Set.of()));
+  }
+
+  /** Reads the entries of a queue whose sessions seem to be alive. */
+  List<Entry> live(Db db, Sessions.Key session, QueueName queue) throws SQLException {
+    Map<String, ?> values =
+        Map.of("queues", new String[] {queue.path()}, "floors", new Long[] {floor(queue)});
+    return live(READ.last(db, session.and(values)));
+  }
+
+  /**
+   * Leaves out the entries of sessions that seem to be dead. They must not refuse an attempt,
+   * because only a waiter ends such a session.
+   */
+  private static List<Entry> live(List<Row> present) {
+    return Entries.entries(present.stream().filter(row -> !row.flag(6)).toList());
+  }
+
+  private Map<String, Added> added(
+      Sessions.Key session, Map<QueueName, EntrySpec> specs, List<List<Row>> found) {
     Map<String, List<Row>> present = found.get(0).stream().collect(groupingBy(row -> row.text(0)));
     Map<String, Added> added = new HashMap<>();
     for (Row row : found.get(1)) {

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.tenure.Subscription;
+import io.tenure.internal.support.SingleAttempts;
 import io.tenure.internal.support.Stages;
 import io.tenure.postgres.Enqueuing.Added;
 import io.tenure.spi.Enqueued;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A session, which is stored as a row that each heartbeat updates. */
@@ -39,6 +41,7 @@ final class PostgresSession implements StoreSession {
   private final Renewals renewals;
   private final Enqueuing enqueuing = new Enqueuing();
   private final Changes changes = new Changes(this, enqueuing);
+  private final SingleAttempts sharedAttempts = new SingleAttempts(this::liveEntries);
   private final CompletableFuture<StoreException> ended = new CompletableFuture<>();
   private final AtomicReference<Use> use = new AtomicReference<>(Use.NONE_YET);
 
@@ -218,14 +221,40 @@ final class PostgresSession implements StoreSession {
 
   @Override
   public CompletionStage<Enqueued> enqueue(QueueName queue, EntrySpec spec) {
-    Map<QueueName, EntrySpec> specs = Map.of(queue, spec);
+    return finish(Map.of(queue, spec), changes.add(queue, spec)).thenApply(all -> all.get(0));
+  }
+
+  @Override
+  public CompletionStage<List<Enqueued>> tryEnqueue(
+      Map<QueueName, EntrySpec> specs, Predicate<List<Entry>> grants) {
+    Map<QueueName, EntrySpec> copy = new LinkedHashMap<>(specs);
+    if (!SingleAttempts.areExclusive(copy)) {
+      return sharedAttempts.attempt(
+          copy, grants, () -> StoreSession.super.tryEnqueue(copy, grants).toCompletableFuture());
+    }
+    if (copy.size() == 1) {
+      Map.Entry<QueueName, EntrySpec> only = copy.entrySet().iterator().next();
+      return finish(copy, changes.addIfFree(only.getKey(), only.getValue()));
+    }
+    return finish(
+        copy,
+        askIdempotent(
+            (db, key, answer) ->
+                enqueuing.allIfFree(db, key, copy).map(added -> added.recordIn(answer))));
+  }
+
+  private CompletableFuture<List<Entry>> liveEntries(QueueName queue) {
+    return NoConnectionException.endingAcquire(
+        askIdempotent((db, key, answer) -> enqueuing.live(db, key, queue)));
+  }
+
+  /** Completes an enqueue, with a separate transaction if its first request has no result. */
+  private CompletableFuture<List<Enqueued>> finish(
+      Map<QueueName, EntrySpec> specs, CompletableFuture<Optional<Added>> first) {
     CompletableFuture<Added> request =
-        changes
-            .add(queue, spec)
-            .thenCompose(
-                added ->
-                    added.map(CompletableFuture::completedFuture).orElseGet(() -> addAll(specs)));
-    return withoutDead(specs, request).thenApply(added -> added.enqueued().get(0));
+        first.thenCompose(
+            added -> added.map(CompletableFuture::completedFuture).orElseGet(() -> addAll(specs)));
+    return withoutDead(specs, request).thenApply(Added::enqueued);
   }
 
   @Override

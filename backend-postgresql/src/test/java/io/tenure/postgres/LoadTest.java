@@ -64,6 +64,19 @@ class LoadTest extends WithDatabase {
   }
 
   @Test
+  void evenTheFirstRefusalOfExclusiveLocksWritesNothing() {
+    answer(answer(patient.store(url).openSession()).enqueue(X, Patient.entry()));
+    StoreSession session = answer(patient.store(url).openSession());
+    QueueName free = new QueueName("default/lock/y");
+
+    for (var specs :
+        List.of(Map.of(X, Patient.entry()), Map.of(X, Patient.entry(), free, Patient.entry()))) {
+      assertThat(answer(session.tryEnqueue(specs, List::isEmpty))).isEmpty();
+    }
+    assertThat(entries()).isOne();
+  }
+
+  @Test
   void requestsThatWaitTogetherShareATransaction() throws Exception {
     StoreSession session = answer(patient.store(url).openSession());
     database.execute("BEGIN; LOCK tenure_entry");

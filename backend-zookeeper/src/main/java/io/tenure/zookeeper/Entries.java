@@ -1,10 +1,13 @@
 package io.tenure.zookeeper;
 
+import io.tenure.internal.support.SingleAttempts;
 import io.tenure.spi.ClientLog;
+import io.tenure.spi.Detail;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.QueueName;
+import io.tenure.spi.QueueView;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.zookeeper.ErrorMapper.Request;
@@ -22,6 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.data.ACL;
@@ -45,6 +50,7 @@ final class Entries {
   private final Function<String, List<ACL>> acls;
   private final SessionNodes sessionNodes;
   private final TransactionGroups groups;
+  private final SingleAttempts attempts = new SingleAttempts(this::read);
 
   Entries(
       Handle handle,
@@ -64,19 +70,56 @@ final class Entries {
   }
 
   CompletableFuture<Enqueued> enqueue(QueueName queue, EntrySpec spec) {
-    return enqueue(
-            Map.of(queue, spec), entries -> groups.create(entries.get(0)).thenApply(List::of))
+    return enqueue(Map.of(queue, spec), this::createOne, Supplier::get)
         .thenApply(enqueued -> enqueued.get(0));
   }
 
   /** Creates all entries in one transaction, so that they have the same transaction id. */
   CompletableFuture<List<Enqueued>> enqueueAll(Map<QueueName, EntrySpec> specs) {
-    return enqueue(specs, groups::createAll);
+    return enqueue(specs, groups::createAll, Supplier::get);
   }
 
+  CompletableFuture<List<Enqueued>> tryEnqueue(
+      Map<QueueName, EntrySpec> specs, Predicate<List<Entry>> grants) {
+    return enqueue(
+        specs,
+        specs.size() == 1 ? this::createOne : groups::createAll,
+        creation -> attempts.attempt(specs, grants, creation));
+  }
+
+  private CompletableFuture<List<NewEntry>> createOne(List<Creation> only) {
+    return groups.create(only.get(0)).thenApply(List::of);
+  }
+
+  /** Reads a queue after a sync, because a follower may still show a released entry. */
+  private CompletableFuture<List<Entry>> read(QueueName queue) {
+    return queues
+        .read(handle, queue, Detail.NAMES)
+        .thenApply(QueueView::entries)
+        .thenCompose(
+            all ->
+                queues
+                    .place(handle, queue)
+                    .ownerless()
+                    .countFirst(handle, all.stream().map(Entry::locator).toList())
+                    .thenApply(ownerless -> all.subList(ownerless, all.size())))
+        .exceptionally(
+            error -> {
+              throw ErrorMapper.explain(Request.READ, "read " + queue, error);
+            });
+  }
+
+  /**
+   * Creates entries, or finds those of an earlier request.
+   *
+   * @param unlessTaken runs the first creation, or answers with an empty list. The entries are on
+   *     the session's list by then, so that a withdrawal stops a creation that begins late
+   */
   private CompletableFuture<List<Enqueued>> enqueue(
       Map<QueueName, EntrySpec> specs,
-      Function<List<Creation>, CompletableFuture<List<NewEntry>>> send) {
+      Function<List<Creation>, CompletableFuture<List<NewEntry>>> send,
+      Function<Supplier<CompletableFuture<List<Enqueued>>>, CompletableFuture<List<Enqueued>>>
+          unlessTaken) {
     Object requestId = new Object();
     // Looking up the ACL may throw before anything is sent. Futures.attempt turns that exception
     // into a failed future.
@@ -93,7 +136,7 @@ final class Entries {
                 creations.add(new Creation(queue, path, spec, acls.apply(prefix), requestId));
               }
               return isNew
-                  ? create(creations, send, 1)
+                  ? unlessTaken.apply(() -> create(creations, send, 1))
                   : find(creations)
                       .thenCompose(
                           found -> {
@@ -109,18 +152,27 @@ final class Entries {
                                         "only some of the entries existed, so all were deleted"));
                           });
             })
-        .thenCompose(this::leaveTooLongQueues)
+        .thenCompose(
+            joined -> {
+              if (joined.isEmpty()) {
+                notCreated(specs, requestId);
+              }
+              return leaveTooLongQueues(joined);
+            })
         .exceptionally(
             error -> {
               StoreException known =
                   ErrorMapper.explain(Request.ENTRY, "enqueue " + specs.values(), error);
               if (known.outcome() == Outcome.REFUSED || known.outcome() == Outcome.NOT_DONE) {
-                specs.forEach(
-                    (queue, spec) ->
-                        sessionNodes.notCreated(new EntryId(queue, spec.id()), requestId));
+                notCreated(specs, requestId);
               }
               throw known;
             });
+  }
+
+  private void notCreated(Map<QueueName, EntrySpec> specs, Object requestId) {
+    specs.forEach(
+        (queue, spec) -> sessionNodes.notCreated(new EntryId(queue, spec.id()), requestId));
   }
 
   private CompletableFuture<List<Enqueued>> create(

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -129,6 +130,21 @@ final class ZooKeeperSession implements StoreSession {
         () -> {
           Cells.pruneDeletedCells(handle, sessionNodes, copy.size());
           return entries.enqueueAll(copy);
+        });
+  }
+
+  @Override
+  public CompletionStage<List<Enqueued>> tryEnqueue(
+      Map<QueueName, EntrySpec> specs, Predicate<List<Entry>> grants) {
+    Map<QueueName, EntrySpec> copy = new LinkedHashMap<>(specs);
+    return request(
+        Request.ENTRY,
+        "enqueue " + copy.values(),
+        () -> {
+          Cells.pruneDeletedCells(handle, sessionNodes, copy.size());
+          return entries
+              .tryEnqueue(copy, grants)
+              .thenApply(all -> all.size() == 1 ? List.of(heads.joined(all.get(0))) : all);
         });
   }
 

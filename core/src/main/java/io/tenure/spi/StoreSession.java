@@ -94,8 +94,11 @@ public interface StoreSession {
   }
 
   /**
-   * Like {@link #enqueue} or {@link #enqueueAll}, for a caller that will not wait. A backend on
-   * which writes compete may answer without a write if live entries block one of the new entries.
+   * Like {@link #enqueue} or {@link #enqueueAll}, for a caller that will not wait. If live entries
+   * block one of the new entries, the backend should answer without a write, because an entry that
+   * is created only to be removed refuses other callers meanwhile. A backend that cannot decide in
+   * one request may write at a session's first refusal, and read first from then on. A refusal must
+   * not rest on an entry whose removal was answered before this call.
    *
    * @param specs the entry for each of 1 to 16 queues
    * @param grants tells whether a new entry would hold its lock behind the given entries

@@ -376,6 +376,12 @@ final class Expiry {
         .completeOnTimeout(false, maxWaitNanos, TimeUnit.NANOSECONDS);
   }
 
+  /** Returns whether a session is being observed, and its renewal is not overdue. */
+  boolean seemsAlive(String session) {
+    Observation seen = observed.get(session);
+    return seen != null && !seen.isOverdue() && !seen.isDead();
+  }
+
   /**
    * Returns how long it may take to end a session that seems to be dead, which is the session's
    * TTL. Returns empty if the session does not seem to be dead.

@@ -1,6 +1,7 @@
 package io.tenure.kubernetes.backend;
 
 import io.tenure.Subscription;
+import io.tenure.internal.support.SingleAttempts;
 import io.tenure.kubernetes.backend.RegressionDetector.Mark;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.Detail;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -143,6 +145,41 @@ final class KubernetesSession implements StoreSession {
 
   @Override
   public CompletionStage<List<Enqueued>> enqueueAll(Map<QueueName, EntrySpec> specs) {
+    return enqueueUnless(specs, transaction -> false);
+  }
+
+  @Override
+  public CompletionStage<List<Enqueued>> tryEnqueue(
+      Map<QueueName, EntrySpec> specs, Predicate<List<Entry>> grants) {
+    return enqueueUnless(specs, transaction -> isTaken(transaction, specs, grants))
+        .thenApply(
+            answers -> {
+              if (answers.isEmpty()) {
+                store.expiry().requestCheck();
+              }
+              return answers;
+            });
+  }
+
+  /**
+   * Returns whether entries of sessions that seem to be alive block a new entry. Behind any other
+   * session, the entry is created all the same, because only a waiter ends a dead session. The
+   * {@link Writer} confirms what is read here, so a refusal never rests on an old snapshot.
+   */
+  private boolean isTaken(
+      Transaction transaction, Map<QueueName, EntrySpec> specs, Predicate<List<Entry>> grants) {
+    List<Entry> live =
+        specs.keySet().stream()
+            .flatMap(queue -> transaction.queue(queue.path()).toEntries(Detail.NAMES).stream())
+            .filter(it -> it.locator().equals(id) || store.expiry().seemsAlive(it.locator()))
+            .toList();
+    // Asking for a session makes the patch test it, in case its client has closed since.
+    return SingleAttempts.isTaken(specs, grants, live)
+        && live.stream().allMatch(entry -> transaction.hasSession(entry.locator()));
+  }
+
+  private CompletableFuture<List<Enqueued>> enqueueUnless(
+      Map<QueueName, EntrySpec> specs, Predicate<Transaction> isTaken) {
     long endNanos = System.nanoTime() + maxWaitNanos;
     hasEnqueued = true;
     return store
@@ -150,6 +187,9 @@ final class KubernetesSession implements StoreSession {
         .change(
             transaction -> {
               requireExists(transaction);
+              if (isTaken.test(transaction)) {
+                return List.<List<Entry>>of();
+              }
               if (!specs.entrySet().stream().allMatch(each -> isThere(transaction, each))) {
                 long number = transaction.nextNumber();
                 specs.forEach((queue, spec) -> add(transaction, queue, spec, number));

@@ -31,6 +31,9 @@ public final class QueueContext extends SessionContext {
   /** The number of entries that are being removed, which the entries keep up to date. */
   public final AtomicInteger removals = new AtomicInteger();
 
+  /** Whether a timed call has warned of a dead holder. Only the lane may use this field. */
+  public boolean hasWarnedOfDeadHolder;
+
   /**
    * Detects crashes of other clients on this machine. It is empty unless the client has a crash
    * directory that can be used.

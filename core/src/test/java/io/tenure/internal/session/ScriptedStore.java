@@ -48,6 +48,7 @@ public final class ScriptedStore implements StoreConnection {
   public boolean opensAtOnce = true;
   public boolean beatsAtOnce = true;
   public boolean closesAtOnce = true;
+  public Duration pendingExpiry = Duration.ZERO;
 
   /** Throws the failure of the next watches. */
   public Runnable watchesFail = () -> {};
@@ -196,6 +197,11 @@ public final class ScriptedStore implements StoreConnection {
     public void close() {
       over = true;
     }
+  }
+
+  @Override
+  public Duration pendingExpiry(QueueName queue) {
+    return pendingExpiry;
   }
 
   @Override

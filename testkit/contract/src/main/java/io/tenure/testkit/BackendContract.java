@@ -149,6 +149,13 @@ public abstract class BackendContract {
   }
 
   @Nested
+  class SingleAttempts extends SingleAttemptContract {
+    SingleAttempts() {
+      super(BackendContract.this);
+    }
+  }
+
+  @Nested
   class LockSets extends LockSetContract {
     LockSets() {
       super(BackendContract.this);

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A session with scripted faults. */
@@ -55,6 +56,12 @@ record FaultySession(CallInterceptor interceptor, StoreSession real, StoreConnec
   @Override
   public CompletionStage<List<Enqueued>> enqueueAll(Map<QueueName, EntrySpec> specs) {
     return interceptor.route(StoreCall.ENQUEUE, () -> real.enqueueAll(specs));
+  }
+
+  @Override
+  public CompletionStage<List<Enqueued>> tryEnqueue(
+      Map<QueueName, EntrySpec> specs, Predicate<List<Entry>> grants) {
+    return interceptor.route(StoreCall.ENQUEUE, () -> real.tryEnqueue(specs, grants));
   }
 
   @Override

@@ -9,7 +9,10 @@ public enum StoreCall {
   OPEN_SESSION,
   /** {@link StoreSession#heartbeat()}. */
   HEARTBEAT,
-  /** {@link StoreSession#enqueue} and {@link StoreSession#enqueueAll}. */
+  /**
+   * {@link StoreSession#enqueue}, {@link StoreSession#enqueueAll} and {@link
+   * StoreSession#tryEnqueue}.
+   */
   ENQUEUE,
   /** {@link StoreSession#remove}. */
   REMOVE,

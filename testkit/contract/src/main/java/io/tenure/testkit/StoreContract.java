@@ -201,6 +201,22 @@ abstract class StoreContract extends SpiGroup {
   }
 
   @Test
+  void anOperatorsChangeIsAnsweredWhileTheOwnerRemovesTheEntry() {
+    StoreSession owner = session();
+    for (int round = 0; round < 10; round++) {
+      Entry entry = enqueue(owner).self();
+      Optional<byte[]> payload = round % 2 == 0 ? Optional.of(new byte[3]) : Optional.empty();
+
+      var removal = owner.remove(entry);
+      var change = probe.change(entry, payload);
+
+      assertThat(change).succeedsWithin(Eventually.BOUND);
+      answer(removal);
+      assertThat(entries(queue)).isEmpty();
+    }
+  }
+
+  @Test
   void theQueuesOfADirectoryAreThoseWithEntries() {
     StoreSession session = session();
     enqueue(session);

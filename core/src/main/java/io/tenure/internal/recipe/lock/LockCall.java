@@ -1,10 +1,12 @@
 package io.tenure.internal.recipe.lock;
 
 import io.tenure.CoordinationException;
+import io.tenure.DistributedLock;
 import io.tenure.internal.queue.Contender;
 import io.tenure.internal.queue.HeldLease;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.session.Failures;
+import io.tenure.spi.ClientLog;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.Scheduler;
 import io.tenure.spi.StoreException;
@@ -13,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** One attempt to acquire a lock. */
 final class LockCall implements Contender.Listener {
+  private static final ClientLog log = ClientLog.of(DistributedLock.class);
+
   private final QueueContext context;
   private final WaitTimeout timeout;
   private final Contender contender;
@@ -26,6 +30,7 @@ final class LockCall implements Contender.Listener {
 
   private boolean settled;
   private boolean awaitsExpiry;
+  private boolean isRefused;
   private Scheduler.Cancellable timer = () -> {};
 
   LockCall(QueueContext context, Contender.Terms terms, WaitTimeout timeout) {
@@ -76,11 +81,23 @@ final class LockCall implements Contender.Listener {
     long waitedNanos = contender.waitedNanos();
     StoreException failure = contender.failure();
     boolean unanswered = contender.isUnanswered() && context.isOutage(timeout.nanos(), failure);
+    warnIfHolderSeemsDead();
     contender.leave();
     if (unanswered) {
       settle(Failures.unanswered(what(), waitedNanos, failure));
     } else {
       settle(Optional.empty());
+    }
+  }
+
+  private void warnIfHolderSeemsDead() {
+    if (timeout.waits() && !context.hasWarnedOfDeadHolder && pendingExpiryNanos() > 0) {
+      context.hasWarnedOfDeadHolder = true;
+      log.warn(
+          "the wait for {} has timed out, and the holder seems to be dead. On this store, a client"
+              + " has to watch a dead holder for a whole TTL. A program that exits sooner should"
+              + " end with tryAcquire() without a timeout, which waits for that time",
+          what());
     }
   }
 
@@ -112,18 +129,34 @@ final class LockCall implements Contender.Listener {
     if (timeout.waits() || awaitsExpiry) {
       return true;
     }
-    long expiryNanos = 0;
-    for (QueueName queue : contender.terms.queues()) {
-      expiryNanos = Math.max(expiryNanos, context.store.pendingExpiry(queue).toNanos());
-    }
+    long expiryNanos = pendingExpiryNanos();
     awaitsExpiry = expiryNanos > 0;
     if (awaitsExpiry) {
       timer.cancel();
       timer = context.after(expiryNanos, this::timeOut);
     } else {
-      settle(Optional.empty());
+      isRefused = true;
     }
     return awaitsExpiry;
+  }
+
+  /**
+   * Reports a refusal only when its entry is gone, because that entry could refuse the caller's
+   * next attempt. If the store does not confirm the removal, the timer reports the refusal.
+   */
+  @Override
+  public void left() {
+    if (isRefused && !settled) {
+      settle(Optional.empty());
+    }
+  }
+
+  private long pendingExpiryNanos() {
+    long nanos = 0;
+    for (QueueName queue : contender.terms.queues()) {
+      nanos = Math.max(nanos, context.store.pendingExpiry(queue).toNanos());
+    }
+    return nanos;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.tenure.internal.recipe.lock;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,7 +13,10 @@ import io.tenure.internal.queue.HeldLease;
 import io.tenure.internal.queue.LeakDetector.LeaseHandle;
 import io.tenure.internal.queue.Script;
 import io.tenure.internal.session.ScriptedStore;
+import io.tenure.spi.ClientLog;
 import io.tenure.spi.StoreException.Outcome;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -103,9 +107,46 @@ class LockCallTest {
     store.enqueued(1, 7, 91);
     script.callUsers();
 
-    assertThat(Script.now(result)).isEmpty();
+    assertThat(result).as("while its entry could refuse the next attempt").isNotDone();
     store.take("remove 1").complete(true);
+    script.callUsers();
+    assertThat(Script.now(result)).isEmpty();
     assertNothingIsLeft();
+  }
+
+  @Test
+  void aRefusedAttemptIsEmptyEvenIfItsRemovalIsNotAnswered() {
+    CompletableFuture<Optional<Lease>> result = lock.tryAcquireAsync();
+    store.enqueued(1, 7, 91);
+    script.time.pass(Script.REQUEST_TIMEOUT);
+    script.callUsers();
+    assertThat(Script.now(result)).isEmpty();
+  }
+
+  @Test
+  void aTimedCallReturnsOnTimeAndWarnsOnceIfTheHolderSeemsDead() {
+    assertThat(logOfTimedCall(1)).doesNotContain("seems to be dead");
+    store.pendingExpiry = ScriptedStore.TTL;
+    assertThat(logOfTimedCall(2)).contains("lock 'a'", "seems to be dead", "tryAcquire()");
+    assertThat(logOfTimedCall(3)).doesNotContain("seems to be dead");
+  }
+
+  private String logOfTimedCall(int entry) {
+    PrintStream console = System.err;
+    ByteArrayOutputStream logged = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(logged, true, UTF_8));
+    try {
+      CompletableFuture<Optional<Lease>> result = lock.tryAcquireAsync(TIMEOUT);
+      store.enqueued(entry, 7, 91);
+      script.time.pass(TIMEOUT);
+      script.callUsers();
+      assertThat(Script.now(result)).isEmpty();
+      store.take("remove " + entry).complete(true);
+      ClientLog.flush(Duration.ofSeconds(30).toNanos());
+    } finally {
+      System.setErr(console);
+    }
+    return logged.toString(UTF_8);
   }
 
   @Test
