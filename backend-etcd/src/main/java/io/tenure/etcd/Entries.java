@@ -107,7 +107,7 @@ final class Entries {
     String what = "enqueue " + specs.values();
     List<QueueName> queues = List.copyOf(specs.keySet());
     TxnRequest.Builder conditional = creation(specs).toBuilder().addAllFailure(reads(specs));
-    queues.forEach(queue -> conditional.addCompare(Protocol.hasNoOwnedKey(keys.queue(queue))));
+    queues.forEach(queue -> conditional.addCompare(Protocol.isEmpty(keys.queue(queue))));
     TxnRequest txn = conditional.build();
     return (queues.size() == 1 ? groups.send(what, queues.get(0), txn) : requests.txn(what, txn))
         .exceptionallyCompose(error -> readIfNoSpace(what, txn, specs, error))

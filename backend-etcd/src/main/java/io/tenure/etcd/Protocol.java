@@ -50,12 +50,9 @@ final class Protocol {
         .build();
   }
 
-  /** Requires that no key with the prefix has a lease. The prefix must end with a slash. */
-  static Compare hasNoOwnedKey(ByteString prefixWithSlash) {
-    return compare(prefixWithSlash, CompareTarget.LEASE, CompareResult.EQUAL)
-        .setRangeEnd(Keys.end(prefixWithSlash))
-        .setLease(0)
-        .build();
+  /** Requires that no key has the prefix, which must end with a slash. */
+  static Compare isEmpty(ByteString prefixWithSlash) {
+    return isAbsent(prefixWithSlash).toBuilder().setRangeEnd(Keys.end(prefixWithSlash)).build();
   }
 
   /** Requires that the key exists and has this value. */
