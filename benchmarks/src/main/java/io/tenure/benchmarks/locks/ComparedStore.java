@@ -100,6 +100,16 @@ record ComparedStore(StoreServer server, Library tenure, List<Library> peers, Ru
       }
 
       @Override
+      public boolean tryCycle(String name) {
+        RLock lock = locks.apply(redisson, name);
+        boolean granted = lock.tryLock();
+        if (granted) {
+          lock.unlock();
+        }
+        return granted;
+      }
+
+      @Override
       public void close() {
         redisson.shutdown();
       }

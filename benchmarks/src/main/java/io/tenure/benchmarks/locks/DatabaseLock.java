@@ -9,6 +9,7 @@ import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -60,9 +61,23 @@ final class DatabaseLock {
     // Use a very long lockAtMostFor, because ShedLock does not renew a lock, and some locks must
     // stay held for the whole benchmark run.
     Duration atMost = Duration.ofDays(1);
-    return name ->
-        poll(() -> provider.lock(new LockConfiguration(Instant.now(), name, atMost, Duration.ZERO)))
-            ::unlock;
+    return new Client() {
+      private Optional<SimpleLock> attempt(String name) {
+        return provider.lock(new LockConfiguration(Instant.now(), name, atMost, Duration.ZERO));
+      }
+
+      @Override
+      public AutoCloseable acquire(String name) throws Exception {
+        return poll(() -> attempt(name))::unlock;
+      }
+
+      @Override
+      public boolean tryCycle(String name) {
+        Optional<SimpleLock> lock = attempt(name);
+        lock.ifPresent(SimpleLock::unlock);
+        return lock.isPresent();
+      }
+    };
   }
 
   static Client tenure(Backend backend) {
@@ -72,6 +87,11 @@ final class DatabaseLock {
       @Override
       public AutoCloseable acquire(String name) throws InterruptedException {
         return client.lock(name).acquire();
+      }
+
+      @Override
+      public boolean tryCycle(String name) throws InterruptedException {
+        return LockImplementations.tryCycleOf(client, name);
       }
 
       @Override

@@ -3,6 +3,7 @@ package io.tenure.benchmarks.locks;
 import io.tenure.kubernetes.backend.KubernetesBackend;
 import io.tenure.testkit.server.KubernetesServer;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -40,18 +41,30 @@ final class KubernetesRivals {
 
     @Override
     public void cycle(String name) throws IOException, InterruptedException {
-      send(
-          HttpRequest.newBuilder(URI.create(leases))
-              .header("Content-Type", "application/json")
-              .POST(BodyPublishers.ofString("{\"metadata\": {\"name\": \"" + name + "\"}}")));
-      send(HttpRequest.newBuilder(URI.create(leases + "/" + name)).DELETE());
+      if (!tryCycle(name)) {
+        throw new IllegalStateException("the lock '" + name + "' is held");
+      }
     }
 
-    private void send(HttpRequest.Builder request) throws IOException, InterruptedException {
+    @Override
+    public boolean tryCycle(String name) throws IOException, InterruptedException {
+      return send(
+              HttpRequest.newBuilder(URI.create(leases))
+                  .header("Content-Type", "application/json")
+                  .POST(BodyPublishers.ofString("{\"metadata\": {\"name\": \"" + name + "\"}}")))
+          && send(HttpRequest.newBuilder(URI.create(leases + "/" + name)).DELETE());
+    }
+
+    /** Returns false if the Lease exists already. */
+    private boolean send(HttpRequest.Builder request) throws IOException, InterruptedException {
       HttpResponse<String> response = client.send(request.build(), BodyHandlers.ofString());
+      if (response.statusCode() == HttpURLConnection.HTTP_CONFLICT) {
+        return false;
+      }
       if (response.statusCode() / 100 != 2) {
         throw new IOException(response + ": " + response.body());
       }
+      return true;
     }
 
     @Override

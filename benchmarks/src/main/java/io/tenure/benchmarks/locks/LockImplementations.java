@@ -7,13 +7,20 @@ import com.ecwid.consul.v1.session.model.NewSession;
 import com.ecwid.consul.v1.session.model.Session;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
+import io.etcd.jetcd.op.Cmp;
+import io.etcd.jetcd.op.CmpTarget;
+import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.PutOption;
 import io.tenure.CoordinationClient;
+import io.tenure.Lease;
 import io.tenure.spi.Backend;
 import io.tenure.testkit.server.StoreServer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
@@ -29,6 +36,12 @@ final class LockImplementations {
 
   static LockImplementation tenure(Backend backend) {
     return new LockImplementation("Tenure", () -> new TenureLocker(backend));
+  }
+
+  static boolean tryCycleOf(CoordinationClient client, String name) throws InterruptedException {
+    Optional<Lease> lease = client.lock(name).tryAcquire();
+    lease.ifPresent(Lease::close);
+    return lease.isPresent();
   }
 
   private record TenureLocker(CoordinationClient client) implements Locker {
@@ -47,6 +60,11 @@ final class LockImplementations {
     @Override
     public void cycle(String name) throws InterruptedException {
       client.lock(name).acquire().close();
+    }
+
+    @Override
+    public boolean tryCycle(String name) throws InterruptedException {
+      return tryCycleOf(client, name);
     }
 
     @Override
@@ -78,15 +96,38 @@ final class LockImplementations {
       this(Client.builder().endpoints(url).build(), new ConcurrentHashMap<>());
     }
 
-    @Override
-    public void cycle(String name) throws Exception {
+    private long ownLease() throws Exception {
       Long leaseId = leases.get(Thread.currentThread());
       if (leaseId == null) {
         leaseId = lease(client);
         leases.put(Thread.currentThread(), leaseId);
       }
-      ByteSequence key = client.getLockClient().lock(bytes("peer/" + name), leaseId).get().getKey();
+      return leaseId;
+    }
+
+    @Override
+    public void cycle(String name) throws Exception {
+      ByteSequence key = client.getLockClient().lock(bytes("peer/" + name), ownLease()).get().getKey();
       client.getLockClient().unlock(key).get();
+    }
+
+    /** Creates a key if it is absent, because jetcd's lock always waits. */
+    @Override
+    public boolean tryCycle(String name) throws Exception {
+      ByteSequence key = bytes("peer/" + name);
+      boolean granted =
+          client
+              .getKVClient()
+              .txn()
+              .If(new Cmp(key, Cmp.Op.EQUAL, CmpTarget.createRevision(0)))
+              .Then(Op.put(key, ByteSequence.EMPTY, PutOption.builder().withLeaseId(ownLease()).build()))
+              .commit()
+              .get()
+              .isSucceeded();
+      if (granted) {
+        client.getKVClient().delete(key).get();
+      }
+      return granted;
     }
 
     @Override
@@ -116,12 +157,25 @@ final class LockImplementations {
       this(framework, new ConcurrentHashMap<>());
     }
 
+    private InterProcessMutex mutex(String name) {
+      return mutexes.computeIfAbsent(name, it -> new InterProcessMutex(framework, "/peer/" + it));
+    }
+
     @Override
     public void cycle(String name) throws Exception {
-      InterProcessMutex mutex =
-          mutexes.computeIfAbsent(name, it -> new InterProcessMutex(framework, "/peer/" + it));
+      InterProcessMutex mutex = mutex(name);
       mutex.acquire();
       mutex.release();
+    }
+
+    @Override
+    public boolean tryCycle(String name) throws Exception {
+      InterProcessMutex mutex = mutex(name);
+      boolean granted = mutex.acquire(0, TimeUnit.MILLISECONDS);
+      if (granted) {
+        mutex.release();
+      }
+      return granted;
     }
 
     @Override
@@ -149,17 +203,25 @@ final class LockImplementations {
       return client.sessionCreate(session, QueryParams.DEFAULT).getValue();
     }
 
-    /** This lock cannot wait for another holder, so it is measured only without contention. */
+    /** This lock cannot wait for another holder, so the name must be free. */
     @Override
     public void cycle(String name) {
+      if (!tryCycle(name)) {
+        throw new IllegalStateException("the lock '" + name + "' is held");
+      }
+    }
+
+    @Override
+    public boolean tryCycle(String name) {
       PutParams acquire = new PutParams();
       acquire.setAcquireSession(session);
       if (!client.setKVBinaryValue("peer/" + name, NOTHING, acquire).getValue()) {
-        throw new IllegalStateException("the lock '" + name + "' is held");
+        return false;
       }
       PutParams release = new PutParams();
       release.setReleaseSession(session);
       client.setKVBinaryValue("peer/" + name, NOTHING, release);
+      return true;
     }
 
     @Override

@@ -1,0 +1,100 @@
+package io.tenure.benchmarks.locks;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Measures how often a second one lock is granted while four clients try to get it without waiting,
+ * and each winner releases it at once. Tenure and its {@linkplain Rivals rival} take turns. It
+ * takes {@code --stores}, {@code --warm-up}, {@code --seconds}, {@code --rounds} and {@code
+ * --round-trip-ms}.
+ */
+public final class AttemptComparison {
+  private static final int CLIENTS = 4;
+
+  private AttemptComparison() {}
+
+  /** The competing clients of one library, with a thread for each. */
+  private static final class Pollers implements AutoCloseable {
+    private final ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
+    private final List<Locker> clients = new ArrayList<>();
+
+    void connect(LockImplementation library) throws Exception {
+      for (int i = 0; i < CLIENTS; i++) {
+        clients.add(library.connect().call());
+        clients.get(i).cycle("polled");
+      }
+    }
+
+    double grantsPerSecond(double seconds) throws Exception {
+      long begun = System.nanoTime();
+      LongAdder grants = new LongAdder();
+      List<Future<?>> running = new ArrayList<>();
+      for (Locker client : clients) {
+        running.add(
+            threads.submit(
+                () -> {
+                  do {
+                    grants.add(client.tryCycle("polled") ? 1 : 0);
+                  } while (System.nanoTime() - begun < seconds * 1e9);
+                  return null;
+                }));
+      }
+      for (Future<?> thread : running) {
+        thread.get();
+      }
+      return grants.sum() * 1e9 / (System.nanoTime() - begun);
+    }
+
+    @Override
+    public void close() throws Exception {
+      threads.shutdownNow();
+      for (Locker client : clients) {
+        client.close();
+      }
+    }
+  }
+
+  /** Prints the table. */
+  public static void main(String... args) throws Exception {
+    Options options = Options.parse(args);
+    System.out.println("| Store | Other library | Its grants a second | Tenure's | Ratio |");
+    System.out.println("|---|---|--:|--:|--:|");
+    for (String store : options.stores()) {
+      System.out.println(row(store, options));
+    }
+    // The clients of some stores leave non-daemon threads behind.
+    System.exit(0);
+  }
+
+  /** Measures one store. */
+  static String row(String store, Options options) throws Exception {
+    try (Rivals rivals = Rivals.start(store, options.roundTrip());
+        Pollers tenure = new Pollers();
+        Pollers peer = new Pollers()) {
+      tenure.connect(rivals.tenure());
+      peer.connect(rivals.peer());
+      tenure.grantsPerSecond(options.warmUpSeconds());
+      peer.grantsPerSecond(options.warmUpSeconds());
+      double[] own = new double[options.rounds()];
+      double[] other = new double[options.rounds()];
+      for (int round = 0; round < options.rounds(); round++) {
+        own[round] = tenure.grantsPerSecond(options.seconds());
+        other[round] = peer.grantsPerSecond(options.seconds());
+      }
+      return String.format(
+          Locale.ROOT,
+          "| %s | %s | %,.0f | %,.0f | %s |",
+          rivals.store().replaceFirst(" \\(.*", ""),
+          rivals.label(),
+          Turns.median(other),
+          Turns.median(own),
+          Turns.ratio(own, other));
+    }
+  }
+}
