@@ -28,6 +28,11 @@ interface Connections {
    */
   <T> T use(Work<T> work) throws SQLException;
 
+  /** Runs a write on the connection that {@link #use} has passed to the work. */
+  default int update(Connection connection, Sql sql) throws SQLException {
+    return sql.update(connection);
+  }
+
   /**
    * Runs work on a new connection to the server that a new client would reach, and closes that
    * connection. A failure does not affect the other connections.

@@ -142,6 +142,10 @@ final class Connector {
     }
   }
 
+  boolean isSqlite() {
+    return address.product() == Product.SQLITE;
+  }
+
   List<String> problems() {
     return Stream.concat(address.problems().stream(), warnings.sentences().stream()).toList();
   }

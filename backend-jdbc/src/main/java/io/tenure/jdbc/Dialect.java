@@ -48,7 +48,7 @@ interface Dialect {
 
   /**
    * Returns a further condition for a swap, which begins with AND and holds if other records pass
-   * their checks. It is empty for an embedded database, where a read costs no round trip.
+   * their checks. If it is empty, the backend reads those records first.
    */
   default Optional<Sql> passes(Map<String, Long> checks) {
     return Optional.empty();

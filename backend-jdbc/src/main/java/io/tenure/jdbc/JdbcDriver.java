@@ -188,7 +188,7 @@ final class JdbcDriver implements CasDriver {
       throws SQLException {
     sql.add(" WHERE " + dialect.serverCondition() + " AND name = ? AND tag = ?", key, expectedTag);
     checkSize(sql.add(condition));
-    return run(sql::update) == 1;
+    return run(connection -> connections.update(connection, sql)) == 1;
   }
 
   private int updateUnlessConflict(Sql sql) throws SQLException {
@@ -196,7 +196,7 @@ final class JdbcDriver implements CasDriver {
     return run(
         connection -> {
           try {
-            return sql.update(connection);
+            return connections.update(connection, sql);
           } catch (SQLException e) {
             if (dialect.isConflict(e)) {
               return CONFLICT;

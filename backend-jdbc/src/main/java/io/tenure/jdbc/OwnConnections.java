@@ -7,7 +7,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
 /**
@@ -18,6 +20,10 @@ final class OwnConnections implements Connections {
   private final Duration timeout;
   private final IdleCheck idleCheck;
   private final Deque<Idle> idle = new ConcurrentLinkedDeque<>();
+
+  /** The statements of each open connection, if the database is SQLite. */
+  private final Map<Connection, KeptStatements> statements = new ConcurrentHashMap<>();
+
   private volatile boolean closed;
 
   private record Idle(Connection connection, long sinceNanos) {}
@@ -41,7 +47,7 @@ final class OwnConnections implements Connections {
       if (succeeded) {
         idle.push(new Idle(connection, startNanos));
       } else {
-        Connections.closeQuietly(connection);
+        discard(connection);
       }
       // After a failure, close the idle connection too, because whatever broke this connection has
       // probably broken both. After close(), no connection may stay open either.
@@ -49,6 +55,13 @@ final class OwnConnections implements Connections {
         closeIdle();
       }
     }
+  }
+
+  @Override
+  public int update(Connection connection, Sql sql) throws SQLException {
+    return connector.isSqlite()
+        ? statements.computeIfAbsent(connection, KeptStatements::new).update(sql)
+        : sql.update(connection);
   }
 
   @Override
@@ -67,7 +80,7 @@ final class OwnConnections implements Connections {
       if (idleCheck.isUsable(last.connection(), last.sinceNanos())) {
         return last.connection();
       }
-      Connections.closeQuietly(last.connection());
+      discard(last.connection());
       closeIdle();
     }
     try {
@@ -77,9 +90,14 @@ final class OwnConnections implements Connections {
     }
   }
 
+  private void discard(Connection connection) {
+    statements.remove(connection);
+    Connections.closeQuietly(connection);
+  }
+
   private void closeIdle() {
     for (Idle next = idle.poll(); next != null; next = idle.poll()) {
-      Connections.closeQuietly(next.connection());
+      discard(next.connection());
     }
   }
 

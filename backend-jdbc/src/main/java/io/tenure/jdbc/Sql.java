@@ -60,6 +60,14 @@ final class Sql {
     return bytes;
   }
 
+  String text() {
+    return text.toString();
+  }
+
+  int parameters() {
+    return values.size();
+  }
+
   int update(Connection connection) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(text.toString())) {
       bind(statement);
@@ -81,7 +89,7 @@ final class Sql {
     return query(connection, rows -> rows.next() ? Objects.toString(rows.getString(1), "") : "");
   }
 
-  private void bind(PreparedStatement statement) throws SQLException {
+  void bind(PreparedStatement statement) throws SQLException {
     int index = 0;
     for (Object value : values) {
       index++;

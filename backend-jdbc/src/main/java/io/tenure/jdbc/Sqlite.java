@@ -8,6 +8,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.SortedMap;
@@ -135,6 +137,16 @@ final class Sqlite implements Dialect {
   public Sql insertAbsent(SortedMap<String, Stored> records) {
     return Sql.of("INSERT OR IGNORE INTO " + NAME + " (name, tag, content) VALUES ")
         .addEach(records.entrySet(), ",", record -> Dialect.row("(?,?,?)", record));
+  }
+
+  @Override
+  public Optional<Sql> passes(Map<String, Long> checks) {
+    return Optional.of(new Sql().addEach(checks.entrySet(), "", Sqlite::passes));
+  }
+
+  private static Sql passes(Map.Entry<String, Long> check) {
+    Sql exists = Sql.of(" AND EXISTS (SELECT 1 FROM " + NAME + " WHERE name = ?", check.getKey());
+    return check.getValue() == 0 ? exists.add(")") : exists.add(" AND tag = ?)", check.getValue());
   }
 
   @Override

@@ -7,6 +7,8 @@ import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.LossReason;
 import io.tenure.cas.CasDriver;
+import io.tenure.cas.CasDriver.Checked;
+import io.tenure.cas.CasDriver.Swap;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.testkit.server.NeedsStore;
 import java.nio.file.Files;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -42,6 +45,39 @@ class SqliteTest extends DriverContract {
             .toList();
 
     assertThat(attempts.stream().flatMap(attempt -> answer(attempt).stream())).hasSize(1);
+  }
+
+  /** The statements have the same text each time, so all but the first use a kept statement. */
+  @Test
+  void aCheckedSwapAppliesOnlyIfItsTagsAndItsChecksMatch() throws Exception {
+    CasDriver driver = driver(JdbcBackend.connect(url));
+    driver.create(Map.of("a", stored(1), "b", stored(2), "c", stored(3), "d", stored(4)));
+    Checked refused = new Checked(false, Map.of());
+
+    for (List<Swap> swaps :
+        List.of(List.of(swap("a", 1, 5)), List.of(swap("a", 5, 6), swap("b", 2, 7)))) {
+      assertThat(driver.swapChecked(swaps, checks(9, "d"))).contains(refused);
+      assertThat(driver.swapChecked(swaps, checks(3, "missing"))).contains(refused);
+      assertThat(driver.swapChecked(swaps, checks(3, "d"))).contains(new Checked(true, Map.of()));
+      assertThat(driver.swapChecked(swaps, checks(3, "d"))).contains(refused);
+    }
+    assertThat(tags(driver, "a", "b", "c", "d")).containsExactly(6L, 7L, 3L, 4L);
+  }
+
+  private static Map<String, Long> checks(long tagOfC, String existing) {
+    return new TreeMap<>(Map.of("c", tagOfC, existing, 0L));
+  }
+
+  @Test
+  void closingADriverClosesTheFileAlthoughStatementsWereKept() throws Exception {
+    CasDriver driver = driver(JdbcBackend.connect(url));
+    driver.create(Map.of("a", stored(1)));
+    driver.swap(List.of(swap("a", 1, 2)));
+    assertThat(Path.of(file + "-wal")).exists();
+
+    driver.close();
+
+    assertThat(Path.of(file + "-wal")).doesNotExist();
   }
 
   @Test
