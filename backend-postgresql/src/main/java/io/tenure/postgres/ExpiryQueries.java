@@ -5,6 +5,8 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The SQL statements of {@link Expiry}. */
 final class ExpiryQueries {
@@ -19,15 +21,21 @@ final class ExpiryQueries {
    * the given ranges of queues, and, during a sweep, all sessions that seem to be late. The
    * server's clock only selects which sessions are observed and never decides that a session is
    * dead, so a clock jump does no harm.
+   *
+   * <p>A waiter has to see every heartbeat of every session ahead, because any of them may be the
+   * last. To keep that cheap, sessions in the same state share a row, which lists their ids and
+   * heartbeat counts.
    */
   static final String OBSERVED =
       """
-      SELECT id, beats, ttl_millis, ended, silent_millis, %1$s, %2$s, %3$s FROM tenure_session
+      SELECT string_agg(id || ' ' || beats, ' '), ttl_millis, ended, silent_millis, %1$s, %2$s, %3$s
+      FROM tenure_session
       WHERE id = ANY (:followed
         || ARRAY (SELECT e.session FROM unnest(:ranges, :firsts, :lasts) r (queue, first, last),
           LATERAL (SELECT session FROM tenure_entry
             WHERE queue = r.queue AND revision BETWEEN r.first AND r.last OFFSET 0) e)
-        || ARRAY (SELECT id FROM tenure_session WHERE :sweep AND %1$s))"""
+        || ARRAY (SELECT id FROM tenure_session WHERE :sweep AND %1$s))
+      GROUP BY 2, 3, 4, 5, 6"""
           .formatted(IS_SUSPECT, isLate(1), History.CURRENT);
 
   /** An SQL condition: a session has not been renewed since it was read. */
@@ -128,17 +136,21 @@ final class ExpiryQueries {
       boolean isSuspect,
       boolean isLate,
       String history) {
-    /** Reads a row of {@link #OBSERVED}. */
-    static SessionRow of(Row row) {
-      return new SessionRow(
-          row.number(0),
-          row.number(1),
-          Duration.ofMillis(row.number(2)),
-          row.flag(3),
-          Duration.ofMillis(row.number(4)),
-          row.flag(5),
-          row.flag(6),
-          row.text(7));
+    /** Reads the sessions in a row of {@link #OBSERVED}. */
+    static Stream<SessionRow> of(Row row) {
+      String[] numbers = row.text(0).split(" ", -1);
+      return IntStream.range(0, numbers.length / 2)
+          .mapToObj(
+              i ->
+                  new SessionRow(
+                      Long.parseLong(numbers[2 * i]),
+                      Long.parseLong(numbers[2 * i + 1]),
+                      Duration.ofMillis(row.number(1)),
+                      row.flag(2),
+                      Duration.ofMillis(row.number(3)),
+                      row.flag(4),
+                      row.flag(5),
+                      row.text(6)));
     }
 
     /**

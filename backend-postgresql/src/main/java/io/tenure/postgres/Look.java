@@ -87,7 +87,7 @@ record Look(List<Row> entries, Map<Long, List<Row>> queues, List<SessionRow> ses
     return new Look(
         found.get(0),
         found.get(1).stream().collect(groupingBy(row -> row.number(6))),
-        found.get(2).stream().map(SessionRow::of).toList());
+        found.get(2).stream().flatMap(SessionRow::of).toList());
   }
 
   /**

@@ -61,6 +61,7 @@ final class Watches {
 
   private final AtomicBoolean running = new AtomicBoolean();
   private final Notifications notifications = new Notifications();
+  private final UnchangedEntries unchanged = new UnchangedEntries();
   private volatile boolean closed;
   private volatile long lookedAtNanos = System.nanoTime();
 
@@ -143,6 +144,7 @@ final class Watches {
     long nowNanos = System.nanoTime();
     if (keeper.isClosed() || !(hasWork() || isListening())) {
       fresh.retainAll(watches());
+      unchanged.forget();
       running.set(false);
       if (hasWork()) {
         start();
@@ -198,12 +200,14 @@ final class Watches {
     try {
       if (hasWork() && (mayHaveMissed || isDue(nowNanos) || expiry.isDue(nowNanos))) {
         lookedAtNanos = nowNanos;
-        read(db, any -> true, any -> true, question(nowNanos));
+        Set<EntryWatch> same = unchanged.among(db, tables, entries);
+        read(db, it -> added.contains(it) || !same.contains(it), any -> true, question(nowNanos));
       } else {
         read(db, added::contains, added::contains, Optional.empty());
       }
     } catch (SQLException | RuntimeException e) {
       fresh.addAll(added);
+      unchanged.forget();
       throw e;
     }
     if (listens) {
