@@ -1,5 +1,6 @@
 package io.tenure.internal.queue;
 
+import io.tenure.Versioned;
 import io.tenure.internal.crash.CrashWatcher;
 import io.tenure.internal.execution.ClientConfig;
 import io.tenure.internal.queue.QueueObserver.QueueReader;
@@ -24,6 +25,9 @@ public final class QueueContext extends SessionContext {
 
   /** The names of the jobs that this client has scheduled. */
   public final Set<String> jobs = ConcurrentHashMap.newKeySet();
+
+  /** The index of all jobs, which the jobs that this client takes over read only once. */
+  public final SharedRead<Optional<Versioned>> jobIndex = new SharedRead<>(ticker);
 
   /** The number of held leases, which the contenders keep up to date. */
   public final AtomicInteger held = new AtomicInteger();

@@ -70,6 +70,8 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   /** This entry as the store returned it, or null until the enqueue request is answered. */
   private @Nullable Entry own;
 
+  private long enqueuedAtNanos;
+
   /** The store's version at which this client last saw the queue. Watches begin after it. */
   private long version;
 
@@ -156,6 +158,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     enqueueMayArriveLate = isEnqueueAmbiguous();
     enqueue = null;
     own = answer.self();
+    enqueuedAtNanos = context.ticker.read();
     session
         .released
         .check(slot, answer, enqueueMayArriveLate)
@@ -496,6 +499,11 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
       throw new IllegalStateException(what() + " has no entry");
     }
     return own;
+  }
+
+  /** Returns when the store confirmed this entry. Any thread may call this after the grant. */
+  public long enqueuedAtNanos() {
+    return enqueuedAtNanos;
   }
 
   OptionalLong revision() {

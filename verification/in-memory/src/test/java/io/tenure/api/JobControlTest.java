@@ -14,20 +14,31 @@ import io.tenure.Jobs;
 import io.tenure.Schedule;
 import io.tenure.SingletonTask;
 import io.tenure.Versioned;
+import io.tenure.spi.Backend;
+import io.tenure.spi.ClientSpec;
+import io.tenure.spi.StoreConnection;
+import io.tenure.spi.Traits;
 import io.tenure.testkit.Eventually;
 import io.tenure.testkit.FaultyBackend;
 import io.tenure.testkit.StoreCall;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An hourly job whose clock only the test moves. */
 final class JobControlTest {
@@ -204,6 +215,79 @@ final class JobControlTest {
           until("ten renewals", () -> backend.calls(StoreCall.HEARTBEAT) > heartbeats + 10);
           assertThat(calls.stream().map(backend::calls)).isEqualTo(before);
         });
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 30})
+  void aReplicaThatTakesOverJobsReadsTheirIndexOnce(int count) {
+    AtomicInteger reads = new AtomicInteger();
+    CoordinationClient leader = replicas.join(replicas.store, it -> it.instantSource(now::get));
+    CoordinationClient standby =
+        replicas.join(countingIndexReads(reads), it -> it.instantSource(now::get));
+    Set<String> planned = ConcurrentHashMap.newKeySet();
+    for (CoordinationClient client : List.of(leader, standby)) {
+      client.onJobEvent(event -> planned.add(event.name()));
+      for (int i = 0; i < count; i++) {
+        SingletonTask.schedule(client.leaderLatch("job-" + i), HOURLY, (lease, due) -> {});
+      }
+      until("all jobs are planned", () -> planned.size() == count);
+    }
+    eventually(
+        () -> {
+          for (int i = 0; i < count; i++) {
+            assertThat(operator.election("job-" + i).queue()).hasSize(2);
+          }
+        });
+    planned.clear();
+
+    leader.close();
+
+    until("all jobs are taken over", () -> planned.size() == count);
+    assertThat(reads).hasValue(1);
+  }
+
+  private Backend countingIndexReads(AtomicInteger reads) {
+    return new Backend() {
+      @Override
+      public Traits traits() {
+        return replicas.store.traits();
+      }
+
+      @Override
+      public StoreConnection open(ClientSpec spec) {
+        StoreConnection real = replicas.store.open(spec);
+        InvocationHandler counting =
+            (proxy, method, arguments) -> {
+              if (method.getName().equals("get") && arguments[0].toString().endsWith("jobs")) {
+                reads.incrementAndGet();
+              }
+              return method.invoke(real, arguments);
+            };
+        return (StoreConnection)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {StoreConnection.class}, counting);
+      }
+    };
+  }
+
+  @Test
+  void aJobThatWasRemovedIsListedAgainWhenTheSameClientSchedulesIt() throws InterruptedException {
+    CoordinationClient client = replica("a");
+    eventually(() -> assertThat(cell("tenure:jobs")).contains(JOB));
+    Semaphore planned = new Semaphore(0);
+    client.onJobEvent(event -> planned.release(event.name().equals("other") ? 1 : 0));
+    // The second of these terms finds the job in the index.
+    for (int term = 0; term < 2; term++) {
+      SingletonTask task = SingletonTask.schedule(client.leaderLatch("other"), HOURLY, (lease, due) -> {});
+      planned.acquire();
+      task.close();
+      eventually(() -> assertThat(operator.election("other").queue()).isEmpty());
+    }
+    jobs.remove("other");
+
+    SingletonTask.schedule(client.leaderLatch("other"), HOURLY, (lease, due) -> {});
+
+    eventually(() -> assertThat(cell("tenure:jobs")).contains("other"));
   }
 
   /** A plain latch has the same entry as the job of an earlier version. */

@@ -60,7 +60,8 @@ public final class StoreCells implements Cells {
     return users("Cells.getAsync", read(key));
   }
 
-  private CompletableFuture<Optional<Versioned>> read(String key) {
+  /** Reads a cell. The result completes on the lane, so users must never see it. */
+  public CompletableFuture<Optional<Versioned>> read(String key) {
     String path = context.names.cell(key);
     CompletableFuture<Optional<Versioned>> result = new CompletableFuture<>();
     context.lane.execute(

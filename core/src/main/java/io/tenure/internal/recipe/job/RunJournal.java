@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Publishes the runs of a job while this replica leads it: in the store, as events and in the log.
@@ -38,7 +39,7 @@ final class RunJournal {
   private final QueueContext context;
   private final HeldLease lease;
   private final String name;
-  private final Cells cells;
+  private final StoreCells cells;
   private RunRecord record = RunRecord.NONE;
 
   /**
@@ -232,7 +233,7 @@ final class RunJournal {
    */
   private boolean addToIndex() throws InterruptedException {
     if (!isIndexed) {
-      Optional<Versioned> cell = cells.get(JobIndex.KEY);
+      Optional<Versioned> cell = readIndex();
       Optional<JobIndex> index = cell.map(JobIndex::decode).orElse(Optional.of(JobIndex.NONE));
       if (index.isEmpty()) {
         warn("the cell '" + JobIndex.KEY + "' has content that Tenure did not write");
@@ -247,6 +248,22 @@ final class RunJournal {
                   instanceof CasResult.Swapped;
     }
     return isIndexed;
+  }
+
+  /**
+   * Reads the index, unless a read for another job of this client lists this job. That read must
+   * have begun after this job's entry was created, because an operator can remove a job from the
+   * index while the job has no candidates.
+   */
+  private Optional<Versioned> readIndex() throws InterruptedException {
+    Supplier<CompletableFuture<Optional<Versioned>>> read = () -> cells.read(JobIndex.KEY);
+    var first = context.jobIndex.after(lease.entry().enqueuedAtNanos(), read);
+    Optional<Versioned> cell = context.await(first.value());
+    boolean isListed =
+        cell.flatMap(JobIndex::decode).filter(it -> it.names().contains(name)).isPresent();
+    return isListed || !first.isShared()
+        ? cell
+        : context.await(context.jobIndex.after(context.ticker.read(), read).value());
   }
 
   /**
