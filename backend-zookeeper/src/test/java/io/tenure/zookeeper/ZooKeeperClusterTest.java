@@ -1,7 +1,9 @@
 package io.tenure.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tenure.BackendUnavailableException;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.spi.Backend;
@@ -15,6 +17,7 @@ import io.tenure.testkit.server.StoreServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The ZooKeeper backend passes the cluster contract on an ensemble of three real servers. */
@@ -49,6 +52,27 @@ class ZooKeeperClusterTest extends ClusterContract {
     assertLosesLeaseBeforeTheNextHolder(victim, StoreServer::isolate, StoreServer::heal);
   }
 
+  @Test
+  @Tag("release")
+  void aPartitionedFollowerDoesNotRefuseALockThatHasBeenReleased() throws Exception {
+    StoreServer victim = fixture.cluster().followers().get(0);
+    try (CoordinationClient holder = client(List.of(fixture.cluster().leader()));
+        CoordinationClient poller = client(List.of(victim))) {
+      Lease held = Eventually.answer(holder.lock("polled").acquireAsync());
+      // After this refusal, the poller reads before it writes.
+      assertThat(poller.lock("polled").tryAcquire()).isEmpty();
+      victim.isolate();
+      try {
+        held.close();
+        assertThatThrownBy(poller.lock("polled")::tryAcquire)
+            .isInstanceOf(BackendUnavailableException.class);
+      } finally {
+        victim.heal();
+        fixture.cluster().awaitReady();
+      }
+    }
+  }
+
   /** ZooKeeper's own client would only notice after two thirds of the timeout. */
   @Test
   void aPausedMemberAffectsNeitherNewNorExistingClients() throws Exception {
@@ -73,7 +97,11 @@ class ZooKeeperClusterTest extends ClusterContract {
   }
 
   private CoordinationClient client() {
-    return CoordinationClient.builder(fixture.newBackend(fixture.cluster().nodes()))
+    return client(fixture.cluster().nodes());
+  }
+
+  private CoordinationClient client(List<StoreServer> members) {
+    return CoordinationClient.builder(fixture.newBackend(members))
         .leaseTtl(TTL)
         .renewEvery(Duration.ofSeconds(1))
         .build();

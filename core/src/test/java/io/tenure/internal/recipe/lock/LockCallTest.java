@@ -124,6 +124,16 @@ class LockCallTest {
   }
 
   @Test
+  void aRefusedAttemptIsEmptyIfTheClientClosesDuringItsRemoval() {
+    CompletableFuture<Optional<Lease>> result = lock.tryAcquireAsync();
+    store.enqueued(1, 7, 91);
+    script.inLane(script.context.resources::close);
+    script.inLane(script.context.sessions::close);
+    script.callUsers();
+    assertThat(Script.now(result)).isEmpty();
+  }
+
+  @Test
   void aTimedCallReturnsOnTimeAndWarnsOnceIfTheHolderSeemsDead() {
     assertThat(logOfTimedCall(1)).doesNotContain("seems to be dead");
     store.pendingExpiry = ScriptedStore.TTL;
