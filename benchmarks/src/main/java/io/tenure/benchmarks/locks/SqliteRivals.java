@@ -31,12 +31,15 @@ final class SqliteRivals {
         CREATE TABLE shedlock (name TEXT PRIMARY KEY, locked_by TEXT, locked_at TIMESTAMP,
           lock_until TIMESTAMP)""");
 
+    // The clients share a provider, because a second one would fail on SQLite's duplicate key.
+    JdbcTemplateLockProvider provider = new JdbcTemplateLockProvider(sql);
+
     return new Rivals(
         "SQLite " + sql.queryForObject("SELECT sqlite_version()", String.class),
         LockImplementations.tenure(backend),
         // ShedLock cannot use SQLite's clock, and all clients of a file share their host's clock.
         new LockImplementation(
-            "ShedLock", () -> DatabaseLock.shedLock(new JdbcTemplateLockProvider(sql))),
+            "ShedLock", () -> DatabaseLock.shedLock(provider)),
         "ShedLock",
         pool::close);
   }
