@@ -80,7 +80,9 @@ final class Queues {
     return change(entry, payload, 1);
   }
 
-  /** Reads the entry again if its owner has changed or removed it between the read and the write. */
+  /**
+   * Reads the entry again if its owner has changed or removed it between the read and the write.
+   */
   private CompletableFuture<Boolean> change(Entry entry, Optional<byte[]> payload, int attempt) {
     String what = "change " + entry;
     String key = keys.entry(entry);

@@ -90,7 +90,9 @@ final class Changes {
    */
   CompletableFuture<Boolean> remove(Entry entry) {
     return groups
-        .send(entry.queue(), new Change(Kind.REMOVE, entry.queue(), Optional.empty(), Optional.of(entry)))
+        .send(
+            entry.queue(),
+            new Change(Kind.REMOVE, entry.queue(), Optional.empty(), Optional.of(entry)))
         .thenApply(result -> result.removed.contains(entry.queue().path()));
   }
 

@@ -90,7 +90,8 @@ class IdleTrafficTest extends WithDatabase {
 
     database.execute("DELETE FROM tenure_entry WHERE queue = 'default/lock/30'");
     awaitEvent("default/lock/30 deleted");
-    database.execute("UPDATE tenure_entry SET payload = E'revoked\\n' WHERE queue = 'default/lock/7'");
+    database.execute(
+        "UPDATE tenure_entry SET payload = E'revoked\\n' WHERE queue = 'default/lock/7'");
     awaitEvent("default/lock/7 revoked");
     database.execute("DELETE FROM tenure_entry WHERE queue = 'default/lock/8'");
     awaitEvent("default/lock/8 deleted");

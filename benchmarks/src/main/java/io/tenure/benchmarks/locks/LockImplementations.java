@@ -107,7 +107,8 @@ final class LockImplementations {
 
     @Override
     public void cycle(String name) throws Exception {
-      ByteSequence key = client.getLockClient().lock(bytes("peer/" + name), ownLease()).get().getKey();
+      ByteSequence key =
+          client.getLockClient().lock(bytes("peer/" + name), ownLease()).get().getKey();
       client.getLockClient().unlock(key).get();
     }
 
@@ -120,7 +121,9 @@ final class LockImplementations {
               .getKVClient()
               .txn()
               .If(new Cmp(key, Cmp.Op.EQUAL, CmpTarget.createRevision(0)))
-              .Then(Op.put(key, ByteSequence.EMPTY, PutOption.builder().withLeaseId(ownLease()).build()))
+              .Then(
+                  Op.put(
+                      key, ByteSequence.EMPTY, PutOption.builder().withLeaseId(ownLease()).build()))
               .commit()
               .get()
               .isSucceeded();

@@ -38,8 +38,7 @@ final class SqliteRivals {
         "SQLite " + sql.queryForObject("SELECT sqlite_version()", String.class),
         LockImplementations.tenure(backend),
         // ShedLock cannot use SQLite's clock, and all clients of a file share their host's clock.
-        new LockImplementation(
-            "ShedLock", () -> DatabaseLock.shedLock(provider)),
+        new LockImplementation("ShedLock", () -> DatabaseLock.shedLock(provider)),
         "ShedLock",
         pool::close);
   }

@@ -278,7 +278,8 @@ final class JobControlTest {
     client.onJobEvent(event -> planned.release(event.name().equals("other") ? 1 : 0));
     // The second of these terms finds the job in the index.
     for (int term = 0; term < 2; term++) {
-      SingletonTask task = SingletonTask.schedule(client.leaderLatch("other"), HOURLY, (lease, due) -> {});
+      SingletonTask task =
+          SingletonTask.schedule(client.leaderLatch("other"), HOURLY, (lease, due) -> {});
       planned.acquire();
       task.close();
       eventually(() -> assertThat(operator.election("other").queue()).isEmpty());

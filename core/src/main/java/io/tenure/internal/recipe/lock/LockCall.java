@@ -91,7 +91,10 @@ final class LockCall implements Contender.Listener {
   }
 
   private void warnIfHolderSeemsDead() {
-    if (timeout.waits() && contender.isAdmitted() && !context.hasWarnedOfDeadHolder && pendingExpiryNanos() > 0) {
+    if (timeout.waits()
+        && contender.isAdmitted()
+        && !context.hasWarnedOfDeadHolder
+        && pendingExpiryNanos() > 0) {
       context.hasWarnedOfDeadHolder = true;
       log.warn(
           "the wait for {} has timed out, and the holder seems to be dead. On this store, a client"
