@@ -50,6 +50,11 @@ final class Protocol {
         .build();
   }
 
+  /** Requires that no key has the prefix, which must end with a slash. */
+  static Compare isEmpty(ByteString prefixWithSlash) {
+    return isAbsent(prefixWithSlash).toBuilder().setRangeEnd(Keys.end(prefixWithSlash)).build();
+  }
+
   /** Requires that the key exists and has this value. */
   static Compare isValue(ByteString key, byte[] value) {
     return compare(key, CompareTarget.VALUE, CompareResult.EQUAL)

@@ -1,5 +1,6 @@
 package io.tenure.internal.queue;
 
+import io.tenure.Versioned;
 import io.tenure.internal.crash.CrashWatcher;
 import io.tenure.internal.execution.ClientConfig;
 import io.tenure.internal.queue.QueueObserver.QueueReader;
@@ -25,11 +26,17 @@ public final class QueueContext extends SessionContext {
   /** The names of the jobs that this client has scheduled. */
   public final Set<String> jobs = ConcurrentHashMap.newKeySet();
 
+  /** The index of all jobs, which the jobs that this client takes over read only once. */
+  public final SharedRead<Optional<Versioned>> jobIndex = new SharedRead<>(ticker);
+
   /** The number of held leases, which the contenders keep up to date. */
   public final AtomicInteger held = new AtomicInteger();
 
   /** The number of entries that are being removed, which the entries keep up to date. */
   public final AtomicInteger removals = new AtomicInteger();
+
+  /** Whether a timed call has warned of a dead holder. Only the lane may use this field. */
+  public boolean hasWarnedOfDeadHolder;
 
   /**
    * Detects crashes of other clients on this machine. It is empty unless the client has a crash
