@@ -19,8 +19,11 @@ public interface Backend {
    * }</pre>
    *
    * @param address such as {@code postgresql://app:secret@db/app}, {@code redis://cache}, {@code
-   *     etcd://etcd-1,etcd-2} or {@code sqlite:tenure.db}. For the login of etcd, ZooKeeper, Consul
-   *     or Kubernetes, use the builder of that backend instead
+   *     etcd://app:secret@etcd-1,etcd-2?trust=ca.pem} or {@code sqlite:tenure.db}. The token of
+   *     Consul or Kubernetes takes the place of the password, as in {@code consul://:token@agent}.
+   *     The parameters {@code trust}, {@code certificate} and {@code key} name PEM files and turn
+   *     TLS on, as {@code tls=true} does. The SQL databases have their JDBC drivers' parameters
+   *     instead
    * @return the backend
    * @throws IllegalArgumentException if the address is malformed, or the store's artifact is
    *     missing. The message contains no password

@@ -99,4 +99,14 @@ public interface StoreAccess {
   default boolean mayCreateTables() {
     return true;
   }
+
+  /**
+   * Tells whether a store with a quarantine turns it off, unless the address has the parameter
+   * {@code allowTwoHoldersAfterDataLoss}. Other stores ignore this setting.
+   *
+   * @return false by default
+   */
+  default boolean allowsTwoHoldersAfterDataLoss() {
+    return false;
+  }
 }

@@ -1,7 +1,9 @@
 package io.tenure.spi;
 
+import io.tenure.internal.support.AddressLogin;
 import io.tenure.internal.support.Artifacts;
 import io.tenure.internal.support.StoreUrl;
+import io.tenure.spi.StoreProvider.Login;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -87,40 +89,63 @@ public final class StoreAddress {
    * @param text the setting's value; surrounding whitespace and the case of the scheme are ignored
    * @param remedy advice on where to put credentials instead, for the error message
    * @return the URI
-   * @throws IllegalArgumentException if the URI contains credentials. A user name is allowed if the
-   *     store {@linkplain StoreProvider#hasLoginInAddress has its login in the address}
+   * @throws IllegalArgumentException if the URI contains a password or a token
    */
   public static StoreAddress parse(String setting, String text, String remedy) {
-    StoreAddress parsed = parseConfidential(setting, text, remedy);
-    if (CREDENTIALS.matcher(text).matches() && PASSWORD.matcher(text).matches()) {
-      throw containsCredentials(setting, remedy);
-    }
+    StoreAddress parsed = new StoreAddress(setting, text);
+    parsed.checkCredentials(remedy, false);
     return parsed;
   }
 
   /**
    * Reads a URI from a setting that other users of the machine cannot see, such as an environment
-   * variable. The URI may contain a password if the store {@linkplain
-   * StoreProvider#hasLoginInAddress has its login in the address}.
+   * variable. The URI may contain a login, as in {@code user:password@host} or {@code :token@host}.
    *
    * @param setting the name of the setting, for messages
    * @param text its value, as for {@link #parse}
-   * @param remedy advice on where to put credentials for other stores, for the error message
+   * @param remedy advice on where to put credentials instead, for the error message
    * @return the URI
-   * @throws IllegalArgumentException if the URI contains credentials and the store does not take
-   *     its login from the address
+   * @throws IllegalArgumentException if the URI contains credentials that the store cannot take
    */
   public static StoreAddress parseConfidential(String setting, String text, String remedy) {
     StoreAddress parsed = new StoreAddress(setting, text);
-    if (CREDENTIALS.matcher(text).matches()
-        && parsed.provider().filter(StoreProvider::hasLoginInAddress).isEmpty()) {
-      boolean isTypo =
-          text.contains("://")
-              && parsed.provider().isEmpty()
-              && Artifacts.ofScheme(parsed.scheme).isEmpty();
-      throw isTypo ? parsed.unknown(any -> true) : containsCredentials(setting, remedy);
-    }
+    parsed.checkCredentials(remedy, true);
     return parsed;
+  }
+
+  private void checkCredentials(String remedy, boolean isConfidential) {
+    if (!CREDENTIALS.matcher(text).matches()) {
+      return;
+    }
+    Optional<StoreProvider> store = provider();
+    if (store.isEmpty() && text.contains("://") && Artifacts.ofScheme(scheme).isEmpty()) {
+      throw unknown(any -> true);
+    }
+    boolean isAllowed;
+    if (store.filter(StoreAddress::needsLoginSeparately).isPresent()) {
+      AddressLogin login = AddressLogin.of(address);
+      boolean isMisplaced = CREDENTIALS.matcher(login.rest()).matches();
+      if (isMisplaced && isConfidential) {
+        throw new IllegalArgumentException(
+            "%s must not contain credentials after the host: write %s://%s@host"
+                .formatted(
+                    setting,
+                    scheme,
+                    store.get().login() == Login.TOKEN ? ":token" : "user:password"));
+      }
+      isAllowed = isConfidential || (!isMisplaced && !login.hasSecret(store.get().login()));
+    } else {
+      isAllowed =
+          store.filter(StoreProvider::hasLoginInAddress).isPresent()
+              && (isConfidential || !PASSWORD.matcher(text).matches());
+    }
+    if (!isAllowed) {
+      throw containsCredentials(setting, remedy);
+    }
+  }
+
+  private static boolean needsLoginSeparately(StoreProvider store) {
+    return !store.hasLoginInAddress() && store.login() != Login.NONE;
   }
 
   private static IllegalArgumentException containsCredentials(String setting, String remedy) {
@@ -141,6 +166,15 @@ public final class StoreAddress {
   }
 
   /**
+   * Tells whether a login, or a part of it, stands before the first host.
+   *
+   * @return true for an address such as {@code etcd://user@host}
+   */
+  public boolean hasLogin() {
+    return AddressLogin.of(address).written().isPresent();
+  }
+
+  /**
    * Finds the store's provider on the class path or module path.
    *
    * @return the provider, or empty if the scheme is unknown here
@@ -152,7 +186,8 @@ public final class StoreAddress {
   /**
    * Creates a backend. This method reads the files named in the settings, and does no other I/O.
    *
-   * @param access the settings other than the address
+   * @param access the settings other than the address. Their user, password and files replace those
+   *     in the address
    * @return the backend
    * @throws IllegalArgumentException if there is no provider, or the provider refuses a setting;
    *     the message names this setting and quotes its value with any secret hidden
@@ -160,7 +195,12 @@ public final class StoreAddress {
   public Backend connect(StoreAccess access) {
     StoreProvider store = provider().orElseThrow(() -> unknown(any -> true));
     try {
-      return Artifacts.linking(() -> store.connect(address, access));
+      if (!needsLoginSeparately(store)) {
+        return Artifacts.linking(() -> store.connect(address, access));
+      }
+      AddressLogin login = AddressLogin.of(address);
+      StoreAccess combined = login.addTo(access, store.login());
+      return Artifacts.linking(() -> store.connect(login.rest(), combined));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(this + ": " + e.getMessage(), e);
     }

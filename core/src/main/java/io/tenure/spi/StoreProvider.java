@@ -39,7 +39,8 @@ public interface StoreProvider {
   /**
    * Tells whether the store's addresses usually contain the user name and password, as database
    * URLs do. The user and the password are then optional, and each may come from the address or
-   * from the settings.
+   * from the settings. If this is false, {@link StoreAddress} takes a login out of the address, and
+   * passes it to {@link #connect} in the settings.
    *
    * @return false by default
    */

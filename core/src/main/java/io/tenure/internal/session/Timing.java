@@ -43,12 +43,15 @@ public final class Timing {
   private static void check(Traits traits, long ttl, long margin, long renew, long timeout) {
     if (ttl < traits.minTtl().toNanos() || ttl > traits.maxTtl().toNanos()) {
       throw new IllegalArgumentException(
-          "a TTL on %s must be %s to %s, but leaseTtl is %s"
+          "a TTL on %s must be %s to %s, but leaseTtl is %s%s"
               .formatted(
                   traits.store(),
                   Durations.format(traits.minTtl()),
                   Durations.format(traits.maxTtl()),
-                  Durations.format(ttl)));
+                  Durations.format(ttl),
+                  ttl > traits.maxTtl().toNanos()
+                      ? ". If the store has a quarantine, its setting maxTtl raises this limit"
+                      : ""));
     }
     atLeastAMillisecond("safetyMargin", margin);
     atLeastAMillisecond("renewEvery", renew);

@@ -29,6 +29,11 @@ public final class Causes {
     return withRoot(failure.toString(), failure);
   }
 
+  /** Returns a message, followed by a sentence that says what to do. */
+  public static String withAdvice(String message, String advice) {
+    return message.replaceFirst("[.\\s]+$", "") + ". " + advice;
+  }
+
   private static String withRoot(String text, Throwable failure) {
     List<Throwable> chain = chain(failure);
     Throwable root = chain.get(chain.size() - 1);
