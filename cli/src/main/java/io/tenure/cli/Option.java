@@ -25,6 +25,11 @@ enum Option {
   TTL("--ttl", "TIME", "How long the lock stays blocked after a crash of this machine."),
   KILL_AFTER(
       "--kill-after", "TIME", "Kill the processes that are still running this long after SIGTERM."),
+  ONCE_WITHIN(
+      "--once-within",
+      "TIME",
+      "Skip the program if a run that began within this time has succeeded or is running."),
+  BUSY_EXIT_CODE("--busy-exit-code", "N", "The exit code for a busy lock, instead of 1."),
 
   STORE("--store", "URI", "The store's address. The default is TENURE_STORE."),
   NAMESPACE(
