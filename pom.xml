@@ -71,7 +71,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <sqlite.version>3.55.0.0</sqlite.version>
-    <zookeeper.version>3.9.5</zookeeper.version>
+    <zookeeper.version>3.9.7</zookeeper.version>
 
     <!-- Libraries of the tests and examples -->
     <atomikos.version>6.0.0</atomikos.version>

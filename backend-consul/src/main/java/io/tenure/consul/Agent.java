@@ -33,6 +33,7 @@ final class Agent implements AutoCloseable {
 
   private final Settings settings;
   private final AgentAddresses addresses;
+  private final Diagnosis diagnosis;
   private final Duration timeout;
   private final RequestConfig requestTimeouts;
   private final RequestConfig waitTimeouts;
@@ -59,6 +60,7 @@ final class Agent implements AutoCloseable {
   Agent(Settings settings, Duration timeout) {
     this.settings = settings;
     this.addresses = new AgentAddresses(settings.addresses(), System::nanoTime);
+    this.diagnosis = new Diagnosis(settings);
     this.timeout = timeout;
     this.timeouts = new RequestTimeouts(timeout);
     // A slow request is ended by Tenure's own timer, after the request timeout. The socket timeout
@@ -267,6 +269,7 @@ final class Agent implements AutoCloseable {
             Outcome.NOT_DONE, "cannot " + what + ": " + call.address() + " has just failed");
       }
       Reply reply = exchange.with(call);
+      diagnosis.answered(reply);
       if (reply.status() == TOO_MANY_CONNECTIONS) {
         dedicatedQueries.onFailure();
       }
@@ -280,11 +283,12 @@ final class Agent implements AutoCloseable {
       return reply;
     } catch (IOException | RuntimeException e) {
       StoreException known = ErrorMapper.lost(kind, what + " at " + call.address(), e);
-      if (!ErrorMapper.isTooLarge(known)) {
-        dedicatedQueries.onFailure();
-        switchAgent(call);
+      if (ErrorMapper.isTooLarge(known)) {
+        throw known;
       }
-      throw known;
+      dedicatedQueries.onFailure();
+      switchAgent(call);
+      throw e instanceof IOException && !call.isAborted() ? diagnosis.explain(known) : known;
     } finally {
       calls.remove(call);
     }

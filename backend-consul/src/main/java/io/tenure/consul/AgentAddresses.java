@@ -1,5 +1,6 @@
 package io.tenure.consul;
 
+import io.tenure.internal.support.SecuredAddress;
 import java.net.URI;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -93,6 +94,7 @@ final class AgentAddresses {
   }
 
   private static URI parseAddress(String address) {
+    SecuredAddress.refuseUnderscore(address);
     Matcher parts = ADDRESS.matcher(address.strip());
     if (!parts.matches()) {
       // The address may contain a secret, so the message does not repeat it.

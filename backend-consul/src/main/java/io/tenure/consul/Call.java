@@ -99,6 +99,10 @@ final class Call {
     return sent.isPresent();
   }
 
+  synchronized boolean isAborted() {
+    return aborted;
+  }
+
   URI address() {
     return address;
   }

@@ -3,6 +3,7 @@ package io.tenure.consul;
 import static java.util.Objects.requireNonNull;
 
 import io.tenure.internal.support.Artifacts;
+import io.tenure.internal.support.StoreUrl;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.ClientSpec;
@@ -82,12 +83,12 @@ public final class ConsulBackend implements Backend {
   }
 
   /**
-   * Creates a backend with default settings, for an agent that needs no token.
+   * Creates a backend with default settings.
    *
-   * @param address the agent's address, {@code consul://host:port}, {@code http://host:port} or
-   *     {@code https://host:port}. The default port is 8500, or 8501 for https. Separate several
-   *     agents of one datacenter with commas: the client uses one agent until a request to it
-   *     fails, and then moves to the next
+   * @param address the agent's address, {@code consul://…} as for {@link Backend#connect}, {@code
+   *     http://host:port} or {@code https://host:port}. The default port is 8500, or 8501 for
+   *     https. Separate several agents of one datacenter with commas: the client uses one agent
+   *     until a request to it fails, and then moves to the next
    * @return the backend
    * @throws IllegalArgumentException if an address is malformed
    */
@@ -103,7 +104,9 @@ public final class ConsulBackend implements Backend {
    * @throws IllegalArgumentException if the address is malformed
    */
   public static Builder builder(String address) {
-    return new Builder(AgentAddresses.parse(ConsulStoreProvider.urls(address)));
+    return StoreUrl.after("consul", address)
+        .map(ConsulStoreProvider::builder)
+        .orElseGet(() -> new Builder(AgentAddresses.parse(address)));
   }
 
   @Override
@@ -149,7 +152,7 @@ public final class ConsulBackend implements Backend {
     private Optional<Supplier<SSLContext>> tls = Optional.empty();
     private Optional<String> datacenter = Optional.empty();
     private Optional<String> namespace = Optional.empty();
-    private Consumer<HttpClientBuilder> http = builder -> {};
+    private Consumer<HttpClientBuilder> http = Settings.UNCHANGED_HTTP;
     private Duration minTtl = Duration.ofSeconds(10);
     private Duration maxWait = Duration.ofSeconds(15);
     private Function<String, ThreadFactory> threads =

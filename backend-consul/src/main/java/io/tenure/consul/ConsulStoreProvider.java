@@ -1,6 +1,6 @@
 package io.tenure.consul;
 
-import io.tenure.internal.support.StoreUrl;
+import io.tenure.internal.support.SecuredAddress;
 import io.tenure.spi.Backend;
 import io.tenure.spi.PemFiles;
 import io.tenure.spi.ServerAddresses;
@@ -8,9 +8,10 @@ import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreProvider;
 
 /**
- * Creates a backend from an address of the form {@code consul://host:8500,host:8500}. The default
- * port is 8500, or 8501 with TLS. {@link io.tenure.spi.StoreAddress} finds this provider through
- * the service loader. Applications use {@link ConsulBackend} instead.
+ * Creates a backend from an address of the form {@code
+ * consul://:token@host:8501,host:8501?trust=ca.pem}. The default port is 8500, or 8501 with TLS.
+ * {@link io.tenure.spi.StoreAddress} finds this provider through the service loader. Applications
+ * use {@link ConsulBackend} instead.
  */
 public final class ConsulStoreProvider implements StoreProvider {
   private static final int PORT = 8500;
@@ -29,23 +30,30 @@ public final class ConsulStoreProvider implements StoreProvider {
     return Login.TOKEN;
   }
 
-  /** Returns the URLs of the agents in a text that may be a {@code consul://} address. */
-  static String urls(String text) {
-    return StoreUrl.after("consul", text)
-        .map(
-            agents -> String.join(",", ServerAddresses.parse(agents, false, PORT, TLS_PORT).urls()))
-        .orElse(text);
-  }
-
   @Override
-  public Backend connect(String address, StoreAccess access) {
-    ServerAddresses agents = ServerAddresses.parse(address, access.tls(), PORT, TLS_PORT);
-    ConsulBackend.Builder builder = ConsulBackend.builder(String.join(",", agents.urls()));
-    access.root().ifPresent(builder::root);
-    access.password().ifPresent(builder::token);
-    if (agents.tls()) {
-      builder.tls(PemFiles.context(access));
+  public Backend connect(String text, StoreAccess given) {
+    SecuredAddress address = SecuredAddress.parse(text, Login.TOKEN, given);
+    ConsulBackend.Builder builder = builder(address);
+    if (!address.access().tls() && agents(address).tls()) {
+      builder.tls(PemFiles.context(address.access()));
     }
     return builder.build();
+  }
+
+  /** Returns a builder for the text after {@code consul://}. */
+  static ConsulBackend.Builder builder(String text) {
+    return builder(SecuredAddress.parse(text, Login.TOKEN, StoreAccess.NONE));
+  }
+
+  private static ConsulBackend.Builder builder(SecuredAddress address) {
+    StoreAccess access = address.access();
+    ConsulBackend.Builder builder = ConsulBackend.builder(String.join(",", agents(address).urls()));
+    access.root().ifPresent(builder::root);
+    access.password().ifPresent(builder::token);
+    return access.tls() ? builder.tls(PemFiles.context(access)) : builder;
+  }
+
+  private static ServerAddresses agents(SecuredAddress address) {
+    return ServerAddresses.parse(address.location(), address.access().tls(), PORT, TLS_PORT);
   }
 }

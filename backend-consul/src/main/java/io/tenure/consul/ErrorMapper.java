@@ -2,17 +2,16 @@ package io.tenure.consul;
 
 import io.tenure.consul.EscapedKeys.KeyRefusedException;
 import io.tenure.internal.support.Stages;
+import io.tenure.internal.support.TlsNames;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
-import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLPeerUnverifiedException;
-import org.apache.http.NoHttpResponseException;
 import org.apache.http.conn.ConnectTimeoutException;
 
 /** Maps error replies and connection failures to the outcome of a request. */
@@ -62,7 +61,22 @@ final class ErrorMapper {
           + ConnectionLimit.SETTING
           + " of the agent, or run fewer clients";
     }
+    if (needsTls(reply)) {
+      return " The agent expects TLS: " + TlsNames.PARAMETERS.turnOn();
+    }
+    if (reply.body().contains("ACL not found")) {
+      return ": Consul does not know the ACL token";
+    }
+    if (isDenied(reply.body()) || (reply.status() == 403 && reply.body().isBlank())) {
+      return ": the ACL token is missing, or lacks a rule that Tenure's manual lists for Consul."
+          + " Give the token as in consul://:token@host, or to the CLI in TENURE_TOKEN";
+    }
     return reply.status() == 404 ? ": this is not Consul's HTTP API" : "";
+  }
+
+  /** Recognizes the answer to a request in plain text on the port for TLS. */
+  static boolean needsTls(Reply reply) {
+    return reply.status() == 400 && reply.body().contains("HTTP request to an HTTPS server");
   }
 
   /**
@@ -113,17 +127,7 @@ final class ErrorMapper {
     if (cause instanceof StoreException known) {
       return known;
     }
-    boolean isClosed =
-        cause instanceof NoHttpResponseException
-            || (cause instanceof SocketException && !(cause instanceof ConnectException));
-    return new StoreException(
-        outcome(request, cause),
-        "cannot "
-            + what
-            + ": "
-            + cause
-            + (isClosed ? " (the agent may have reached " + ConnectionLimit.SETTING + ")" : ""),
-        cause);
+    return new StoreException(outcome(request, cause), "cannot " + what + ": " + cause, cause);
   }
 
   private static Outcome outcome(Request request, Throwable cause) {

@@ -56,9 +56,16 @@ final class Queues {
   /** Lists the queues of a directory that contain at least one key that is named like an entry. */
   CompletableFuture<List<String>> list(String directory) {
     List<String> parents = keys.directories(directory);
-    KeyRange range = new KeyRange(parents.get(parents.size() - 1), KeyRange.Scope.NAMES);
+    String what = "list " + directory;
+    KeyRange range =
+        new KeyRange(parents.get(parents.size() - 1), KeyRange.Scope.NAMES).withoutEscapes();
     return agent
-        .read("list " + directory, range.withoutEscapes())
+        .read(what, range)
+        .thenCompose(
+            now ->
+                now.pairs().isEmpty()
+                    ? ifPermitted(what, range, now)
+                    : CompletableFuture.completedFuture(now))
         .thenApply(
             now ->
                 now.pairs().stream()
@@ -69,6 +76,16 @@ final class Queues {
                     .map(Keys::escaped)
                     .distinct()
                     .toList());
+  }
+
+  /**
+   * Fails if an empty listing comes from a missing permission. Consul silently omits the keys that
+   * a token may not read from a listing, but refuses the read of a single key.
+   */
+  private CompletableFuture<Snapshot> ifPermitted(String what, KeyRange range, Snapshot empty) {
+    return agent
+        .read(what, new KeyRange(range.path(), KeyRange.Scope.KEY))
+        .thenApply(permitted -> empty);
   }
 
   /**

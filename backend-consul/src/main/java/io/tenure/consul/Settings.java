@@ -47,6 +47,9 @@ record Settings(
    */
   private static final int DEDICATED_QUERIES_ON_LENT = 2;
 
+  /** The value of {@code http} if the application has not customized the HTTP clients. */
+  static final Consumer<HttpClientBuilder> UNCHANGED_HTTP = builder -> {};
+
   /** Creates the connections for a kind of request. */
   Http connections(String job, int size) {
     return lent.map(client -> client.apply(threads.apply(job + "-api")))

@@ -3,6 +3,8 @@ package io.tenure.etcd;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.etcd.jetcd.Client;
 import io.grpc.CallCredentials;
+import io.tenure.internal.support.FirstContact;
+import io.tenure.internal.support.TlsNames;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.time.Duration;
@@ -34,6 +36,7 @@ final class Connection implements AutoCloseable {
   private final Duration timeout;
   private final LongSupplier clock;
 
+  private final FirstContact contact = new FirstContact(TlsNames.PARAMETERS);
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -79,6 +82,11 @@ final class Connection implements AutoCloseable {
      * Returns the source of authentication tokens, or empty if the client authenticates by itself.
      */
     Optional<Tokens> tokens();
+
+    /** Adds the likely cause to the failure of a connection. The future never fails. */
+    default CompletableFuture<StoreException> explain(StoreException failure, FirstContact contact) {
+ return CompletableFuture.completedFuture(contact.explain(failure, false));
+ }
   }
 
   private Connection(
@@ -179,6 +187,7 @@ final class Connection implements AutoCloseable {
 
   /** Records that a request on the given channel was answered. */
   void reached(GrpcChannel through) {
+    contact.connected();
     lock.lock();
     try {
       if (through.client() == number) {
@@ -188,6 +197,13 @@ final class Connection implements AutoCloseable {
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Adds the likely cause to the failure of a connection. The future never fails. */
+  CompletableFuture<StoreException> explain(StoreException failure) {
+    return source.isPresent()
+        ? source.get().explain(failure, contact)
+        : CompletableFuture.completedFuture(contact.explain(failure, false));
   }
 
   /**

@@ -2,6 +2,8 @@ package io.tenure.etcd;
 
 import io.grpc.Status;
 import io.grpc.Status.Code;
+import io.grpc.StatusException;
+import io.grpc.StatusRuntimeException;
 import io.tenure.internal.support.Stages;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
@@ -67,8 +69,28 @@ final class ErrorMapper {
       return new StoreException(effect.lost, "cannot " + what + ": no answer in time", cause);
     }
     Status status = Status.fromThrowable(cause);
-    return new StoreException(
-        outcome(effect, status), "cannot " + what + ": " + reason(status), cause);
+    String message = "cannot " + what + ": " + reason(status);
+    return new StoreException(outcome(effect, status), message + advice(message), cause);
+  }
+
+  private static String advice(String message) {
+    if (message.contains(NO_USER)) {
+      return ". The server demands a login, as in etcd://user:password@host";
+    }
+    if (message.contains("etcdserver: authentication failed")) {
+      return ". Check the user and the password";
+    }
+    return message.contains("etcdserver: permission denied")
+        ? ". Give the user a role with the permissions that Tenure's manual lists for etcd"
+        : "";
+  }
+
+  /** Returns whether gRPC has reported a failure that is neither etcd's answer nor a timeout. */
+  static boolean isBrokenConnection(Throwable error) {
+    Throwable cause = Stages.unwrap(error);
+    return (cause instanceof StatusRuntimeException || cause instanceof StatusException)
+        && Status.fromThrowable(cause).getCode() != Code.DEADLINE_EXCEEDED
+        && !description(Status.fromThrowable(cause)).startsWith(SERVER);
   }
 
   /** Maps the server's reason for refusing or ending a watch. */

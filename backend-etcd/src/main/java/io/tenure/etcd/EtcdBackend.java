@@ -6,8 +6,10 @@ import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.grpc.ClientInterceptor;
 import io.tenure.internal.support.Artifacts;
+import io.tenure.internal.support.StoreUrl;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;
+import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.Traits;
 import java.nio.file.Path;
@@ -82,7 +84,7 @@ public final class EtcdBackend implements Backend {
    * Creates a backend that makes its own connections, with default settings.
    *
    * @param endpoints the servers, all {@code http://host:port} or all {@code https://host:port}, or
-   *     the address {@code etcd://host:port,host:port}
+   *     an address {@code etcd://…} as for {@link Backend#connect}
    * @return the backend
    * @throws IllegalArgumentException if no endpoint is given, or an endpoint is malformed
    */
@@ -98,6 +100,11 @@ public final class EtcdBackend implements Backend {
    * @throws IllegalArgumentException if no endpoint is given, or an endpoint is malformed
    */
   public static Builder builder(String... endpoints) {
+    Optional<String> address =
+        endpoints.length == 1 ? StoreUrl.after("etcd", endpoints[0]) : Optional.empty();
+    if (address.isPresent()) {
+      return EtcdStoreProvider.builder(address.get(), StoreAccess.NONE);
+    }
     return new Builder(
         new OwnClient(
             Stream.of(endpoints).map(EtcdStoreProvider::urls).flatMap(List::stream).toList()));

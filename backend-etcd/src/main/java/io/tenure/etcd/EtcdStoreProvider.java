@@ -1,5 +1,6 @@
 package io.tenure.etcd;
 
+import io.tenure.internal.support.SecuredAddress;
 import io.tenure.internal.support.StoreUrl;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ServerAddresses;
@@ -8,9 +9,10 @@ import io.tenure.spi.StoreProvider;
 import java.util.List;
 
 /**
- * Creates a backend from an address of the form {@code etcd://host:2379,host:2379}. The default
- * port is 2379. {@link io.tenure.spi.StoreAddress} finds this provider through the service loader.
- * Applications use {@link EtcdBackend} instead.
+ * Creates a backend from an address of the form {@code
+ * etcd://user:password@host:2379,host:2379?trust=ca.pem}. The default port is 2379. {@link
+ * io.tenure.spi.StoreAddress} finds this provider through the service loader. Applications use
+ * {@link EtcdBackend} instead.
  */
 public final class EtcdStoreProvider implements StoreProvider {
   private static final int PORT = 2379;
@@ -37,12 +39,19 @@ public final class EtcdStoreProvider implements StoreProvider {
 
   @Override
   public Backend connect(String address, StoreAccess access) {
-    ServerAddresses servers = ServerAddresses.parse(address, access.tls(), PORT, PORT);
+    return builder(address, access).build();
+  }
+
+  /** Returns a builder for the text after {@code etcd://}. */
+  static EtcdBackend.Builder builder(String text, StoreAccess given) {
+    SecuredAddress address = SecuredAddress.parse(text, Login.USER, given);
+    StoreAccess access = address.access();
+    ServerAddresses servers = ServerAddresses.parse(address.location(), access.tls(), PORT, PORT);
     EtcdBackend.Builder builder = EtcdBackend.builder(servers.urls().toArray(String[]::new));
     access.root().ifPresent(builder::root);
     access.user().ifPresent(user -> builder.user(user, access.password().orElse("").toCharArray()));
     access.trust().ifPresent(builder::trust);
     access.certificate().ifPresent(own -> builder.identity(own, access.key().orElse(own)));
-    return builder.build();
+    return builder;
   }
 }

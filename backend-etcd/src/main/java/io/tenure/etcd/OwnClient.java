@@ -7,14 +7,21 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.tenure.etcd.PemFiles.Identity;
+import io.tenure.internal.support.FirstContact;
+import io.tenure.internal.support.SecuredAddress;
+import io.tenure.internal.support.ServerProbe;
+import io.tenure.spi.StoreException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /** Holds the settings of the backend's own jetcd clients, and creates those clients. */
 final class OwnClient {
@@ -24,6 +31,16 @@ final class OwnClient {
   private static final Duration PING_EVERY = Duration.ofSeconds(10);
 
   private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
+
+  /** A server answers the preface of HTTP/2 with a frame of settings. */
+  private static final Pattern SETTINGS_FRAME = Pattern.compile("(?s)\\x00..\\x04");
+
+  private static final ServerProbe.Protocol HTTP_2 =
+      new ServerProbe.Protocol(
+          "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0",
+          SETTINGS_FRAME,
+          SETTINGS_FRAME,
+          false);
 
   private final List<URI> endpoints;
   private final boolean tls;
@@ -51,6 +68,7 @@ final class OwnClient {
       throw new IllegalArgumentException(
           "an endpoint must not contain a user or password; set them with user(…)");
     }
+    SecuredAddress.refuseUnderscore(endpoint);
     try {
       URI uri = URI.create(endpoint);
       if (isEndpoint(uri)) {
@@ -128,6 +146,16 @@ final class OwnClient {
         tls && (settings.sslContext() == null || trusted.isPresent() || identity.isPresent());
     Optional<PemFiles> files =
         readsFiles ? Optional.of(new PemFiles(trusted, identity)) : Optional.empty();
+    // A probe cannot imitate a client to which the application has given an SslContext or
+    // authority.
+    Optional<ServerProbe> probe =
+        settings.sslContext() != null || settings.authority() != null
+            ? Optional.empty()
+            : Optional.of(new ServerProbe(HTTP_2, files.map(read -> read::forProbe), true));
+    List<InetSocketAddress> servers =
+        endpoints.stream()
+            .map(it -> InetSocketAddress.createUnresolved(it.getHost(), it.getPort()))
+            .toList();
     return timeout -> {
       Optional<Tokens> tokens = login.map(Supplier::get);
       return new Connection.Source() {
@@ -145,6 +173,14 @@ final class OwnClient {
         @Override
         public Optional<Tokens> tokens() {
           return tokens;
+        }
+
+        @Override
+        public CompletableFuture<StoreException> explain(
+            StoreException failure, FirstContact contact) {
+          return probe.isPresent()
+              ? contact.explain(failure, probe.get(), servers)
+              : Connection.Source.super.explain(failure, contact);
         }
 
         @Override

@@ -5,10 +5,12 @@ import io.etcd.jetcd.ClientBuilder;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.tenure.spi.ClientLog;
+import io.tenure.spi.StoreAccess;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
 /**
@@ -55,6 +57,27 @@ final class PemFiles {
       log.warn("{}; keeping the previous files", String.valueOf(e.getMessage()));
     }
     client.sslContext(newest);
+  }
+
+  /** Returns the JDK's context for the same files. */
+  SSLContext forProbe() {
+    return io.tenure.spi.PemFiles.context(
+        new StoreAccess() {
+          @Override
+          public Optional<Path> trust() {
+            return trusted;
+          }
+
+          @Override
+          public Optional<Path> certificate() {
+            return identity.map(Identity::certificates);
+          }
+
+          @Override
+          public Optional<Path> key() {
+            return identity.map(Identity::key);
+          }
+        });
   }
 
   private SslContext read() {

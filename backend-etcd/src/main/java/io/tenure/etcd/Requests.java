@@ -133,7 +133,7 @@ final class Requests {
       BiConsumer<GrpcChannel, Reply<A>> send,
       BiConsumer<Mark, A> check) {
     return attempt(send, check, ATTEMPTS)
-        .exceptionally(
+        .exceptionallyCompose(
             error -> {
               if (connection.isClosedByOwner()) {
                 throw new StoreException(
@@ -141,10 +141,15 @@ final class Requests {
                     "cannot " + what + ": the application has closed its jetcd client",
                     error);
               }
-              throw ErrorMapper.explain(
-                  effect,
-                  ErrorMapper.isMembersFault(error) ? what + " at " + connection : what,
-                  error);
+              if (!ErrorMapper.isMembersFault(error)) {
+                throw ErrorMapper.explain(effect, what, error);
+              }
+              StoreException failure =
+                  ErrorMapper.explain(effect, what + " at " + connection, error);
+              if (!ErrorMapper.isBrokenConnection(error)) {
+                throw failure;
+              }
+              return connection.explain(failure).thenCompose(CompletableFuture::failedFuture);
             });
   }
 

@@ -57,7 +57,9 @@ interface Connections {
     boolean isRefused =
         cause instanceof SQLException sql && (isRefusedLogin(sql) || Sqlite.isRefusal(sql));
     return new StoreException(
-        isRefused ? Outcome.REFUSED : Outcome.NOT_DONE, what + ": " + Causes.message(cause), cause);
+        isRefused ? Outcome.REFUSED : Outcome.NOT_DONE,
+        SetupMistakes.explain(what + ": " + Causes.message(cause), cause),
+        cause);
   }
 
   /** Returns whether the server rejects the login until an administrator changes something. */

@@ -25,6 +25,7 @@ final class Connector {
   private final RefusedPasswords passwords = new RefusedPasswords();
   private final Warnings warnings = new Warnings(JdbcBackend.class);
   private volatile int lastPrimary;
+  private volatile boolean hasConnected;
 
   record Login(String user, Supplier<char[]> password) {}
 
@@ -111,6 +112,7 @@ final class Connector {
         passwords.requireNotRefused(url, password);
       }
       Connection connection = address.driver().connect(url, properties);
+      hasConnected = true;
       passwords.accepted(url);
       warnings.clear(url);
       return connection;
@@ -140,6 +142,12 @@ final class Connector {
       Connections.closeQuietly(connection);
       throw e;
     }
+  }
+
+  /** Returns whether a failure of TLS on the only host shows that the settings can never work. */
+  boolean isMisconfigured(Exception e) {
+    boolean hasOneHost = address.urls().size() == 1 && !address.urls().get(0).contains(",");
+    return !hasConnected && hasOneHost && SetupMistakes.isDefinite(e);
   }
 
   List<String> problems() {

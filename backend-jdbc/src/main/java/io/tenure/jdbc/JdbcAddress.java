@@ -83,7 +83,8 @@ final class JdbcAddress {
     }
     String rest = url.group("rest");
     return switch (product.get()) {
-      case MYSQL, MARIADB -> ofServer(product.get(), rest);
+      case MYSQL, MARIADB ->
+          ofServer(product.get(), StoreUrl.parse(product.get().urlPrefix() + rest));
       case SQLITE -> ofSqlite(rest);
       case H2 -> ofH2(rest);
     };
@@ -129,9 +130,10 @@ final class JdbcAddress {
         Product.H2, requireDriver(Product.H2), List.of(prefix + rest), prefix + database);
   }
 
-  private static JdbcAddress ofServer(Product product, String rest) {
+  /** Checks the result of parsing, which is empty for a malformed address. */
+  static JdbcAddress ofServer(Product product, Optional<StoreUrl> parsed) {
     StoreUrl parts =
-        StoreUrl.parse(product.urlPrefix() + rest)
+        parsed
             .filter(url -> namesServer(url) && !url.path().contains("@"))
             .orElseThrow(() -> malformed(product));
     // The JDBC drivers of MySQL and MariaDB each work with both servers, so use the other driver if
@@ -199,6 +201,11 @@ final class JdbcAddress {
       // spells the option, and hosting providers print it in their connection URLs.
       properties.put(name.matches("(?i)ssl[-_]?mode") ? "sslMode" : name, value);
     }
+  }
+
+  /** Returns whether the address has a setting of Tenure. */
+  boolean hasSetting(String name) {
+    return settings.keySet().stream().anyMatch(name::equalsIgnoreCase);
   }
 
   private static boolean isSetting(String name) {

@@ -1,5 +1,6 @@
 package io.tenure.jdbc;
 
+import io.tenure.internal.support.StoreUrl;
 import io.tenure.jdbc.Connector.Login;
 import io.tenure.spi.Backend;
 import io.tenure.spi.StoreAccess;
@@ -32,14 +33,18 @@ public class MySqlStoreProvider implements StoreProvider {
 
   @Override
   public Backend connect(String address, StoreAccess access) {
-    boolean hasMode = address.matches("(?s)[a-z-]+://.*");
-    JdbcAddress parsed = JdbcAddress.parse(scheme() + (hasMode ? ":" : "://") + address);
+    Product product = Product.named(scheme()).orElseThrow();
+    JdbcAddress parsed = JdbcAddress.ofServer(product, StoreUrl.parse(scheme(), address));
     access.user().ifPresent(user -> parsed.set("user", user));
     access.password().ifPresent(password -> parsed.set("password", password));
     setTls(parsed, access);
     JdbcBackend.Builder builder = JdbcBackend.builder(parsed);
     // Tenure's Spring Boot integration passes the schema's name in double quotes, so remove them.
     access.root().ifPresent(root -> builder.schema(root.replaceFirst("^\"(.*)\"$", "$1")));
+    if (access.allowsTwoHoldersAfterDataLoss()
+        && !parsed.hasSetting("allowTwoHoldersAfterDataLoss")) {
+      builder.allowTwoHoldersAfterDataLoss();
+    }
     builder.createsTable(access.mayCreateTables());
     return builder.build();
   }

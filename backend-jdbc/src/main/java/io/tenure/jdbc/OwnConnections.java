@@ -73,7 +73,10 @@ final class OwnConnections implements Connections {
     try {
       return connector.open(timeout);
     } catch (SQLException | RuntimeException e) {
-      throw Connections.unavailable("cannot connect to the database", e);
+      StoreException failure = Connections.unavailable("cannot connect to the database", e);
+      throw connector.isMisconfigured(e)
+          ? new StoreException(Outcome.REFUSED, String.valueOf(failure.getMessage()), e)
+          : failure;
     }
   }
 

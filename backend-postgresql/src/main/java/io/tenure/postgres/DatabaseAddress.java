@@ -65,8 +65,13 @@ record DatabaseAddress(
    *     address, because it may contain a password
    */
   static DatabaseAddress parse(String text) {
+    return of(StoreUrl.parse(text));
+  }
+
+  /** Checks the result of parsing, which is empty for a malformed address. */
+  static DatabaseAddress of(Optional<StoreUrl> parts) {
     StoreUrl url =
-        StoreUrl.parse(text)
+        parts
             .filter(parsed -> parsed.scheme().matches("postgres(ql)?") && parsed.mode().isEmpty())
             .orElseThrow(DatabaseAddress::malformed);
     Properties properties = new Properties();

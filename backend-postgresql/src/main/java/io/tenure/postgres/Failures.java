@@ -16,6 +16,9 @@ final class Failures {
   /** The SQL state of a write in a transaction that {@link ReadOnlyDefault} has made read-only. */
   static final String READ_ONLY = "25006";
 
+  /** The SQL state of a connection that is not authorized, whose outcome is {@code REFUSED}. */
+  static final String REFUSED_CONNECTION = "28000";
+
   private static final String FOREIGN_KEY = "23503";
   private static final String LOCK_TIMEOUT = "55P03";
   private static final String NO_SCHEMA = "3F000";
@@ -48,7 +51,8 @@ final class Failures {
           "another transaction holds a lock on Tenure's tables: " + e.getMessage());
     }
     String state = e.getSQLState() == null ? "" : e.getSQLState();
-    return new StoreException(outcome(state, sent), introduction(e) + e.getMessage(), e);
+    return new StoreException(
+        outcome(state, sent), SetupMistakes.explain(introduction(e) + e.getMessage(), e, sent), e);
   }
 
   private static String introduction(SQLException e) {

@@ -36,6 +36,8 @@ final class OwnConnections implements Connector {
   /** All hosts count as one server here, because they share their roles. */
   private final RefusedPasswords refused = new RefusedPasswords();
 
+  private volatile boolean hasConnected;
+
   /** The encoded name of the database, once it is chosen. */
   private final AtomicReference<@Nullable String> database = new AtomicReference<>();
 
@@ -134,10 +136,14 @@ final class OwnConnections implements Connector {
       Connection connection =
           requireNonNull(new Driver().connect(DatabaseAddress.url(hosts, name), properties));
       refused.accepted(address.hosts());
+      hasConnected = true;
       return connection;
     } catch (SQLException e) {
       if (Failures.isRefusedLogin(e)) {
         refused.refused(address.hosts(), password(properties));
+      } else if (!hasConnected && !address.hosts().contains(",") && SetupMistakes.isDefinite(e)) {
+        // These settings have never worked, so the failure is as final as a wrong password.
+        throw new SQLException(e.getMessage(), Failures.REFUSED_CONNECTION, e);
       }
       throw e;
     }

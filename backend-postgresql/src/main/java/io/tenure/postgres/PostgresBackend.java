@@ -114,7 +114,11 @@ public final class PostgresBackend implements Backend {
    * @throws IllegalArgumentException if the address is malformed
    */
   public static Builder builder(String address) {
-    return new Builder(Optional.empty(), Optional.of(DatabaseAddress.parse(address)));
+    return builder(DatabaseAddress.parse(address));
+  }
+
+  static Builder builder(DatabaseAddress address) {
+    return new Builder(Optional.empty(), Optional.of(address));
   }
 
   /**

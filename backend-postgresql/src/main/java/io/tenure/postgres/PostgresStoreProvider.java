@@ -1,5 +1,6 @@
 package io.tenure.postgres;
 
+import io.tenure.internal.support.StoreUrl;
 import io.tenure.spi.Backend;
 import io.tenure.spi.PemFiles;
 import io.tenure.spi.StoreAccess;
@@ -33,7 +34,8 @@ public class PostgresStoreProvider implements StoreProvider {
 
   @Override
   public Backend connect(String address, StoreAccess access) {
-    PostgresBackend.Builder builder = PostgresBackend.builder("postgresql://" + address);
+    PostgresBackend.Builder builder =
+        PostgresBackend.builder(DatabaseAddress.of(StoreUrl.parse("postgresql", address)));
     access.root().ifPresent(root -> setSchema(builder, root));
     access.pollEvery().ifPresent(builder::pollEvery);
     access.user().ifPresent(user -> builder.property("user", user));

@@ -5,19 +5,33 @@ import static io.tenure.redis.ServerConnection.text;
 
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
+import java.net.InetAddress;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Prepares one new connection for requests, and refuses a server on which Tenure cannot work. */
 final class Handshake {
   private final Settings settings;
   private final Logins logins;
   private final Endpoint server;
+  private final @Nullable InetAddress ip;
   private final Deadline deadline;
 
   /** A new connection to a primary, and what that server has said about itself. */
   record Found(ServerConnection connection, String identity, ServerInfo info) {}
 
-  Handshake(Settings settings, Logins logins, Endpoint server, Deadline deadline) {
+  /**
+   * Prepares a handshake.
+   *
+   * @param ip where to connect, or null to look up the server's name
+   */
+  Handshake(
+      Settings settings,
+      Logins logins,
+      Endpoint server,
+      @Nullable InetAddress ip,
+      Deadline deadline) {
+    this.ip = ip;
     this.settings = settings;
     this.logins = logins;
     this.server = server;
@@ -25,7 +39,7 @@ final class Handshake {
   }
 
   Found run() {
-    ServerConnection connection = ServerConnection.open(server, settings.tls(), deadline);
+    ServerConnection connection = ServerConnection.open(server, ip, settings.tls(), deadline);
     try {
       ServerInfo info = greet(connection);
       requireSupported(info);
@@ -66,7 +80,7 @@ final class Handshake {
   /** Tells a proxy that rejects a command from a server that has just failed. */
   private boolean hangsUpOnlyAfterPing() {
     boolean isAlive = false;
-    try (ServerConnection second = ServerConnection.open(server, settings.tls(), deadline)) {
+    try (ServerConnection second = ServerConnection.open(server, ip, settings.tls(), deadline)) {
       ping(second);
       isAlive = true;
       logInAndAsk(second);

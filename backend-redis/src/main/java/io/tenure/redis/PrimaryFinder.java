@@ -3,12 +3,21 @@ package io.tenure.redis;
 import static io.tenure.redis.ServerConnection.items;
 import static io.tenure.redis.ServerConnection.text;
 
+import io.tenure.internal.support.ConnectionMistake;
+import io.tenure.internal.support.FirstContact;
 import io.tenure.internal.support.RefusedPasswords;
+import io.tenure.internal.support.ServerProbe;
+import io.tenure.internal.support.TlsNames;
 import io.tenure.redis.Handshake.Found;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +25,13 @@ import org.jspecify.annotations.Nullable;
  * follows the redirection of a Redis Cluster. Thread-safe.
  */
 final class PrimaryFinder {
+  /** Redis waits for the end of a line, and so stays silent when a TLS handshake begins. */
+  private static final ServerProbe.Protocol RESP =
+      new ServerProbe.Protocol(
+          "PING\r\n", Pattern.compile("\\+PONG|-NOAUTH|-NOPERM"), Pattern.compile("[+-]"), true);
+
   private final Settings settings;
+  private final FirstContact contact = new FirstContact(TlsNames.PARAMETERS);
   private final Logins forRequests = new Logins(new RefusedPasswords(), false);
   private final Handovers handovers;
 
@@ -28,6 +43,11 @@ final class PrimaryFinder {
   private final AtomicInteger preferred = new AtomicInteger();
 
   private volatile boolean hasSeenReplicas;
+
+  /**
+   * Whether the latest redirection to an IP address led to a certificate for the address's host.
+   */
+  private volatile boolean expectsHostName;
 
   PrimaryFinder(Settings settings) {
     this.settings = settings;
@@ -55,48 +75,92 @@ final class PrimaryFinder {
 
   private Found connect(Logins logins, Deadline deadline) {
     List<Endpoint> servers = settings.servers();
+    // A Sentinel that has answered is replaced by the primary that it named.
+    List<Endpoint> failing = new ArrayList<>(servers);
     int first = preferred.get();
     for (int tried = 1; ; tried++) {
       int index = (first + tried - 1) % servers.size();
       try {
-        return connectThrough(servers.get(index), logins, deadline);
+        Endpoint known = servers.get(index);
+        Endpoint server =
+            settings
+                .sentinelMaster()
+                .map(name -> askSentinel(known, name, logins, deadline))
+                .orElse(known);
+        failing.set(index, server);
+        return connectThrough(server, logins, deadline);
       } catch (StoreException e) {
         preferred.compareAndSet(index, (index + 1) % servers.size());
         if (tried == servers.size() || deadline.hasPassed()) {
-          // The commands for connecting write no data, so even if their outcome is unknown, the
-          // caller's request is certainly not done.
-          throw e.outcome() == Outcome.UNKNOWN
-              ? new StoreException(Outcome.NOT_DONE, String.valueOf(e.getMessage()), e)
-              : e;
+          throw explain(e, failing, deadline);
         }
       }
     }
   }
 
-  private Found connectThrough(Endpoint known, Logins logins, Deadline deadline) {
-    Endpoint server =
-        settings
-            .sentinelMaster()
-            .map(name -> askSentinel(known, name, logins, deadline))
-            .orElse(known);
+  private StoreException explain(StoreException e, List<Endpoint> failing, Deadline deadline) {
+    // The commands for connecting write no data, so even if their outcome is unknown, the caller's
+    // request is certainly not done.
+    StoreException failure =
+        e.outcome() == Outcome.UNKNOWN
+            ? new StoreException(Outcome.NOT_DONE, String.valueOf(e.getMessage()), e)
+            : e;
+    if (e instanceof ErrorReply || deadline.hasPassed()) {
+      return contact.explain(failure, false);
+    }
+    ServerProbe probe = new ServerProbe(RESP, settings.tls().map(context -> () -> context), true);
+    List<InetSocketAddress> servers =
+        failing.stream()
+            .distinct()
+            .map(server -> InetSocketAddress.createUnresolved(server.host(), server.port()))
+            .toList();
+    return contact.explain(failure, probe, servers).join();
+  }
+
+  private Found connectThrough(Endpoint server, Logins logins, Deadline deadline) {
     try {
-      return connectTo(server, logins, deadline);
+      return connectTo(server, null, logins, deadline);
     } catch (ErrorReply e) {
       if (!e.code().equals("MOVED")) {
         throw e;
       }
-      // Follow the cluster's MOVED redirection. If it names only a port, the host is the server
-      // that sent it.
-      Endpoint owner = Endpoint.parse(e.lastWord());
-      return connectTo(
-          owner.host().isEmpty() ? new Endpoint(server.host(), owner.port()) : owner,
-          logins,
-          deadline);
+      contact.connected();
+      return follow(server, Endpoint.parse(e.lastWord()), logins, deadline);
     }
   }
 
-  private Found connectTo(Endpoint server, Logins logins, Deadline deadline) {
-    Found found = new Handshake(settings, logins, server, deadline).run();
+  /**
+   * Follows a cluster's redirection. Nodes announce IP addresses by default, while their
+   * certificates often name only the cluster's host. The certificate must therefore be valid for
+   * the IP address, or for the host that has sent the redirection and was verified.
+   */
+  private Found follow(Endpoint sender, Endpoint owner, Logins logins, Deadline deadline) {
+    Endpoint named = new Endpoint(sender.host(), owner.port());
+    // If the redirection names only a port, the host is the server that sent it.
+    if (owner.host().isEmpty()) {
+      return connectTo(named, null, logins, deadline);
+    }
+    Optional<InetAddress> ip = owner.ip();
+    if (settings.tls().isEmpty() || ip.isEmpty() || sender.ip().isPresent()) {
+      return connectTo(owner, null, logins, deadline);
+    }
+    boolean byName = expectsHostName;
+    try {
+      return connectTo(byName ? named : owner, ip.get(), logins, deadline);
+    } catch (StoreException e) {
+      if (!ConnectionMistake.shownBy(e).equals(Optional.of(ConnectionMistake.WRONG_HOST_NAME))) {
+        throw e;
+      }
+      Found found = connectTo(byName ? owner : named, ip.get(), logins, deadline);
+      expectsHostName = !byName;
+      return found;
+    }
+  }
+
+  private Found connectTo(
+      Endpoint server, @Nullable InetAddress ip, Logins logins, Deadline deadline) {
+    Found found = new Handshake(settings, logins, server, ip, deadline).run();
+    contact.connected();
     handovers.note(found);
     noteReplicas(found.info());
     return found;

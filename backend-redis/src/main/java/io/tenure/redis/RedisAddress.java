@@ -2,16 +2,14 @@ package io.tenure.redis;
 
 import static java.util.function.Predicate.not;
 
+import io.tenure.internal.support.AddressParameters;
 import io.tenure.internal.support.Artifacts;
 import io.tenure.internal.support.SettingText;
 import io.tenure.internal.support.StoreUrl;
-import io.tenure.internal.support.StoreUrl.Parameter;
-import io.tenure.spi.Printable;
 import io.tenure.spi.ServerAddresses;
+import io.tenure.spi.StoreAccess;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -49,11 +47,11 @@ final class RedisAddress {
   private final int database;
   private final Optional<String> user;
   private final Optional<String> password;
-  private final Map<String, String> parameters;
+  private final AddressParameters parameters;
 
   private RedisAddress(StoreUrl url) {
     tls = url.scheme().equals("rediss");
-    parameters = parseParameters(url.parameters());
+    parameters = new AddressParameters(url.parameters(), PARAMETERS);
     int port = sentinelMaster().isPresent() ? SENTINEL_PORT : SERVER_PORT;
     servers =
         ServerAddresses.parse(url.hosts(), false, port, port).servers().stream()
@@ -66,8 +64,15 @@ final class RedisAddress {
 
   static RedisAddress parse(String address) {
     String text = address.strip();
-    return StoreUrl.parse(text.matches("(?is)rediss?://.*") ? text : "redis://" + text)
-        .filter(url -> !url.hosts().isEmpty() && url.path().matches("[0-9]{0,9}"))
+    return of(StoreUrl.parse(text.matches("(?is)rediss?://.*") ? text : "redis://" + text));
+  }
+
+  /** Checks the result of parsing, which is empty for a malformed address. */
+  static RedisAddress of(Optional<StoreUrl> parsed) {
+    return parsed
+        .filter(
+            url ->
+                url.mode().isEmpty() && !url.hosts().isEmpty() && url.path().matches("[0-9]{0,9}"))
         .map(RedisAddress::new)
         .orElseThrow(
             () ->
@@ -77,39 +82,13 @@ final class RedisAddress {
                         + " and %3F"));
   }
 
-  private static Map<String, String> parseParameters(List<Parameter> written) {
-    Map<String, String> parameters = new HashMap<>();
-    for (Parameter parameter : written) {
-      String name =
-          PARAMETERS.stream()
-              .filter(parameter.name()::equalsIgnoreCase)
-              .findFirst()
-              .orElseThrow(() -> unknown(parameter, written));
-      String value = parameter.value().orElse("");
-      if (value.isEmpty()) {
-        throw new IllegalArgumentException("the parameter " + name + " needs a value");
-      }
-      if (parameters.put(name, StoreUrl.decode(value)) != null) {
-        throw new IllegalArgumentException("the address has the parameter " + name + " twice");
-      }
-    }
-    return parameters;
-  }
-
-  private static IllegalArgumentException unknown(Parameter parameter, List<Parameter> all) {
-    // If a password contains an unescaped question mark or ampersand, the rest of the password is
-    // parsed as a parameter's name.
-    boolean mayBeSecret =
-        all.stream().anyMatch(any -> any.text().matches("(?is).*(@|password=).*"));
-    return new IllegalArgumentException(
-        "the address has an unknown parameter%s (allowed: %s)"
-            .formatted(
-                mayBeSecret ? "" : " '" + Printable.line(parameter.name()) + "'",
-                String.join(", ", PARAMETERS)));
-  }
-
   boolean tls() {
     return tls;
+  }
+
+  /** Adds the parameters for TLS to the settings that were given beside the address. */
+  StoreAccess addTlsTo(StoreAccess given) {
+    return parameters.addTlsTo(given);
   }
 
   List<Endpoint> servers() {
@@ -141,7 +120,7 @@ final class RedisAddress {
   }
 
   Optional<String> parameter(String name) {
-    return Optional.ofNullable(parameters.get(name));
+    return parameters.get(name);
   }
 
   Optional<Duration> duration(String name) {

@@ -67,13 +67,23 @@ public final class RedisBackend implements Backend {
    *     commas. The parameter {@code sentinelMaster} says that the hosts are Sentinels, and names
    *     the primary that they monitor. The other parameters are {@code sentinelUser}, {@code
    *     sentinelPassword}, {@code root}, {@code maxTtl}, {@code oldPrimaryTimeout}, {@code
-   *     waitOutQuarantine} and {@code allowTwoHoldersAfterDataLoss}
+   *     waitOutQuarantine}, {@code allowTwoHoldersAfterDataLoss}, and those for TLS that {@link
+   *     Backend#connect} describes
    * @return a builder
    * @throws IllegalArgumentException if the address is invalid. The message never contains a
    *     password
    */
   public static Builder builder(String address) {
-    return new Builder(RedisAddress.parse(requireNonNull(address, "address")));
+    return builder(RedisAddress.parse(requireNonNull(address, "address")), StoreAccess.NONE);
+  }
+
+  /** Returns a builder with the settings for TLS from an address and from beside it. */
+  static Builder builder(RedisAddress address, StoreAccess given) {
+    Builder builder = new Builder(address);
+    StoreAccess access = address.addTlsTo(given);
+    return access.tls() || access.trust().isPresent() || access.certificate().isPresent()
+        ? builder.tls(PemFiles.context(access))
+        : builder;
   }
 
   CasBackend engine() {

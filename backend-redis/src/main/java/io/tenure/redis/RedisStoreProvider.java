@@ -1,7 +1,7 @@
 package io.tenure.redis;
 
+import io.tenure.internal.support.StoreUrl;
 import io.tenure.spi.Backend;
-import io.tenure.spi.PemFiles;
 import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreProvider;
 import io.tenure.spi.StoreProvider.Login;
@@ -32,14 +32,14 @@ public class RedisStoreProvider implements StoreProvider {
 
   @Override
   public Backend connect(String address, StoreAccess access) {
-    String uri = scheme() + "://" + address;
-    RedisBackend.Builder builder = RedisBackend.builder(uri);
-    RedisAddress parsed = RedisAddress.parse(uri);
+    RedisAddress parsed = RedisAddress.of(StoreUrl.parse(scheme(), address));
+    RedisBackend.Builder builder = RedisBackend.builder(parsed, access);
     Credentials.of(access.user().or(parsed::user), access.password().or(parsed::password))
         .ifPresent(login -> builder.user(login.user(), login.passwords()));
     access.root().ifPresent(builder::root);
-    if (access.tls() || access.trust().isPresent() || access.certificate().isPresent()) {
-      builder.tls(PemFiles.context(access));
+    if (access.allowsTwoHoldersAfterDataLoss()
+        && parsed.parameter("allowTwoHoldersAfterDataLoss").isEmpty()) {
+      builder.allowTwoHoldersAfterDataLoss();
     }
     builder.setsUpStore(access.mayCreateTables());
     return builder.build();

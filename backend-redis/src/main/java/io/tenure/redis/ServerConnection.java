@@ -65,7 +65,9 @@ final class ServerConnection implements AutoCloseable {
       tcp = connect(addresses, server.port(), deadline);
       tcp.setTcpNoDelay(true);
       tcp.setKeepAlive(true);
-      tcp.setSoTimeout(deadline.remainingMillis());
+      // A server without TLS never answers a handshake, and finding that out needs time too. Each
+      // command sets its own timeout.
+      tcp.setSoTimeout(Math.max(1, deadline.remainingMillis() / 2));
       return new ServerConnection(
           server, tcp, tls.isPresent() ? startTls(tcp, server, tls.get()) : tcp);
     } catch (IOException e) {

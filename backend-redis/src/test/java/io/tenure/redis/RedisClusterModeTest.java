@@ -1,4 +1,11 @@
 package io.tenure.redis;
+import io.tenure.spi.StoreException.Outcome;
+import io.tenure.testkit.server.TlsFiles;
+import io.tenure.internal.testkit.Certificates;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 
 import static io.tenure.internal.testkit.RedisCommands.run;
 import static io.tenure.redis.Drivers.volatileServer;
@@ -82,6 +89,34 @@ class RedisClusterModeTest {
         assertThat(answer(lease.lost())).isEqualTo(LossReason.STORE_REGRESSED);
       }
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"dns:localhost, true", "ip:127.0.0.1, true", "dns:elsewhere.example, false"})
+  void afterARedirectionTheCertificateMustNameTheIpAddressOrTheHostOfTheAddress(
+      String ownersName, boolean isAccepted, @TempDir Path files) throws Exception {
+    Certificates certificates = Certificates.in(files, "dns:localhost");
+    certificates.generate("owner", "-signer", "authority", "-ext", "san=" + ownersName);
+    Path authority = certificates.certificate("authority");
+    TlsFiles owners =
+        new TlsFiles(authority, certificates.certificate("owner"), certificates.key("owner"), false);
+    try (StoreServer other = nodeWith(certificates.forServer(false));
+        StoreServer owner = nodeWith(owners)) {
+      form(owner, other);
+      String address = "rediss://localhost:" + other.port() + "?trust=" + authority;
+      if (isAccepted) {
+        try (RedisDriver driver = Drivers.open(address)) {
+          assertThat(driver.serverAtAddress()).contains(driver.server().id());
+        }
+      } else {
+        Drivers.assertFails(Outcome.REFUSED, () -> Drivers.open(address))
+            .hasMessageContaining("for another host");
+      }
+    }
+  }
+
+  private static StoreServer nodeWith(TlsFiles files) {
+    return volatileServer().tls(files).configuration("cluster-enabled yes").configuration("tls-cluster yes").start();
   }
 
   private static void awaitReplica(StoreServer primary) {

@@ -1,5 +1,6 @@
 package io.tenure.zookeeper;
 
+import io.tenure.internal.support.FirstContact;
 import io.tenure.internal.support.Stages;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.RequestTimeouts;
@@ -40,6 +41,7 @@ final class Connection {
   private static final Duration DIAGNOSIS_DELAY = Duration.ofSeconds(1);
 
   private final OwnFramework source;
+  private final FirstContact contact;
   private final Duration timeout;
   private final RequestTimeouts timeouts;
   private final Set<CompletableFuture<Handle>> waiting = ConcurrentHashMap.newKeySet();
@@ -55,8 +57,14 @@ final class Connection {
   private Optional<CompletableFuture<CuratorFramework>> framework = Optional.empty();
   private boolean closing;
 
-  Connection(OwnFramework source, Duration timeout) {
+  /**
+   * Creates a connection that starts on demand.
+   *
+   * @param contact shared by all connections of one client
+   */
+  Connection(OwnFramework source, Duration timeout, FirstContact contact) {
     this.source = source;
+    this.contact = contact;
     this.timeout = timeout;
     this.timeouts = new RequestTimeouts(timeout);
   }
@@ -211,7 +219,7 @@ final class Connection {
   /** Probes the servers, and fails the waiting requests if no server accepts a connection now. */
   private void failWaitersIfUnreachable(String servers) {
     if (!waiting.isEmpty() && checking.compareAndSet(false, true)) {
-      ServerCheck.of(servers)
+      ServerCheck.of(servers, source.clientConfig(), contact)
           .thenAccept(
               found -> {
                 checking.set(false);
@@ -242,9 +250,11 @@ final class Connection {
       source.replaceClient();
       throw new StoreException(Outcome.REFUSED, "ZooKeeper refused the client's credentials");
     }
-    return zk.getState() == ZooKeeper.States.CONNECTED
-        ? Optional.of(new Handle(zk, timeouts))
-        : Optional.empty();
+    if (zk.getState() != ZooKeeper.States.CONNECTED) {
+      return Optional.empty();
+    }
+    contact.connected();
+    return Optional.of(new Handle(zk, timeouts));
   }
 
   /** Called on ZooKeeper's event thread. */

@@ -79,7 +79,7 @@ final class ErrorMapper {
 
   private static String hint(Code code) {
     return code == Code.NOAUTH || code == Code.INVALIDACL
-        ? "; the credentials are those given to authorization(...) of the backend"
+        ? "; the node's ACL does not allow that. The login may be missing or wrong: set it as in zookeeper://user:password@host, or with authorization(...) of the backend"
         : "";
   }
 

@@ -114,6 +114,13 @@ final class OwnFramework {
         .orElseGet(OptionalLong::empty);
   }
 
+  /** Returns the configuration of the newest ZooKeeper client. */
+  ZKClientConfig clientConfig() {
+    return newest
+        .map(client -> client.zooKeeper().getClientConfig())
+        .orElseGet(ZKClientConfig::new);
+  }
+
   /** Connects a client to another server, if there is one. */
   void switchServer(ZooKeeper client) {
     newest

@@ -35,7 +35,7 @@ final class Reachability {
         ? Optional.of(
             refusals.stream()
                 .flatMap(Optional::stream)
-                .collect(Collectors.joining(", ", "no ZooKeeper server can be reached: ", "")))
+                .collect(Collectors.joining(", ", "no ZooKeeper server can be reached: ", ServerCheck.UNREACHABLE_ADVICE)))
         : Optional.empty();
   }
 

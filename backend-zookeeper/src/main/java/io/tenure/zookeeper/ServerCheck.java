@@ -2,6 +2,8 @@ package io.tenure.zookeeper;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.tenure.internal.support.FirstContact;
+import io.tenure.internal.support.ServerProbe;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.DaemonThread;
 import io.tenure.spi.StoreException;
@@ -14,15 +16,19 @@ import java.net.SocketTimeoutException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.zookeeper.client.ConnectStringParser;
+import org.apache.zookeeper.client.ZKClientConfig;
 
 /**
  * Finds out why a client cannot connect, which ZooKeeper's client only writes to its log. The check
- * connects to each server once, without sending anything.
+ * first connects to each server without sending anything.
  */
 final class ServerCheck {
   private static final ClientLog log = ClientLog.of(ServerCheck.class);
+
+  static final String UNREACHABLE_ADVICE = ". Check that the servers run, and check the hosts and ports in the address";
 
   /** The time limit for checking one server, including the DNS lookup. */
   private static final int LIMIT_MILLIS = 1_500;
@@ -32,6 +38,14 @@ final class ServerCheck {
    * accepts the connection sends nothing, because in ZooKeeper's protocol the client speaks first.
    */
   private static final int LISTEN_MILLIS = 300;
+
+  /** The start of each answer to the command srvr, which servers allow by default. */
+  private static final Pattern STATUS =
+      Pattern.compile("Zookeeper version|This ZooKeeper|srvr is not");
+
+  /** With the line's end, the question is as long as the header for which a TLS server waits. */
+  private static final ServerProbe.Protocol FOUR_LETTERS =
+      new ServerProbe.Protocol("srvr\n", STATUS, STATUS, false);
 
   private ServerCheck() {}
 
@@ -66,6 +80,35 @@ final class ServerCheck {
     List<InetSocketAddress> servers = new ConnectStringParser(connectString).getServerAddresses();
     return Futures.all(servers.stream().map(ServerCheck::check).toList())
         .thenApply(ServerCheck::reason);
+  }
+
+  /**
+   * Like {@link #of(String)}, but also examines servers that accept connections, if the client has
+   * never connected.
+   */
+  static CompletableFuture<Optional<StoreException>> of(
+      String connectString, ZKClientConfig config, FirstContact contact) {
+    return of(connectString)
+        .thenCompose(
+            reason ->
+                reason.isPresent() || contact.hasConnected()
+                    ? CompletableFuture.completedFuture(reason)
+                    : examine(connectString, config, contact));
+  }
+
+  private static CompletableFuture<Optional<StoreException>> examine(
+      String connectString, ZKClientConfig config, FirstContact contact) {
+    StoreException silence = new StoreException(Outcome.NOT_DONE, "cannot connect to ZooKeeper");
+    ServerProbe probe =
+        config.getBoolean(ZKClientConfig.SECURE_CLIENT)
+            ? new ServerProbe(
+                FOUR_LETTERS,
+                Optional.of(() -> TlsConfig.context(config)),
+                TlsConfig.leavesNameToJdk(config))
+            : new ServerProbe(FOUR_LETTERS, Optional.empty(), false);
+    return contact
+        .explain(silence, probe, new ConnectStringParser(connectString).getServerAddresses())
+        .thenApply(found -> found.equals(silence) ? Optional.empty() : Optional.of(found));
   }
 
   private static CompletableFuture<Result> check(InetSocketAddress server) {
@@ -120,7 +163,9 @@ final class ServerCheck {
         closed.isEmpty()
             ? new StoreException(
                 Outcome.NOT_DONE,
-                "no ZooKeeper server can be reached: " + servers(results, Finding.UNREACHABLE))
+                "no ZooKeeper server can be reached: "
+                    + servers(results, Finding.UNREACHABLE)
+                    + UNREACHABLE_ADVICE)
             : new TurnedAway(
                 "ZooKeeper closes each new connection at once: "
                     + closed

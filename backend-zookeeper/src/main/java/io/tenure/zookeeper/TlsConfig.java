@@ -9,7 +9,10 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.UUID;
+import javax.net.ssl.SSLContext;
 import org.apache.zookeeper.client.ZKClientConfig;
+import org.apache.zookeeper.common.ClientX509Util;
+import org.apache.zookeeper.common.X509Exception;
 
 /**
  * Builds the TLS settings for ZooKeeper's client, which reads keys only from files and supports
@@ -47,6 +50,21 @@ final class TlsConfig {
                     PemFiles.identity(own, access.key().orElse(own), password.toCharArray()),
                     password));
     return config;
+  }
+
+  /** Returns a context with the certificates of ZooKeeper's client. Reads their files. */
+  static SSLContext context(ZKClientConfig config) {
+    try (ClientX509Util util = new ClientX509Util()) {
+      return util.createSSLContext(config);
+    } catch (X509Exception e) {
+      throw new IllegalArgumentException("cannot set up TLS: " + e.getMessage(), e);
+    }
+  }
+
+  /** In FIPS mode, the JDK verifies the server's name. Otherwise the {@link #context} does so. */
+  static boolean leavesNameToJdk(ZKClientConfig config) {
+    return config.getBoolean("zookeeper.fips-mode", true)
+        && config.getBoolean(SSL + "hostnameVerification", true);
   }
 
   private static void set(ZKClientConfig config, String which, KeyStore store, String password) {

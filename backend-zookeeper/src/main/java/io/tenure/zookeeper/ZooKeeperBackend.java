@@ -4,7 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElseGet;
 
 import io.tenure.internal.support.Artifacts;
+import io.tenure.internal.support.FirstContact;
 import io.tenure.internal.support.StoreUrl;
+import io.tenure.internal.support.TlsNames;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.StoreConnection;
@@ -92,7 +94,8 @@ public final class ZooKeeperBackend implements Backend {
    * Creates a backend that makes its own connections, with default settings.
    *
    * @param connectString the servers, {@code host:port,host:port}, optionally followed by an
-   *     existing chroot, or the address {@code zookeeper://host:port,host:port/chroot?tick=2s}
+   *     existing chroot, or an address {@code zookeeper://host:port,host:port/chroot?tick=2s} as
+   *     for {@link Backend#connect}
    * @return the backend
    * @throws IllegalArgumentException if the connect string is malformed
    */
@@ -170,6 +173,7 @@ public final class ZooKeeperBackend implements Backend {
     }
     Duration timeout = spec.requestTimeout();
     Credentials clientCredentials = new Credentials(credentials);
+    FirstContact contact = new FirstContact(TlsNames.PARAMETERS);
     Connections connections =
         new Connections(
             clientCredentials,
@@ -177,7 +181,8 @@ public final class ZooKeeperBackend implements Backend {
                 new Connection(
                     new OwnFramework(
                         settings, clientCredentials, spec.ttl(), timeout, System::nanoTime),
-                    timeout));
+                    timeout,
+                    contact));
     return new Store(terms, connections, paths, acls, System::nanoTime);
   }
 

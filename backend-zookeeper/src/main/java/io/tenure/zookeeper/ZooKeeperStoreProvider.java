@@ -2,6 +2,7 @@ package io.tenure.zookeeper;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tenure.internal.support.SecuredAddress;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ServerAddresses;
 import io.tenure.spi.StoreAccess;
@@ -17,9 +18,10 @@ import org.apache.zookeeper.data.ACL;
 
 /**
  * Creates a backend from an address of the form {@code
- * zookeeper://host:2181,host:2181/chroot?tick=2s}. The default port is 2181. The tick is the
- * servers' {@code tickTime}, which clients cannot read. {@link io.tenure.spi.StoreAddress} finds
- * this provider through the service loader. Applications use {@link ZooKeeperBackend} instead.
+ * zookeeper://user:password@host:2181,host:2181/chroot?tick=2s&trust=ca.pem}. The default port is
+ * 2181. The tick is the servers' {@code tickTime}, which clients cannot read. {@link
+ * io.tenure.spi.StoreAddress} finds this provider through the service loader. Applications use
+ * {@link ZooKeeperBackend} instead.
  *
  * <p>If a user is given, the client authenticates with the {@code digest} scheme. Only that user
  * can change the client's nodes. Everybody can read them, because an operator may have different
@@ -27,7 +29,7 @@ import org.apache.zookeeper.data.ACL;
  */
 public final class ZooKeeperStoreProvider implements StoreProvider {
   private static final int PORT = 2181;
-  private static final Pattern TICK = Pattern.compile("tick=([0-9]{1,9})(ms|s)");
+  private static final Pattern TICK = Pattern.compile("([0-9]{1,9})(ms|s)");
 
   /** Called by the service loader. */
   public ZooKeeperStoreProvider() {}
@@ -44,8 +46,21 @@ public final class ZooKeeperStoreProvider implements StoreProvider {
 
   @Override
   public Backend connect(String address, StoreAccess access) {
-    Address parsed = Address.parse(address, access.tls());
-    ZooKeeperBackend.Builder builder = ZooKeeperBackend.builder(parsed.connectString());
+    Address parsed = Address.parse(address, access);
+    ZooKeeperBackend.Builder builder = builder(parsed);
+    return new UriBackend(
+        parsed.connectString(), parsed.tick(), every -> builder.tickTime(every).build());
+  }
+
+  /** Returns a builder for the text after {@code zookeeper://}. */
+  static ZooKeeperBackend.Builder builder(String address) {
+    return builder(Address.parse(address, StoreAccess.NONE));
+  }
+
+  private static ZooKeeperBackend.Builder builder(Address address) {
+    StoreAccess access = address.access();
+    ZooKeeperBackend.Builder builder = ZooKeeperBackend.builder(address.connectString());
+    address.tick().ifPresent(builder::tickTime);
     access.root().ifPresent(builder::root);
     access
         .user()
@@ -58,38 +73,31 @@ public final class ZooKeeperStoreProvider implements StoreProvider {
     if (access.tls()) {
       builder.clientConfig(TlsConfig.of(access));
     }
-    return new UriBackend(
-        parsed.connectString(), parsed.tick(), every -> builder.tickTime(every).build());
+    return builder;
   }
 
   /** The parts of the text after {@code zookeeper://}. */
-  private record Address(String connectString, Optional<Duration> tick) {
-    static Address parse(String text, boolean tls) {
-      String[] parts = text.split("\\?", 2);
-      int path = (parts[0] + "/").indexOf('/');
+  private record Address(String connectString, Optional<Duration> tick, StoreAccess access) {
+    static Address parse(String text, StoreAccess given) {
+      SecuredAddress address = SecuredAddress.parse(text, Login.USER, given, "tick");
+      String location = address.location();
+      int path = (location + "/").indexOf('/');
       List<String> servers =
-          ServerAddresses.parse(parts[0].substring(0, path), tls, PORT, PORT).servers();
-      String chroot = parts[0].substring(path).replaceFirst("/+$", "");
+          ServerAddresses.parse(location.substring(0, path), address.access().tls(), PORT, PORT)
+              .servers();
+      String chroot = location.substring(path).replaceFirst("/+$", "");
       return new Address(
           String.join(",", servers) + chroot,
-          parts.length == 1 ? Optional.empty() : Optional.of(parseTick(parts[1])));
+          address.parameters().get("tick").map(ZooKeeperStoreProvider::parseTick),
+          address.access());
     }
-  }
-
-  /** Returns a builder for the text after {@code zookeeper://}. */
-  static ZooKeeperBackend.Builder builder(String address) {
-    Address parsed = Address.parse(address, false);
-    ZooKeeperBackend.Builder builder = ZooKeeperBackend.builder(parsed.connectString());
-    parsed.tick().ifPresent(builder::tickTime);
-    return builder;
   }
 
   private static Duration parseTick(String option) {
     Matcher tick = TICK.matcher(option);
     if (!tick.matches()) {
       throw new IllegalArgumentException(
-          "after the servers and the chroot comes only the servers' tickTime, as in ?tick=2s or"
-              + " ?tick=500ms");
+          "tick must be the servers' tickTime, as in ?tick=2s or ?tick=500ms");
     }
     long number = Long.parseLong(tick.group(1));
     return tick.group(2).equals("s") ? Duration.ofSeconds(number) : Duration.ofMillis(number);

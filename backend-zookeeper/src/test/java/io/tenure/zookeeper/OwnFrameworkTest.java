@@ -2,6 +2,8 @@ package io.tenure.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.support.FirstContact;
+import io.tenure.internal.support.TlsNames;
 import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.testkit.Eventually;
@@ -30,7 +32,8 @@ class OwnFrameworkTest extends StoreTest {
             TTL,
             TTL,
             System::nanoTime);
-    Connection connection = new Connection(source, Duration.ofSeconds(10));
+    Connection connection =
+        new Connection(source, Duration.ofSeconds(10), new FirstContact(TlsNames.PARAMETERS));
     closeLater(() -> Eventually.answer(connection.close()));
 
     assertThat(StoreAnswers.outcome(connection.handle())).isEqualTo(Outcome.REFUSED);

@@ -1,6 +1,8 @@
 package io.tenure.zookeeper;
 
 import io.tenure.Expected;
+import io.tenure.internal.support.FirstContact;
+import io.tenure.internal.support.TlsNames;
 import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.Enqueued;
@@ -97,7 +99,8 @@ abstract class StoreTest {
                     LONG_TIMEOUT,
                     LONG_TIMEOUT,
                     this::clock),
-                LONG_TIMEOUT));
+                LONG_TIMEOUT,
+                new FirstContact(TlsNames.PARAMETERS)));
   }
 
   final StoreConnection on(Connections connections) {

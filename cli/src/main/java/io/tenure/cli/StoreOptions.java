@@ -45,7 +45,7 @@ record StoreOptions(CommandLine line, Map<String, String> environment) {
             .orElseThrow(() -> uri.unknown(StoreProvider::isShared));
     String root = line.value(Option.ROOT).map(path -> " with --root '" + path + "'").orElse("");
     return new Store(
-        uri.connect(access(action, provider, text)),
+        uri.connect(access(action, provider, text, uri.hasLogin())),
         namespace,
         "namespace '" + namespace + "' of " + uri + root,
         argument.flatMap(StoreOptions::exposedSecrets));
@@ -75,12 +75,14 @@ record StoreOptions(CommandLine line, Map<String, String> environment) {
                 .formatted(String.join(" and ", names), VARIABLE));
   }
 
-  private Access access(Action action, StoreProvider provider, String address) {
+  private Access access(Action action, StoreProvider provider, String address, boolean hasLogin) {
     Optional<String> user = line.value(Option.USER).flatMap(SettingText::credential);
     if (line.has(Option.CERTIFICATE) != line.has(Option.KEY)) {
       throw new IllegalArgumentException("--certificate and --key must be given together");
     }
-    if (user.isEmpty() && line.has(Option.PASSWORD_FILE) && !provider.hasLoginInAddress()) {
+    boolean namesUser =
+        provider.hasLoginInAddress() || (hasLogin && provider.login() == Login.USER);
+    if (user.isEmpty() && line.has(Option.PASSWORD_FILE) && !namesUser) {
       throw new IllegalArgumentException("--password-file needs --user");
     }
     Optional<String> token = Secrets.find(file(Option.TOKEN_FILE), environment, "TENURE_TOKEN");
@@ -94,7 +96,7 @@ record StoreOptions(CommandLine line, Map<String, String> environment) {
     return new Access(
         line.value(Option.ROOT),
         user,
-        token.isPresent() ? token : password(provider, user.isPresent(), address),
+        token.isPresent() ? token : password(namesUser, user.isPresent(), address),
         // Some stores would ignore the files without TLS, and send the login in plain text.
         line.has(Option.TLS) || line.has(Option.TRUST) || line.has(Option.CERTIFICATE),
         file(Option.TRUST),
@@ -103,17 +105,20 @@ record StoreOptions(CommandLine line, Map<String, String> environment) {
         action.setsUpStore());
   }
 
-  private Optional<String> password(StoreProvider provider, boolean hasUser, String address) {
+  /**
+   * Finds the password beside the address.
+   *
+   * @param inAddress whether the address may name the user and the password
+   */
+  private Optional<String> password(boolean inAddress, boolean hasUser, String address) {
     boolean takesPassword =
-        hasUser
-            || line.has(Option.PASSWORD_FILE)
-            || (provider.hasLoginInAddress() && !hasOnlyPassword(address));
+        hasUser || line.has(Option.PASSWORD_FILE) || (inAddress && !hasOnlyPassword(address));
     if (!takesPassword) {
       return Optional.empty();
     }
     Optional<String> password =
         Secrets.find(file(Option.PASSWORD_FILE), environment, "TENURE_PASSWORD");
-    if (password.isEmpty() && !provider.hasLoginInAddress()) {
+    if (password.isEmpty() && !inAddress) {
       throw new IllegalArgumentException(
           "--user needs a password, in --password-file or TENURE_PASSWORD");
     }

@@ -27,6 +27,10 @@ class AddressesTest {
           etcd://a:1,etcd://b:1              | EtcdBackend[tenure]
           Consul://a/, b:1                   | ConsulBackend[[http://a:8500, http://b:1] tenure]
           consul://https://a                 | ConsulBackend[[https://a:8501] tenure]
+          etcd://me:canary@a                 | EtcdBackend[tenure]
+          etcd://http://me:canary@a          | EtcdBackend[tenure]
+          consul://:canary@a?tls=true        | ConsulBackend[[https://a:8501] tenure]
+          zookeeper://me:canary@a?tick=2s    | ZooKeeperBackend[/tenure]
           consul:a                           | ConsulBackend[[http://a:8500] tenure]
           postgresql://a:1,b/app?ssl         | PostgresBackend[a:1,b/app]
           mysql://me@a/app?ssl-mode=REQUIRED | JdbcBackend[jdbc:mariadb://a/app]
@@ -52,11 +56,14 @@ class AddressesTest {
           postgre://me:canary@a/b        | TENURE_STORE 'postgre://…@a/b' must begin with
           "redis://:canary@a"            | TENURE_STORE '"redis://…@a"' must begin with
           etcd://a:99999                 | TENURE_STORE 'etcd://a:99999': the servers must be
-          zookeeper://a?tick=2           | TENURE_STORE 'zookeeper://a…': after the servers
+          zookeeper://a?tick=2           | TENURE_STORE 'zookeeper://a…': tick must be
           etcd://a#canary                | TENURE_STORE 'etcd://a…': the servers must be
-          etcd://me:canary@a             | TENURE_STORE must not contain credentials
+          etcd://canary@a                | TENURE_STORE 'etcd://…@a': a login needs both
           me:canary@a                    | TENURE_STORE must not contain credentials
-          etcd://http://me:canary@a      | TENURE_STORE must not contain credentials
+          consul://canary@a              | TENURE_STORE 'consul://…@a': the token takes
+          kubernetes://can/ary@a         | TENURE_STORE 'kubernetes://…@a': it must be
+          etcd://me:can?ary@a            | TENURE_STORE 'etcd://…': the address has an unknown
+          etcd://a?key=-----BEGINcanary  | TENURE_STORE 'etcd://a…': the parameter key must name
           etcd://me:can/ary@a            | TENURE_STORE 'etcd://…@a': the servers must be
           consul://a?token=canary        | TENURE_STORE must not contain credentials
           """)

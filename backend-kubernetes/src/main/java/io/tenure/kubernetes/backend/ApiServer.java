@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.tenure.internal.kubernetes.ApiClient;
 import io.tenure.internal.kubernetes.Json;
+import io.tenure.internal.support.ConnectionMistake;
+import io.tenure.internal.support.FirstContact;
+import io.tenure.internal.support.TlsNames;
 import io.tenure.spi.RequestTimeouts;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
@@ -37,10 +40,13 @@ final class ApiServer {
   private static final int MICROS_PER_SECOND = 1_000_000;
   private static final String BY_NAME = "?fieldSelector=metadata.name%3D";
 
+  private static final String NEEDS_TLS = "Client sent an HTTP request to an HTTPS server";
+
   private final Settings settings;
   private final Executor executor;
   private final Duration timeout;
   private final RequestTimeouts timeouts;
+  private final FirstContact contact = new FirstContact(TlsNames.PARAMETERS);
   private final AtomicLong micros = new AtomicLong();
 
   ApiServer(Settings settings, Duration timeout) {
@@ -178,7 +184,7 @@ final class ApiServer {
           .limit(reply)
           .exceptionally(
               error -> {
-                throw ErrorMapper.lost(what, isRead, error);
+                throw contact.explain(ErrorMapper.lost(what, isRead, error), true);
               });
     }
 
@@ -207,6 +213,7 @@ final class ApiServer {
      * enough time for another attempt.
      */
     private void received(HttpResponse<String> response) {
+      contact.connected();
       noteTime(response);
       Duration left = timeout.minusNanos(System.nanoTime() - begunNanos).dividedBy(2);
       Optional<Duration> pause =
@@ -225,6 +232,10 @@ final class ApiServer {
     try {
       return Json.parse(text);
     } catch (IllegalArgumentException e) {
+      if (text.startsWith(NEEDS_TLS)) {
+        return Map.of(
+            "message", ConnectionMistake.SERVER_NEEDS_TLS.explain(NEEDS_TLS, TlsNames.PARAMETERS));
+      }
       // The body is not a JSON object, so the answer probably comes from a proxy, and only its HTTP
       // status is meaningful.
       return Map.of();

@@ -1,6 +1,7 @@
 package io.tenure.kubernetes.backend;
 
 import io.tenure.internal.kubernetes.Json;
+import io.tenure.internal.support.Causes;
 import io.tenure.internal.support.Stages;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
@@ -12,6 +13,7 @@ import javax.net.ssl.SSLHandshakeException;
 
 /** Maps error replies and connection failures to the outcome of a request. */
 final class ErrorMapper {
+  private static final int UNAUTHORIZED = 401;
   static final int FORBIDDEN = 403;
   private static final int CONFLICT = 409;
   private static final int INVALID = 422;
@@ -62,7 +64,14 @@ final class ErrorMapper {
     if (status == FORBIDDEN && answer.message().contains("exceeded quota")) {
       throw new StoreException(Outcome.NOT_DONE, answer.text());
     }
-    throw new StoreException(Outcome.REFUSED, answer.text());
+    boolean isAnonymous = status == FORBIDDEN && answer.message().contains("system:anonymous");
+    throw new StoreException(
+        Outcome.REFUSED,
+        status == UNAUTHORIZED || isAnonymous
+            ? Causes.withAdvice(
+                answer.text(),
+                "The token or the client certificate is missing, wrong or expired: give a token as in kubernetes://:token@host")
+            : answer.text());
   }
 
   private static boolean concernsUid(Map<String, Object> details) {

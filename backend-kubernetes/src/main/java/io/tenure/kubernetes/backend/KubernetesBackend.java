@@ -6,8 +6,10 @@ import io.tenure.internal.kubernetes.ApiClient;
 import io.tenure.internal.kubernetes.Pod;
 import io.tenure.internal.kubernetes.TlsFiles;
 import io.tenure.internal.support.Artifacts;
+import io.tenure.internal.support.SecuredAddress;
 import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;
+import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.Traits;
 import java.io.IOException;
@@ -116,7 +118,7 @@ public final class KubernetesBackend implements Backend {
   public static Builder builder(String server) {
     Matcher address = ADDRESS.matcher(server.strip());
     return address.matches()
-        ? KubernetesStoreProvider.builder(address.group(1), false)
+        ? KubernetesStoreProvider.builder(address.group(1), StoreAccess.NONE)
         : new Builder(Builder.checked(server), false);
   }
 
@@ -181,6 +183,7 @@ public final class KubernetesBackend implements Backend {
     }
 
     private static URI checked(String server) {
+      SecuredAddress.refuseUnderscore(server);
       try {
         URI address = URI.create(server.replaceAll("/+$", ""));
         String scheme = String.valueOf(address.getScheme());

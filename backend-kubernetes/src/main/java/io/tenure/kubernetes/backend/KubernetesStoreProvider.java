@@ -1,5 +1,6 @@
 package io.tenure.kubernetes.backend;
 
+import io.tenure.internal.support.SecuredAddress;
 import io.tenure.spi.Backend;
 import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreProvider;
@@ -36,18 +37,25 @@ public final class KubernetesStoreProvider implements StoreProvider {
 
   @Override
   public Backend connect(String address, StoreAccess access) {
-    KubernetesBackend.Builder builder = builder(address, access.tls());
+    return builder(address, access).build();
+  }
+
+  /** Returns a builder for the text after {@code kubernetes:} or {@code kubernetes://}. */
+  static KubernetesBackend.Builder builder(String text, StoreAccess given) {
+    SecuredAddress address = SecuredAddress.parse(text, Login.TOKEN, given);
+    StoreAccess access = address.access();
+    KubernetesBackend.Builder builder = forLocation(address.location(), access.tls());
     access.root().ifPresent(builder::named);
     access.password().ifPresent(secret -> builder.token(() -> secret));
     access.trust().ifPresent(builder::trust);
     access.certificate().ifPresent(own -> builder.identity(own, access.key().orElse(own)));
-    return builder.build();
+    return builder;
   }
 
-  /** Returns a builder for the text after {@code kubernetes:} or {@code kubernetes://}. */
-  static KubernetesBackend.Builder builder(String address, boolean tls) {
+  private static KubernetesBackend.Builder forLocation(String address, boolean tls) {
     Matcher parts = ADDRESS.matcher(address);
-    if (!parts.matches()) {
+    // A token with a slash must not reach the message about a malformed namespace.
+    if (!parts.matches() || address.contains("@")) {
       throw new IllegalArgumentException(
           "it must be kubernetes: in a pod, or kubernetes://host:port, each with or without"
               + " /namespace");

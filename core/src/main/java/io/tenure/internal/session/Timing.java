@@ -50,7 +50,7 @@ public final class Timing {
                   Durations.format(traits.maxTtl()),
                   Durations.format(ttl),
                   ttl > traits.maxTtl().toNanos()
-                      ? ". If the store has a quarantine, its setting maxTtl raises this limit"
+                      ? ". On Redis, MySQL and MariaDB, the store's setting maxTtl raises this limit"
                       : ""));
     }
     atLeastAMillisecond("safetyMargin", margin);

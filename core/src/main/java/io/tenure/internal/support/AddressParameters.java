@@ -38,6 +38,9 @@ public final class AddressParameters {
       if (value.isEmpty()) {
         throw new IllegalArgumentException("the parameter " + name + " needs a value");
       }
+      if (TLS.contains(name) && value.contains("-----BEGIN")) {
+        throw new IllegalArgumentException("the parameter " + name + " must name a PEM file");
+      }
       if (values.put(name, StoreUrl.decode(value)) != null) {
         throw new IllegalArgumentException("the address has the parameter " + name + " twice");
       }

@@ -2,6 +2,7 @@ package io.tenure.internal.support;
 
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
+import java.net.ProtocolException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 import java.security.cert.CertPathValidatorException;
@@ -61,6 +62,9 @@ public enum ConnectionMistake {
     }
     if (says(chain, SSLException.class, PLAIN_TEXT)) {
       return Optional.of(SERVER_HAS_NO_TLS);
+    }
+    if (has(chain, ProtocolException.class)) {
+      return Optional.of(OTHER_SERVER);
     }
     if (has(chain, UnknownHostException.class, UnresolvedAddressException.class)) {
       return Optional.of(UNKNOWN_HOST);

@@ -12,6 +12,7 @@ import java.net.UnknownHostException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -31,18 +32,12 @@ public final class FirstContact {
 
   private static final int LIMIT_SECONDS = 4;
 
+  private static final Set<ConnectionMistake> UNREACHABLE =
+      Set.of(ConnectionMistake.NOTHING_LISTENS, ConnectionMistake.UNKNOWN_HOST);
+
   private final TlsNames names;
   private volatile boolean hasConnected;
   private volatile @Nullable Examination newest;
-
-  /** The refusal of a client that has never connected, for a definite failure of TLS. */
-  public static final class Refusal extends StoreException {
-    private static final long serialVersionUID = 1L;
-
-    private Refusal(String message, Throwable cause) {
-      super(Outcome.REFUSED, message, cause);
-    }
-  }
 
   /**
    * What is wrong with the servers, none of which serves the client.
@@ -104,8 +99,10 @@ public final class FirstContact {
   public CompletableFuture<StoreException> explain(
       StoreException failure, ServerProbe probe, List<InetSocketAddress> servers) {
     Optional<ConnectionMistake> shown = ConnectionMistake.shownBy(failure);
-    boolean isUnreachable = shown.isPresent() && !shown.get().isDefinite();
-    if (hasConnected || isUnreachable || failure.outcome() == Outcome.REFUSED) {
+    boolean isUnreachable = shown.filter(UNREACHABLE::contains).isPresent();
+    // Some clients use a SOCKS proxy and others bypass it, so a probe might take another path.
+    boolean hasProxy = System.getProperty("socksProxyHost") != null;
+    if (hasConnected || isUnreachable || hasProxy || failure.outcome() == Outcome.REFUSED) {
       return completedFuture(explain(failure, false));
     }
     return examine(probe, servers)
@@ -117,23 +114,6 @@ public final class FirstContact {
                     .orElseGet(() -> explain(failure, false)));
   }
 
-  /**
-   * Returns the refusal for a request that has not been sent, if the servers have just shown a
-   * definite failure. A write that was sent keeps its unknown outcome, so this ends its retries.
-   */
-  public Optional<StoreException> recentRefusal(String what) {
-    Examination last = newest;
-    if (hasConnected || last == null || !last.result().isDone() || last.isOutdated()) {
-      return Optional.empty();
-    }
-    StoreException unsent = new StoreException(Outcome.NOT_DONE, "cannot " + what);
-    return last.result()
-        .join()
-        .verdict()
-        .filter(Verdict::isDefinite)
-        .map(verdict -> explained(unsent, verdict, Optional.empty()));
-  }
-
   private StoreException explained(
       StoreException failure, Verdict verdict, Optional<ConnectionMistake> shown) {
     String evidence = shown.equals(Optional.of(verdict.mistake())) ? "" : "; " + verdict.evidence();
@@ -143,9 +123,9 @@ public final class FirstContact {
 
   private StoreException explained(StoreException failure, String message, boolean isDefinite) {
     Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-    return isDefinite && !hasConnected && failure.outcome() == Outcome.NOT_DONE
-        ? new Refusal(message, cause)
-        : new StoreException(failure.outcome(), message, cause);
+    // A write that may have been sent keeps its unknown outcome.
+    boolean isRefused = isDefinite && !hasConnected && failure.outcome() == Outcome.NOT_DONE;
+    return new StoreException(isRefused ? Outcome.REFUSED : failure.outcome(), message, cause);
   }
 
   private synchronized CompletableFuture<Result> examine(

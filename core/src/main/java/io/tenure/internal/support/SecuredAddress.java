@@ -25,8 +25,7 @@ public record SecuredAddress(String location, AddressParameters parameters, Stor
    * @throws IllegalArgumentException if the login or a parameter is wrong. The message contains no
    *     secret
    */
-  public static SecuredAddress parse(
-      String address, Login kind, StoreAccess given, String... own) {
+  public static SecuredAddress parse(String address, Login kind, StoreAccess given, String... own) {
     AddressLogin login = AddressLogin.of(address);
     String[] parts = login.rest().split("\\?", 2);
     AddressParameters parameters =

@@ -48,7 +48,9 @@ public record ServerProbe(
    */
   record Finding(ConnectionMistake mistake, String evidence) {}
 
-  /** Examines a server, and blocks for up to a few seconds. The result is empty if it may be fine. */
+  /**
+   * Examines a server, and blocks for up to a few seconds. The result is empty if it may be fine.
+   */
   Optional<Finding> examine(String host, InetSocketAddress server) {
     try {
       return tls.isPresent()

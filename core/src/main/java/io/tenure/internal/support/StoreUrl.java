@@ -34,17 +34,10 @@ public record StoreUrl(
     String hosts,
     String path,
     List<Parameter> parameters) {
-  private static final String AFTER_SCHEME =
-      "(?:(?<login>[^/?]*)@)?(?<hosts>[^/?@]*)(?:/(?<path>[^/?]*)/?)?(?:\\?(?<query>.*))?";
-
-  /** The AWS wrapper stands before the scheme, and is otherwise like a driver's mode. */
   private static final Pattern FORM =
       Pattern.compile(
-          "(?is)(?<jdbc>jdbc:(?<wrapper>aws-wrapper:)?)?(?<scheme>[a-z]+):(?<mode>[a-z-]+:)?//"
-              + AFTER_SCHEME);
-
-  private static final Pattern WITHOUT_SCHEME =
-      Pattern.compile("(?is)(?:(?<mode>[a-z-]+:)//)?" + AFTER_SCHEME);
+          "(?is)(?<jdbc>jdbc:)?(?<scheme>[a-z]+):(?<mode>[a-z-]+:)?//(?:(?<login>[^/?]*)@)?"
+              + "(?<hosts>[^/?@]*)(?:/(?<path>[^/?]*)/?)?(?:\\?(?<query>.*))?");
 
   private static final Pattern HOST =
       Pattern.compile("(?:[\\w.%-]+|\\[[\\w:.%-]+])(?::(?<port>[0-9]{1,5}))?");
@@ -69,23 +62,9 @@ public record StoreUrl(
    */
   public static Optional<StoreUrl> parse(String text) {
     Matcher parts = FORM.matcher(withOneScheme(text.strip()));
-    if (!parts.matches() || (parts.group("wrapper") != null && parts.group("mode") != null)) {
+    if (!parts.matches()) {
       return Optional.empty();
     }
-    String mode =
-        requireNonNullElse(parts.group("wrapper"), requireNonNullElse(parts.group("mode"), ""));
-    return of(parts.group("jdbc") != null, parts.group("scheme"), mode, parts);
-  }
-
-  /** Like {@link #parse(String)}, for the text after the scheme that a store's provider gets. */
-  public static Optional<StoreUrl> parse(String scheme, String address) {
-    Matcher parts = WITHOUT_SCHEME.matcher(address);
-    return parts.matches()
-        ? of(false, scheme, requireNonNullElse(parts.group("mode"), ""), parts)
-        : Optional.empty();
-  }
-
-  private static Optional<StoreUrl> of(boolean isJdbc, String scheme, String mode, Matcher parts) {
     String hosts = parts.group("hosts").strip().replaceAll("\\s*,\\s*", ",");
     if (!hosts.isEmpty() && !isHostList(hosts)) {
       return Optional.empty();
@@ -94,14 +73,20 @@ public record StoreUrl(
         Optional.ofNullable(parts.group("login")).map(both -> both.split(":", 2));
     return Optional.of(
         new StoreUrl(
-            isJdbc,
-            scheme.toLowerCase(Locale.ROOT),
-            mode,
+            parts.group("jdbc") != null,
+            parts.group("scheme").toLowerCase(Locale.ROOT),
+            requireNonNullElse(parts.group("mode"), ""),
             login.map(both -> decode(both[0])),
             login.filter(both -> both.length == 2).map(both -> decode(both[1])),
             hosts,
             requireNonNullElse(parts.group("path"), ""),
             parameters(requireNonNullElse(parts.group("query"), ""))));
+  }
+
+  /** Like {@link #parse(String)}, for the text after the scheme that a store's provider gets. */
+  public static Optional<StoreUrl> parse(String scheme, String address) {
+    boolean hasMode = address.matches("(?s)[a-z-]+://.*");
+    return parse(scheme + (hasMode ? ":" : "://") + address);
   }
 
   /**

@@ -13,8 +13,8 @@ public record TlsNames(String trust, String identity, String turnOn, String turn
   /** The {@linkplain AddressParameters#TLS parameters} of the stores without a JDBC driver. */
   public static final TlsNames PARAMETERS =
       new TlsNames(
-          "trust=FILE in the address",
-          "certificate=FILE&key=FILE in the address",
+          "trust=FILE in the address, or in the client's own settings",
+          "certificate=FILE&key=FILE in the address, or in the client's own settings",
           "add tls=true to the address, or trust=FILE for a private CA",
           "remove the settings for TLS");
 }

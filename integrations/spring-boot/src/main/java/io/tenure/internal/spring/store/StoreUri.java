@@ -55,6 +55,11 @@ public final class StoreUri {
     }
 
     @Override
+    public boolean allowsTwoHoldersAfterDataLoss() {
+      return settings.allowsTwoHolders();
+    }
+
+    @Override
     public boolean tls() {
       return settings.tls().tls();
     }
@@ -86,16 +91,14 @@ public final class StoreUri {
 
   public static Backend backend(
       String uri, @Nullable String username, @Nullable String password, Settings settings) {
-    StoreAddress store =
-        StoreAddress.parseConfidential(
-            SETTING,
-            settings.allowsTwoHolders() ? withoutQuarantine(uri) : uri,
-            remedyForCredentials(uri));
+    StoreAddress store = StoreAddress.parseConfidential(SETTING, uri, remedyForCredentials(uri));
     StoreProvider provider = store.provider().orElseThrow(() -> missing(store, uri));
     switch (provider.login()) {
       case USER ->
           refuse(
-              (username == null) != (password == null) && !provider.hasLoginInAddress(),
+              (username == null) != (password == null)
+                  && !provider.hasLoginInAddress()
+                  && !store.hasLogin(),
               provider.scheme() + " needs both tenure.username and tenure.password");
       case TOKEN ->
           refuse(
@@ -110,15 +113,6 @@ public final class StoreUri {
     }
     return store.connect(
         new Access(Optional.ofNullable(username), Optional.ofNullable(password), settings));
-  }
-
-  /** Adds the parameter that turns the quarantine off, if the store has a quarantine. */
-  private static String withoutQuarantine(String uri) {
-    String parameter = "allowTwoHoldersAfterDataLoss=";
-    boolean hasQuarantine = uri.strip().matches("(?is)(jdbc:)?(rediss?|mysql|mariadb):.*");
-    return hasQuarantine && !uri.contains(parameter)
-        ? uri.strip() + (uri.contains("?") ? "&" : "?") + parameter + "true"
-        : uri;
   }
 
   /** Returns the schemes of the stores on the class path that several replicas can share. */
@@ -141,9 +135,8 @@ public final class StoreUri {
   }
 
   /**
-   * Returns the advice for a URI that is refused because it contains credentials. The backends for
-   * PostgreSQL, MySQL, MariaDB and Redis accept credentials in the URI, so for those stores a
-   * refusal means that the backend is missing from the class path.
+   * Returns the advice for a URI that is refused because it contains credentials. Every store with
+   * a login accepts it in the URI, so a refusal usually means that the backend is missing.
    */
   private static String remedyForCredentials(String uri) {
     if (uri.contains("postgres")) {
@@ -155,7 +148,10 @@ public final class StoreUri {
     if (uri.strip().startsWith("redis")) {
       return "for Redis, add the dependency io.tenure:tenure-backend-redis";
     }
-    return "set tenure.username and tenure.password";
+    return Artifacts.ofScheme(uri.strip().split(":", 2)[0])
+        .filter(artifact -> uri.strip().matches("(?s)(etcd|zookeeper|consul|kubernetes):.*"))
+        .map(artifact -> "for this store, add the dependency " + artifact)
+        .orElse("set tenure.username and tenure.password");
   }
 
   private static IllegalArgumentException missing(StoreAddress store, String uri) {

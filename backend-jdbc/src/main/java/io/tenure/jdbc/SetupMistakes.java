@@ -1,0 +1,71 @@
+package io.tenure.jdbc;
+
+import io.tenure.internal.support.Causes;
+import io.tenure.internal.support.ConnectionMistake;
+import io.tenure.internal.support.TlsNames;
+import java.sql.SQLException;
+import java.util.Optional;
+
+/**
+ * Names the setting that cures a failure to connect to MySQL or MariaDB. The drivers tell their own
+ * errors apart only in their wording.
+ */
+final class SetupMistakes {
+  private static final TlsNames TLS =
+      new TlsNames(
+          "serverSslCert (MariaDB's driver) or trustCertificateKeyStoreUrl (MySQL's driver)",
+          "keyStore (MariaDB's driver) or clientCertificateKeyStoreUrl (MySQL's driver)",
+          "add sslMode=VERIFY_IDENTITY to the address",
+          "remove sslMode from the address");
+
+  private SetupMistakes() {}
+
+  /** Returns whether the failure is a definite failure of TLS. */
+  static boolean isDefinite(Exception e) {
+    return ofConnection(e).filter(ConnectionMistake::isDefinite).isPresent();
+  }
+
+  /** Returns a message, followed by advice if the failure is a known mistake. */
+  static String explain(String message, Exception e) {
+    return ofConnection(e)
+        .map(mistake -> mistake.explain(message, TLS))
+        .or(() -> advice(e).map(it -> Causes.withAdvice(message, it)))
+        .orElse(message);
+  }
+
+  private static Optional<ConnectionMistake> ofConnection(Exception e) {
+    if (says(e, "ssl not enabled in the server") || says(e, "SSL Connection required, but not")) {
+      return Optional.of(ConnectionMistake.SERVER_HAS_NO_TLS);
+    }
+    if (says(e, "insecure transport")) {
+      return Optional.of(ConnectionMistake.SERVER_NEEDS_TLS);
+    }
+    if (says(e, "SSL hostname verification failed") || says(e, "identity verification failed")) {
+      return Optional.of(ConnectionMistake.WRONG_HOST_NAME);
+    }
+    return says(e, "Self signed certificates")
+        ? Optional.of(ConnectionMistake.UNKNOWN_AUTHORITY)
+        : ConnectionMistake.shownBy(e);
+  }
+
+  private static Optional<String> advice(Exception e) {
+    if (says(e, "RSA public key is not available") || says(e, "Public Key Retrieval is not")) {
+      return Optional.of(
+          "MySQL takes this password only over TLS or encrypted with its public key: "
+              + TLS.turnOn()
+              + ", or name the key's file with serverRsaPublicKeyFile (serverRSAPublicKeyFile in"
+              + " MySQL's driver). With allowPublicKeyRetrieval=true, a false server could read"
+              + " the password");
+    }
+    return e instanceof SQLException sql && MySqlErrors.isWrongPassword(sql)
+        ? Optional.of(
+            "Check the user and the password, the hosts from which the account may connect, and"
+                + " whether it requires TLS or a client certificate")
+        : Optional.empty();
+  }
+
+  private static boolean says(Exception e, String words) {
+    return Causes.chain(e).stream()
+        .anyMatch(link -> String.valueOf(link.getMessage()).contains(words));
+  }
+}
