@@ -188,6 +188,19 @@
                   </systemPropertyVariables>
                 </configuration>
               </execution>
+              <execution>
+                <id>3.9</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <groups>safety</groups>
+                  <reportNameSuffix>3.9</reportNameSuffix>
+                  <systemPropertyVariables>
+                    <tenure.servers.version>3.9</tenure.servers.version>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
         </plugins>

@@ -84,9 +84,10 @@ final class Connection implements AutoCloseable {
     Optional<Tokens> tokens();
 
     /** Adds the likely cause to the failure of a connection. The future never fails. */
-    default CompletableFuture<StoreException> explain(StoreException failure, FirstContact contact) {
- return CompletableFuture.completedFuture(contact.explain(failure, false));
- }
+    default CompletableFuture<StoreException> explain(
+        StoreException failure, FirstContact contact) {
+      return CompletableFuture.completedFuture(contact.explain(failure, false));
+    }
   }
 
   private Connection(

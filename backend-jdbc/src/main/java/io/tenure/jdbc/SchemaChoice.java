@@ -24,6 +24,9 @@ final class SchemaChoice {
   private static final Pattern DATABASE_IN_URL =
       Pattern.compile("(?s)[^/]*//[^/?]*/(" + NAME + ")(\\?.*)?");
 
+  /** Connector/J reports a URL with this text in place of a {@code replication:} URL. */
+  private static final String HIDDEN_URL = "**internally_generated**";
+
   private final Optional<String> setting;
   private final AtomicReference<@Nullable String> chosen = new AtomicReference<>();
 
@@ -66,12 +69,15 @@ final class SchemaChoice {
   }
 
   private static String databaseInUrl(Connection connection) throws SQLException {
-    Matcher url = DATABASE_IN_URL.matcher(String.valueOf(connection.getMetaData().getURL()));
+    String reported = String.valueOf(connection.getMetaData().getURL());
+    Matcher url = DATABASE_IN_URL.matcher(reported);
     if (!url.matches()) {
       throw new StoreException(
           Outcome.REFUSED,
-          "the connections' URL names no database: add the database to the URL, or set the schema"
-              + " (JdbcBackend.Builder.schema, or tenure.schema in Spring Boot)");
+          (reported.contains(HIDDEN_URL)
+                  ? "MySQL's JDBC driver does not reveal the database of a replication: URL, so set the schema"
+                  : "the connections' URL names no database: add the database to the URL, or set the schema")
+              + " (JdbcBackend.Builder.schema, schema=NAME in Tenure's address, or tenure.schema in Spring Boot)");
     }
     return url.group(1);
   }

@@ -58,4 +58,14 @@ class MariaDbTest extends AdministrationContract {
 
     assertThat(tags(drivers.get(1), "a")).containsExactly(1L);
   }
+
+  @Test
+  void aReplicationUrlOfMySqlsDriverNeedsTheSchema() {
+    String both =
+        "jdbc:mysql:replication://%1$s,%1$s/%2$s?user=root".formatted(server.address(), database);
+    assertFails(Outcome.REFUSED, "does not reveal", () -> driver(JdbcBackend.connect(both)));
+    CasDriver driver = driver(JdbcBackend.connect(both + "&schema=" + database));
+    driver.create(Map.of("a", stored(1)));
+    assertThat(tags(driver, "a")).containsExactly(1L);
+  }
 }

@@ -1,12 +1,13 @@
 package io.tenure.jdbc;
-import io.tenure.spi.StoreException.Outcome;
-import org.junit.jupiter.api.Test;
+
 import static io.tenure.internal.testkit.MySqlCommands.asRoot;
 
+import io.tenure.spi.StoreException.Outcome;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.ServerSetup;
 import io.tenure.testkit.server.Servers;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 @Tag("release")
 @NeedsStore("mysql")
@@ -18,8 +19,13 @@ class MySqlTest extends AdministrationContract {
 
   @Test
   void mariaDbsDriverWithoutTlsLearnsHowToProtectThePassword() {
-    asRoot(server, "CREATE USER " + database + " IDENTIFIED BY 'canary'", "GRANT ALL ON %1$s.* TO %1$s".formatted(database));
-    String address = "jdbc:mariadb://%1$s/%2$s?user=%2$s&password=canary".formatted(server.address(), database);
-    assertFails(Outcome.NOT_DONE, "sslMode=VERIFY_IDENTITY", () -> driver(JdbcBackend.connect(address)));
+    asRoot(
+        server,
+        "CREATE USER " + database + " IDENTIFIED BY 'canary'",
+        "GRANT ALL ON %1$s.* TO %1$s".formatted(database));
+    String address =
+        "jdbc:mariadb://%1$s/%2$s?user=%2$s&password=canary".formatted(server.address(), database);
+    assertFails(
+        Outcome.NOT_DONE, "sslMode=VERIFY_IDENTITY", () -> driver(JdbcBackend.connect(address)));
   }
 }

@@ -2,6 +2,7 @@ package io.tenure.postgres;
 
 import static io.tenure.testkit.Eventually.answer;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.tenure.CasResult;
 import io.tenure.CoordinationClient;
@@ -11,6 +12,8 @@ import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.PgBouncer;
 import io.tenure.testkit.server.PostgresCluster;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +62,20 @@ class PgBouncerTest extends WithDatabase {
                   .guardedBy(held)
                   .compareAndSwap("k", Expected.absent(), new byte[1]))
           .isInstanceOf(CasResult.Swapped.class);
+    }
+  }
+
+  /** These are the errors of a pooler that does not keep its clients' statements apart. */
+  @Test
+  void aPreparedStatementOfAnotherClientLeadsToTheSetting() throws Exception {
+    try (PgBouncer pooler = PgBouncer.before(SharedServer.SERVER);
+        Connection connection =
+            Database.connect(url.replace(SharedServer.SERVER.address(), pooler.address()));
+        Statement statement = connection.createStatement()) {
+      for (String sql : List.of("PREPARE s AS SELECT 1; PREPARE s AS SELECT 1", "EXECUTE other")) {
+        SQLException e = catchThrowableOfType(SQLException.class, () -> statement.execute(sql));
+        assertThat(Failures.of(e, true)).hasMessageContaining("prepareThreshold=0");
+      }
     }
   }
 

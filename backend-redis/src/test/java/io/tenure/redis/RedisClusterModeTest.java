@@ -1,11 +1,4 @@
 package io.tenure.redis;
-import io.tenure.spi.StoreException.Outcome;
-import io.tenure.testkit.server.TlsFiles;
-import io.tenure.internal.testkit.Certificates;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 
 import static io.tenure.internal.testkit.RedisCommands.run;
 import static io.tenure.redis.Drivers.volatileServer;
@@ -16,14 +9,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.LossReason;
+import io.tenure.internal.testkit.Certificates;
+import io.tenure.spi.StoreException.Outcome;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.StoreCluster;
 import io.tenure.testkit.server.StoreServer;
+import io.tenure.testkit.server.TlsFiles;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tenure on a Redis Cluster, in which all of its keys share one slot. */
 @NeedsStore("redis")
@@ -99,7 +99,8 @@ class RedisClusterModeTest {
     certificates.generate("owner", "-signer", "authority", "-ext", "san=" + ownersName);
     Path authority = certificates.certificate("authority");
     TlsFiles owners =
-        new TlsFiles(authority, certificates.certificate("owner"), certificates.key("owner"), false);
+        new TlsFiles(
+            authority, certificates.certificate("owner"), certificates.key("owner"), false);
     try (StoreServer other = nodeWith(certificates.forServer(false));
         StoreServer owner = nodeWith(owners)) {
       form(owner, other);
@@ -116,7 +117,11 @@ class RedisClusterModeTest {
   }
 
   private static StoreServer nodeWith(TlsFiles files) {
-    return volatileServer().tls(files).configuration("cluster-enabled yes").configuration("tls-cluster yes").start();
+    return volatileServer()
+        .tls(files)
+        .configuration("cluster-enabled yes")
+        .configuration("tls-cluster yes")
+        .start();
   }
 
   private static void awaitReplica(StoreServer primary) {

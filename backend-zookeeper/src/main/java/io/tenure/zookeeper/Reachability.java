@@ -35,7 +35,11 @@ final class Reachability {
         ? Optional.of(
             refusals.stream()
                 .flatMap(Optional::stream)
-                .collect(Collectors.joining(", ", "no ZooKeeper server can be reached: ", ServerCheck.UNREACHABLE_ADVICE)))
+                .collect(
+                    Collectors.joining(
+                        ", ",
+                        "no ZooKeeper server can be reached: ",
+                        ServerCheck.UNREACHABLE_ADVICE)))
         : Optional.empty();
   }
 

@@ -28,7 +28,8 @@ import org.apache.zookeeper.client.ZKClientConfig;
 final class ServerCheck {
   private static final ClientLog log = ClientLog.of(ServerCheck.class);
 
-  static final String UNREACHABLE_ADVICE = ". Check that the servers run, and check the hosts and ports in the address";
+  static final String UNREACHABLE_ADVICE =
+      ". Check that the servers run, and check the hosts and ports in the address";
 
   /** The time limit for checking one server, including the DNS lookup. */
   private static final int LIMIT_MILLIS = 1_500;

@@ -36,9 +36,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
-import java.time.Duration;
-import org.assertj.core.api.SoftAssertions;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,8 +53,6 @@ class FirstConnectionTest {
   private static Path certificate;
   private static Path key;
 
-  
-
   @BeforeAll
   static void certify() throws Exception {
     Certificates certificates = Certificates.in(directory, "ip:127.0.0.1");
@@ -69,8 +64,6 @@ class FirstConnectionTest {
     certificate = certificates.certificate("client");
     key = certificates.key("client");
   }
-
-  
 
   @Test
   @NeedsStore("etcd")
@@ -127,14 +120,14 @@ class FirstConnectionTest {
   @NeedsStore("consul")
   void consul() throws Exception {
     try (StoreServer secured = Servers.consul().acl(TOKEN).tls(serverFiles).start();
- StoreServer plain = Servers.consul().processes().start()) {
+        StoreServer plain = Servers.consul().processes().start()) {
       tlsMistakes("consul://", secured, plain);
       String place = secured.address() + allFiles();
       leads("consul://:" + TOKEN + "@" + place);
       refused("consul://" + place, "403", ":token@host");
       refused("consul://:canary@" + place, "ACL not found", "does not know the ACL token");
       try (Operator operator = Operator.create(Backend.connect("consul://" + place), "default")) {
-        check( catchThrowable(operator::names), BackendRefusedException.class, "403");
+        check(catchThrowable(operator::names), BackendRefusedException.class, "403");
       }
     }
     wrongPlaces("consul://%s");
@@ -163,7 +156,8 @@ class FirstConnectionTest {
   void kubernetes(@TempDir Path account) throws Exception {
     try (KubernetesServer server = KubernetesServer.launch()) {
       String role = "rules:\n  - apiGroups: [coordination.k8s.io]\n    resources: [leases]\n";
-      server.allow(account, "shop", role + "    verbs: [get, list, watch, create, patch, delete]\n");
+      server.allow(
+          account, "shop", role + "    verbs: [get, list, watch, create, patch, delete]\n");
       String place = "127.0.0.1:" + server.port();
       String trust = "?trust=" + account.resolve("ca.crt");
       String login = "kubernetes://:" + Files.readString(account.resolve("token")).strip() + "@";
@@ -231,7 +225,9 @@ class FirstConnectionTest {
       asRoot(
           secured,
           "CREATE USER app IDENTIFIED BY 'canary' REQUIRE X509",
-          "CREATE USER weak IDENTIFIED BY 'canary'", "CREATE USER able IDENTIFIED BY 'canary'", "GRANT ALL ON tenure.* TO able");
+          "CREATE USER weak IDENTIFIED BY 'canary'",
+          "CREATE USER able IDENTIFIED BY 'canary'",
+          "GRANT ALL ON tenure.* TO able");
       String app = "mariadb://app:canary@" + secured.address() + "/tenure";
       String trust = "?sslMode=verify-full&serverSslCert=";
       refused(app + trust + authority, "Access denied", "client certificate");

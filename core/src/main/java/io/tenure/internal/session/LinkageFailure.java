@@ -18,7 +18,14 @@ final class LinkageFailure extends StoreException {
         Artifacts.explain(linkageError)
             .orElse(
                 "the store's client library does not fit the other libraries on the class path: "
-                    + linkageError),
+                    + linkageError
+                    + advice(linkageError)),
         cause);
+  }
+
+  private static String advice(Throwable linkageError) {
+    return linkageError.toString().replace('/', '.').contains("io.grpc.")
+        ? ". Import the BOM io.grpc:grpc-bom 1.68 or newer, so that all of gRPC has one version"
+        : "";
   }
 }
