@@ -57,6 +57,7 @@
     <consul-api.version>1.4.5</consul-api.version>
     <curator.version>5.9.0</curator.version>
     <error-prone-annotations.version>2.48.0</error-prone-annotations.version>
+    <grpc.oldest>1.68.1</grpc.oldest>
     <grpc.version>1.82.0</grpc.version>
     <gson.version>2.14.0</gson.version>
     <httpclient.version>4.5.14</httpclient.version>

@@ -202,6 +202,36 @@
                   </systemPropertyVariables>
                 </configuration>
               </execution>
+              <execution>
+                <id>oldest-grpc</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <test>TlsTest#aClientThatTheServerKnowsHoldsALeaseOverTls</test>
+                  <reportNameSuffix>oldest-grpc</reportNameSuffix>
+                  <classpathDependencyExcludes>
+                    <exclude>io.grpc:*</exclude>
+                  </classpathDependencyExcludes>
+                  <additionalClasspathDependencies>
+                    <additionalClasspathDependency>
+                      <groupId>io.grpc</groupId>
+                      <artifactId>grpc-netty</artifactId>
+                      <version>${grpc.oldest}</version>
+                    </additionalClasspathDependency>
+                    <additionalClasspathDependency>
+                      <groupId>io.grpc</groupId>
+                      <artifactId>grpc-protobuf</artifactId>
+                      <version>${grpc.oldest}</version>
+                    </additionalClasspathDependency>
+                    <additionalClasspathDependency>
+                      <groupId>io.grpc</groupId>
+                      <artifactId>grpc-stub</artifactId>
+                      <version>${grpc.oldest}</version>
+                    </additionalClasspathDependency>
+                  </additionalClasspathDependencies>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
         </plugins>

@@ -17,6 +17,7 @@ import io.tenure.testkit.server.StoreServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -88,7 +89,7 @@ class TlsTest {
             .trust(certificates.certificate("authority"))
             .identity(certificates.certificate("untrusted"), certificates.key("untrusted"));
     for (EtcdBackend.Builder builder : new EtcdBackend.Builder[] {unauthenticated, foreign}) {
-      assertThat(outcome(builder.build())).isEqualTo(Outcome.NOT_DONE);
+      assertThat(outcome(builder.build())).isEqualTo(Outcome.REFUSED);
     }
   }
 
@@ -97,8 +98,8 @@ class TlsTest {
         EtcdBackend.builder(server.url())
             .trust(certificates.certificate("untrusted"))
             .identity(certificates.certificate("client"), certificates.key("client"));
-    assertThat(outcome(withOtherTrust.build())).isEqualTo(Outcome.NOT_DONE);
-    assertThat(outcome(EtcdBackend.connect(server.url()))).isEqualTo(Outcome.NOT_DONE);
+    assertThat(outcome(withOtherTrust.build())).isEqualTo(Outcome.REFUSED);
+    assertThat(outcome(EtcdBackend.connect(server.url()))).isEqualTo(Outcome.REFUSED);
   }
 
   private static void isRefusedUnderANameThatItsCertificateHasNot(StoreServer server)
@@ -107,7 +108,7 @@ class TlsTest {
         EtcdBackend.builder("https://localhost:" + server.port())
             .trust(certificates.certificate("authority"))
             .identity(certificates.certificate("client"), certificates.key("client"));
-    assertThat(outcome(elsewhere.build())).isEqualTo(Outcome.NOT_DONE);
+    assertThat(outcome(elsewhere.build())).isEqualTo(Outcome.REFUSED);
     EtcdBackend withAuthority =
         elsewhere.client(jetcd -> jetcd.authority(server.address())).build();
     try (StoreConnection connection =
@@ -119,7 +120,15 @@ class TlsTest {
   private static Outcome outcome(EtcdBackend backend) throws Exception {
     try (StoreConnection connection =
         backend.open(StoreTest.spec(StoreTest.TTL, StoreTest.TIMEOUT))) {
-      return StoreAnswers.outcome(connection.get("k"));
+      // On a busy machine, the client may get its timeout before it has the server's answer.
+      AtomicReference<Outcome> last = new AtomicReference<>();
+      Eventually.until(
+          "a definite failure",
+          () -> {
+            last.set(StoreAnswers.outcome(connection.get("k")));
+            return last.get() != Outcome.NOT_DONE;
+          });
+      return last.get();
     }
   }
 

@@ -8,10 +8,10 @@ import static io.tenure.redis.Drivers.stored;
 import static io.tenure.redis.Drivers.swap;
 import static io.tenure.redis.Drivers.volatileServer;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tenure.CoordinationClient;
+import io.tenure.LeaderLatch;
 import io.tenure.internal.testkit.Certificates;
-import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.testkit.Eventually;
 import io.tenure.testkit.server.NeedsStore;
@@ -152,8 +152,23 @@ class SecuredTest {
       String otherName = "rediss://localhost:" + server.port();
       assertFails(Outcome.REFUSED, () -> openWithTls(otherName, certificates.context(true)))
           .hasMessageContaining("No name matching localhost");
-      assertThatThrownBy(() -> openWithTls(server.url(), certificates.context(false)))
-          .isInstanceOf(StoreException.class);
+      Eventually.eventually(
+          () ->
+              assertFails(
+                      Outcome.REFUSED, () -> openWithTls(server.url(), certificates.context(false)))
+                  .hasMessageContaining("client certificate"));
+
+      String address =
+          server.url()
+              + "?allowTwoHoldersAfterDataLoss=true&trust="
+              + certificates.certificate("authority");
+      try (CoordinationClient client = CoordinationClient.create(RedisBackend.connect(address));
+          LeaderLatch latch = client.leaderLatch("x").start()) {
+        Eventually.eventually(
+            () -> assertThat(client.health().problems().toString()).contains("client certificate"));
+        run(server, "CONFIG", "SET", "tls-auth-clients", "no");
+        Eventually.until("the latch leads", latch::isLeader);
+      }
     }
   }
 

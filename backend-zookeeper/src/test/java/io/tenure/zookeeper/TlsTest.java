@@ -115,8 +115,9 @@ class TlsTest {
     ZKClientConfig config = tls();
     stores.forEach(config::setProperty);
     config.setProperty("zookeeper.ssl.keyStore.location", "");
-    try (StoreConnection backend = started(config, Duration.ofSeconds(1))) {
-      assertThat(StoreAnswers.outcome(backend.openSession())).isEqualTo(Outcome.NOT_DONE);
+    try (StoreConnection backend = started(config, Duration.ofSeconds(15))) {
+      Eventually.eventually(
+          () -> assertThat(StoreAnswers.outcome(backend.openSession())).isEqualTo(Outcome.REFUSED));
     }
   }
 
@@ -150,8 +151,9 @@ class TlsTest {
     ZKClientConfig config = tls();
     stores.forEach(config::setProperty);
 
-    try (StoreConnection backend = started(config, Duration.ofSeconds(2))) {
-      assertThat(StoreAnswers.outcome(backend.openSession())).isEqualTo(Outcome.NOT_DONE);
+    try (StoreConnection backend = started(config, Duration.ofSeconds(15))) {
+      Eventually.eventually(
+          () -> assertThat(StoreAnswers.outcome(backend.openSession())).isEqualTo(Outcome.REFUSED));
     }
   }
 }
