@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -156,8 +157,13 @@ class FakeAgentTest extends ConsulTest {
             () -> {
               while (!listener.isClosed()) {
                 try (Socket socket = listener.accept()) {
-                  connections.incrementAndGet();
-                  assertThat(socket.getInputStream().read(new byte[4096])).isPositive();
+                  byte[] request = new byte[4096];
+                  int length = Math.max(0, socket.getInputStream().read(request));
+                  // The connections that examine the server carry no request of HTTP/1.1.
+                  if (new String(request, 0, length, StandardCharsets.ISO_8859_1)
+                      .contains("HTTP/1.1")) {
+                    connections.incrementAndGet();
+                  }
                 } catch (IOException e) {
                   return;
                 }

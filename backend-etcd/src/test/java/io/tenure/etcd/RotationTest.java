@@ -64,7 +64,8 @@ class RotationTest {
                 .identity(certificate, key)
                 .build()
                 .open(StoreTest.spec(StoreTest.TTL, StoreTest.TIMEOUT))) {
-      assertThat(StoreAnswers.outcome(backend.get("k"))).isEqualTo(Outcome.NOT_DONE);
+      Eventually.eventually(
+          () -> assertThat(StoreAnswers.outcome(backend.get("k"))).isEqualTo(Outcome.REFUSED));
       install("client");
       assertThat(StoreAnswers.answered(() -> backend.get("k"))).isEmpty();
     }

@@ -45,7 +45,7 @@ class MariaDbSetupsTest {
       Drivers.open(trusting(server, certificate), PATIENT).close();
 
       JdbcBackend deceived = trusting(server, certificates.certificate("stranger"));
-      assertFails(Outcome.NOT_DONE, "certificate", () -> Drivers.open(deceived, PATIENT));
+      assertFails(Outcome.REFUSED, "certificate", () -> Drivers.open(deceived, PATIENT));
     }
   }
 

@@ -60,7 +60,7 @@ class MariaDbTest extends AdministrationContract {
   }
 
   @Test
-  void aReplicationUrlOfMySqlsDriverNeedsTheSchema() {
+  void aReplicationUrlOfMySqlsDriverNeedsTheSchema() throws Exception {
     String both =
         "jdbc:mysql:replication://%1$s,%1$s/%2$s?user=root".formatted(server.address(), database);
     assertFails(Outcome.REFUSED, "does not reveal", () -> driver(JdbcBackend.connect(both)));

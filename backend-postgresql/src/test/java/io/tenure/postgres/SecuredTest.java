@@ -178,15 +178,17 @@ class SecuredTest {
   void aServerOfAnotherAuthorityIsNotUsed(@TempDir Path other) throws Exception {
     CompletableFuture<Lease> never =
         acquire("sslmode=verify-full&sslrootcert=" + SelfSigned.in(other).authority());
-    patient.awaitRetry("SSL error");
-    assertThat(never).isNotDone();
+    assertThat(failure(never))
+        .isInstanceOf(BackendRefusedException.class)
+        .hasMessageContainingAll("SSL error", "sslrootcert=FILE");
   }
 
   @Test
   void withoutAFileTheAuthoritiesAreThoseOfTheJdk() {
     CompletableFuture<Lease> never = acquireAsTheCommand(Optional.empty());
-    patient.awaitRetry("SSL error");
-    assertThat(never).isNotDone();
+    assertThat(failure(never))
+        .isInstanceOf(BackendRefusedException.class)
+        .hasMessageContainingAll("SSL error", "sslrootcert=FILE");
   }
 
   @Test
