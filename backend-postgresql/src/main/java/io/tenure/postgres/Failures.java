@@ -16,8 +16,11 @@ final class Failures {
   /** The SQL state of a write in a transaction that {@link ReadOnlyDefault} has made read-only. */
   static final String READ_ONLY = "25006";
 
-  /** The SQL state of a connection that is not authorized, whose outcome is {@code REFUSED}. */
-  static final String REFUSED_CONNECTION = "28000";
+  /**
+   * Tenure's own SQL state for TLS settings that have never worked. Its class makes it a refusal.
+   * It is not 28000, from which {@link OwnConnections} concludes that a role cannot use a database.
+   */
+  static final String REFUSED_CONNECTION = "28T00";
 
   private static final String FOREIGN_KEY = "23503";
   private static final String LOCK_TIMEOUT = "55P03";

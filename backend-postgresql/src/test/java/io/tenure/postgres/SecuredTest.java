@@ -21,6 +21,7 @@ import io.tenure.testkit.server.StoreServer;
 import io.tenure.testkit.server.TlsFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
@@ -181,6 +182,24 @@ class SecuredTest {
     assertThat(failure(never))
         .isInstanceOf(BackendRefusedException.class)
         .hasMessageContainingAll("SSL error", "sslrootcert=FILE");
+  }
+
+  /** A client that chose the other database would not exclude the clients of the former one. */
+  @Test
+  void aFailureOfTlsDoesNotDecideBetweenTwoDatabases(@TempDir Path other) throws Exception {
+    answer(acquire("sslmode=require")).close();
+    Path trust = SelfSigned.in(other).authority();
+    CoordinationClient client =
+        patient.client(
+            "postgres://app:p%40ss@"
+                + server.address()
+                + "/postgres?dbname=absent&sslmode=verify-full&sslrootcert="
+                + trust);
+    assertThat(failure(client.lock("x").acquireAsync())).hasMessageContaining("SSL error");
+
+    Files.copy(tls.authority(), trust, StandardCopyOption.REPLACE_EXISTING);
+
+    answer(client.lock("x").acquireAsync()).close();
   }
 
   @Test
