@@ -12,6 +12,7 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -43,7 +44,7 @@ final class Diagnosis {
   StoreException explain(StoreException failure) {
     // The application's own client, or a proxy, takes a path that a probe cannot follow.
     boolean isDirect = settings.lent().isEmpty() && settings.http().equals(Settings.UNCHANGED_HTTP);
-    Throwable cause = failure.getCause();
+    Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
     StoreException explained =
         isDirect && !(cause instanceof SocketTimeoutException)
             ? contact.explain(failure, probe(), agents()).join()

@@ -13,6 +13,7 @@ import javax.net.ssl.SSLContext;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.common.ClientX509Util;
 import org.apache.zookeeper.common.X509Exception;
+import org.apache.zookeeper.common.X509Util;
 
 /**
  * Builds the TLS settings for ZooKeeper's client, which reads keys only from files and supports
@@ -63,8 +64,12 @@ final class TlsConfig {
 
   /** In FIPS mode, the JDK verifies the server's name. Otherwise the {@link #context} does so. */
   static boolean leavesNameToJdk(ZKClientConfig config) {
-    return config.getBoolean("zookeeper.fips-mode", true)
-        && config.getBoolean(SSL + "hostnameVerification", true);
+    try {
+      return X509Util.getFipsMode(config) && config.getBoolean(SSL + "hostnameVerification", true);
+    } catch (LinkageError e) {
+      // The application has an older client, and a probe must not be stricter than that client.
+      return false;
+    }
   }
 
   private static void set(ZKClientConfig config, String which, KeyStore store, String password) {
