@@ -8,9 +8,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.etcd.jetcd.Auth;
-import io.etcd.jetcd.ByteSequence;
-import io.etcd.jetcd.Client;
 import io.tenure.BackendRefusedException;
 import io.tenure.BackendUnavailableException;
 import io.tenure.CoordinationClient;
@@ -30,6 +27,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -52,6 +53,7 @@ class FirstConnectionTest {
   private static Path foreign;
   private static Path certificate;
   private static Path key;
+  private static HttpClient admin;
 
   @BeforeAll
   static void certify() throws Exception {
@@ -63,6 +65,11 @@ class FirstConnectionTest {
     foreign = certificates.certificate("foreign");
     certificate = certificates.certificate("client");
     key = certificates.key("client");
+    admin =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .sslContext(certificates.context(true))
+            .build();
   }
 
   @Test
@@ -71,19 +78,8 @@ class FirstConnectionTest {
     try (StoreServer secured = secured(Servers.etcd());
         StoreServer plain = plain(Servers.etcd())) {
       tlsMistakes("etcd://", secured, plain);
-      try (Client admin =
-          Client.builder()
-              .endpoints(secured.url())
-              .sslContext(
-                  tls ->
-                      tls.trustManager(authority.toFile())
-                          .keyManager(certificate.toFile(), key.toFile()))
-              .build()) {
-        enableLogins(admin.getAuthClient());
-      }
-      try (Client admin = Client.builder().endpoints(plain.url()).build()) {
-        enableLogins(admin.getAuthClient());
-      }
+      enableLogins(secured);
+      enableLogins(plain);
       leads("etcd://root:canary%2F@" + secured.address() + allFiles());
       refused("etcd://" + plain.address(), "user name is empty", "user:password@host");
       refused("etcd://root:canary@" + plain.address(), "authentication failed", "Check the user");
@@ -92,14 +88,21 @@ class FirstConnectionTest {
     wrongPlaces("etcd://%s");
   }
 
-  private static void enableLogins(Auth auth) {
-    ByteSequence root = ByteSequence.from("root", UTF_8);
-    ByteSequence password = ByteSequence.from("canary/", UTF_8);
-    answer(auth.userAdd(root, password));
-    answer(auth.userAdd(ByteSequence.from("app", UTF_8), password));
-    answer(auth.roleAdd(root));
-    answer(auth.userGrantRole(root, root));
-    answer(auth.authEnable());
+  private static void enableLogins(StoreServer etcd) throws Exception {
+    post(etcd, "user/add", "{'name':'root','password':'canary/'}");
+    post(etcd, "user/add", "{'name':'app','password':'canary/'}");
+    post(etcd, "role/add", "{'name':'root'}");
+    post(etcd, "user/grant", "{'user':'root','role':'root'}");
+    post(etcd, "enable", "{}");
+  }
+
+  private static void post(StoreServer etcd, String path, String json) throws Exception {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(etcd.url() + "/v3/auth/" + path))
+            .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')))
+            .build();
+    HttpResponse<String> answer = admin.send(request, HttpResponse.BodyHandlers.ofString());
+    assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
   }
 
   @Test
@@ -193,8 +196,8 @@ class FirstConnectionTest {
                 "--hba_file=" + rules);
     try (StoreServer secured = plain(setup);
         StoreServer plain = plain(Servers.postgresql());
-        Connection admin = DriverManager.getConnection(secured.url());
-        Statement statement = admin.createStatement()) {
+        Connection owner = DriverManager.getConnection(secured.url());
+        Statement statement = owner.createStatement()) {
       statement.execute("CREATE USER app PASSWORD 'canary'");
       String app = "postgresql://app:canary@" + secured.address();
       String trust = "?sslmode=verify-full&sslrootcert=" + authority;
