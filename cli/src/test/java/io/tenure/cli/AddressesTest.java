@@ -13,7 +13,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The URIs of all stores, which each backend reads itself. */
 class AddressesTest {
   private static Backend connect(String uri) {
-    return StoreAddress.parse("TENURE_STORE", uri, "elsewhere").connect(StoreAccess.NONE);
+    return StoreAddress.parseConfidential("TENURE_STORE", uri, "elsewhere")
+        .connect(StoreAccess.NONE);
   }
 
   @ParameterizedTest

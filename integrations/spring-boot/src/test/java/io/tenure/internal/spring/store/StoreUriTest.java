@@ -60,6 +60,8 @@ class StoreUriTest {
         " etcd://etcd-1, etcd-2:2379/ ",
         "ETCD://https://etcd-1",
         "consul://[::1]",
+        "consul://:secret@agent?tls=true",
+        "etcd://user:secret@etcd-1",
         "zookeeper://zk-1,zk-2/chroot/",
         "jdbc:postgresql://db-1,db-2/app?sslmode=require",
         "postgres://me:secret@db:5432/app?sslmode=require&channel_binding=require",
@@ -72,7 +74,7 @@ class StoreUriTest {
 
   @ParameterizedTest
   @CsvSource({
-    "etcd://user:secret@localhost:2379,,, tenure.username",
+    "etcd://secret@localhost:2379,,, a login needs both a user and a password",
     "etcd://localhost:2379, user,, both tenure.username and tenure.password",
     "etcd://localhost:2379,, secret, both tenure.username and tenure.password",
     "consul://localhost:8500, user, secret, tenure.password is its token",
@@ -84,6 +86,12 @@ class StoreUriTest {
     assertThatThrownBy(() -> StoreUri.backend(store, username, password))
         .hasMessageContaining(why)
         .hasMessageNotContaining("secret");
+  }
+
+  @Test
+  void theUserMayStandInTheAddressAndThePasswordBesideIt() {
+    assertThat(StoreUri.backend("etcd://user@etcd-1", null, "secret").toString())
+        .doesNotContain("secret");
   }
 
   @Test

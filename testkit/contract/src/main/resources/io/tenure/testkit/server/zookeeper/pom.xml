@@ -52,6 +52,31 @@
     </dependency>
   </dependencies>
 
+  <profiles>
+    <!-- TLS needs Netty, which this version's POM leaves to the user. -->
+    <profile>
+      <id>netty</id>
+      <activation>
+        <property>
+          <name>zookeeper.version</name>
+          <value>3.10.0</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-handler</artifactId>
+          <version>4.1.138.Final</version>
+        </dependency>
+        <dependency>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-transport-classes-epoll</artifactId>
+          <version>4.1.138.Final</version>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+
   <build>
     <plugins>
       <plugin>
