@@ -5,6 +5,7 @@ import static io.tenure.testkit.Eventually.answer;
 import static io.tenure.testkit.Eventually.eventually;
 import static io.tenure.testkit.Eventually.throughout;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.tenure.CoordinationClient;
 import io.tenure.CoordinationEvent;
@@ -66,9 +67,13 @@ class CrowdedAgentTest extends ConsulTest {
     CoordinationClient waiter = client(server, "waiter");
     List<Lease> held = acquireAll(holder).stream().map(Eventually::answer).toList();
     List<CompletableFuture<Lease>> waiting = acquireAll(waiter);
+    // The agent may have no connection left for the operator, and then answers with plain text.
     eventually(
         Duration.ofSeconds(60),
-        () -> assertThat(operator.keys("tenure/" + namespace)).hasSize(2 * LOCKS));
+        () ->
+            assertThatCode(
+                    () -> assertThat(operator.keys("tenure/" + namespace)).hasSize(2 * LOCKS))
+                .doesNotThrowAnyException());
     assertThat(waiting).noneMatch(CompletableFuture::isDone);
 
     held.forEach(Lease::releaseAsync);
