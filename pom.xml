@@ -57,6 +57,7 @@
     <consul-api.version>1.4.5</consul-api.version>
     <curator.version>5.9.0</curator.version>
     <error-prone-annotations.version>2.48.0</error-prone-annotations.version>
+    <grpc.oldest>1.68.1</grpc.oldest>
     <grpc.version>1.82.0</grpc.version>
     <gson.version>2.14.0</gson.version>
     <httpclient.version>4.5.14</httpclient.version>
@@ -71,7 +72,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <sqlite.version>3.55.0.0</sqlite.version>
-    <zookeeper.version>3.9.5</zookeeper.version>
+    <zookeeper.version>3.9.7</zookeeper.version>
 
     <!-- Libraries of the tests and examples -->
     <atomikos.version>6.0.0</atomikos.version>

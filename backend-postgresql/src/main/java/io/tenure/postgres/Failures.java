@@ -16,6 +16,12 @@ final class Failures {
   /** The SQL state of a write in a transaction that {@link ReadOnlyDefault} has made read-only. */
   static final String READ_ONLY = "25006";
 
+  /**
+   * Tenure's own SQL state for TLS settings that have never worked. Its class makes it a refusal.
+   * It is not 28000, from which {@link OwnConnections} concludes that a role cannot use a database.
+   */
+  static final String REFUSED_CONNECTION = "28T00";
+
   private static final String FOREIGN_KEY = "23503";
   private static final String LOCK_TIMEOUT = "55P03";
   private static final String NO_SCHEMA = "3F000";
@@ -48,7 +54,8 @@ final class Failures {
           "another transaction holds a lock on Tenure's tables: " + e.getMessage());
     }
     String state = e.getSQLState() == null ? "" : e.getSQLState();
-    return new StoreException(outcome(state, sent), introduction(e) + e.getMessage(), e);
+    return new StoreException(
+        outcome(state, sent), SetupMistakes.explain(introduction(e) + e.getMessage(), e, sent), e);
   }
 
   private static String introduction(SQLException e) {

@@ -83,6 +83,12 @@ public record StoreUrl(
             parameters(requireNonNullElse(parts.group("query"), ""))));
   }
 
+  /** Like {@link #parse(String)}, for the text after the scheme that a store's provider gets. */
+  public static Optional<StoreUrl> parse(String scheme, String address) {
+    boolean hasMode = address.matches("(?s)[a-z-]+://.*");
+    return parse(scheme + (hasMode ? ":" : "://") + address);
+  }
+
   /**
    * Returns what follows {@code scheme://} in the address of any store.
    *
