@@ -88,6 +88,11 @@
     </dependency>
     <dependency>
       <groupId>io.tenure</groupId>
+      <artifactId>tenure-fencing</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tenure</groupId>
       <artifactId>tenure-simulation</artifactId>
       <scope>test</scope>
     </dependency>
