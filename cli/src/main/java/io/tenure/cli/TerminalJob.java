@@ -96,11 +96,11 @@ final class TerminalJob implements Program {
    * Ctrl+Z, nor resumes the job after {@code fg}.
    */
   private void watch(Consumer<String> warn) {
-    Set<Long> strangers = new HashSet<>();
+    Set<Long> unrelated = new HashSet<>();
     boolean hasWarned = false;
     try {
       while (!leader.waitFor(WATCH_MILLIS, TimeUnit.MILLISECONDS)) {
-        List<ProcessStatus> neighbours = neighbours(strangers);
+        List<ProcessStatus> neighbours = neighbours(unrelated);
         if (neighbours.stream().anyMatch(it -> it.isSuspended() && it.isInForeground())) {
           Program.signal("CONT", List.of(-sharedGroup, -leader.pid()));
         }
@@ -128,12 +128,12 @@ final class TerminalJob implements Program {
    * the one that the program may have made for itself. Parents come first, so that a script gets a
    * signal before it can react to the end of its child.
    *
-   * @param strangers the processes that are known to be in other groups, which need not be read
+   * @param unrelated the processes that are known to be in other groups, which need not be read
    */
-  private List<ProcessStatus> neighbours(Set<Long> strangers) {
+  private List<ProcessStatus> neighbours(Set<Long> unrelated) {
     Set<Long> pids = new HashSet<>(ProcessStatus.pids());
-    strangers.retainAll(pids);
-    pids.removeAll(strangers);
+    unrelated.retainAll(pids);
+    pids.removeAll(unrelated);
     List<ProcessStatus> found =
         pids.stream()
             .flatMap(pid -> ProcessStatus.of(pid).stream())
@@ -143,7 +143,7 @@ final class TerminalJob implements Program {
                     .thenComparingLong(ProcessStatus::pid))
             .toList();
     found.forEach(it -> pids.remove(it.pid()));
-    strangers.addAll(pids);
+    unrelated.addAll(pids);
     return found;
   }
 

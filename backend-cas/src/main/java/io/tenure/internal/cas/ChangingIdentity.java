@@ -27,8 +27,8 @@ public interface ChangingIdentity {
   }
 
   /**
-   * Tells whether a server proves that it has stopped for good, and that its successor has all of
-   * its writes. A driver's thread calls this method, which may block for a few seconds.
+   * Tells whether a server proves that it has permanently stopped, and that its successor has all
+   * of its writes. A driver's thread calls this method, which may block for a few seconds.
    */
   default boolean hasHandedOver(String former, String successor) {
     return false;

@@ -33,9 +33,7 @@ record RunLimits(Optional<Duration> timeLimit, int attempts, Optional<Duration> 
         : Optional.of(SettingText.durationOrMillis(name, text, warn));
   }
 
-  /**
-   * Returns a warning if Spring Boot is told to wait longer for scheduled tasks than a run gets.
-   */
+  /** Returns a warning if Spring Boot waits longer for scheduled tasks than a run gets. */
   Optional<String> shutdownWarning(String job, Environment environment) {
     Binder binder = Binder.get(environment);
     String property = "spring.task.scheduling.shutdown.await-termination";
