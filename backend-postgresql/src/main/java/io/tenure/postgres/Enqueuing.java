@@ -219,7 +219,7 @@ final class Enqueuing {
       throws SQLException {
     List<List<Row>> found = EACH_IF_FREE.run(db, values(session, specs));
     Map<String, Added> added = added(session, specs, found);
-    List<Entry> live = live(found.get(0));
+    List<Entry> live = live(session, found.get(0));
     specs.forEach(
         (queue, spec) -> {
           if (SingleAttempts.isTaken(Map.of(queue, spec), List::isEmpty, live)) {
@@ -238,7 +238,7 @@ final class Enqueuing {
       throws SQLException {
     List<List<Row>> found = ALL_IF_FREE.run(db, values(session, specs));
     if (found.get(1).isEmpty()) {
-      return SingleAttempts.isTaken(specs, List::isEmpty, live(found.get(0)))
+      return SingleAttempts.isTaken(specs, List::isEmpty, live(session, found.get(0)))
           ? Optional.of(Added.TAKEN)
           : Optional.empty();
     }
@@ -249,19 +249,25 @@ final class Enqueuing {
     return Optional.of(new Added(answers, Set.of()));
   }
 
-  /** Reads the entries of a queue whose sessions seem to be alive. */
+  /** Reads the entries of a queue on which a refusal may rest. */
   List<Entry> live(Db db, Sessions.Key session, QueueName queue) throws SQLException {
     Map<String, ?> values =
         Map.of("queues", new String[] {queue.path()}, "floors", new Long[] {floor(queue)});
-    return live(READ.last(db, session.and(values)));
+    return live(session, READ.last(db, session.and(values)));
   }
 
-  /**
-   * Leaves out the entries of sessions that seem to be dead. They must not refuse an attempt,
-   * because only a waiter ends such a session.
-   */
-  private static List<Entry> live(List<Row> present) {
-    return Entries.entries(present.stream().filter(row -> !row.flag(6)).toList());
+  /** Applies {@link SingleAttempts#aheadOfDead} to each queue in the rows of {@link #PRESENT}. */
+  private static List<Entry> live(Sessions.Key session, List<Row> present) {
+    Set<String> late =
+        present.stream()
+            .filter(row -> row.flag(6))
+            .map(row -> Long.toString(row.number(4)))
+            .collect(toSet());
+    String own = Long.toString(session.id());
+    return Entries.entries(present).stream().collect(groupingBy(Entry::queue)).values().stream()
+        .map(queue -> SingleAttempts.aheadOfDead(queue, it -> !late.contains(it.locator()), own))
+        .flatMap(List::stream)
+        .toList();
   }
 
   private Map<String, Added> added(

@@ -96,6 +96,32 @@ class ExpiryTest extends WithDatabase {
     assertThat(System.nanoTime() - begun).isGreaterThanOrEqualTo(TTL.toNanos());
   }
 
+  /** The entry of a timed call stays in the queue for a while after the call has given up. */
+  @ParameterizedTest
+  @ValueSource(strings = {"x", "y,x"})
+  void aSingleAttemptWaitsForADeadHolderEvenBehindAWaiter(String names) {
+    database.execute(Tables.sql());
+    plantDeadHolder("-1 day", Duration.ofHours(1));
+    CompletableFuture<Lease> waiter = patient.client(url).lock("x").acquireAsync();
+    database.await("SELECT count(*) = 2 FROM tenure_entry");
+
+    var attempt = patient.client(url).lockAll(List.of(names.split(",", -1))).tryAcquireAsync();
+
+    database.await("SELECT count(*) = 3 FROM tenure_entry WHERE queue LIKE '%/x'");
+    assertThat(attempt).isNotDone();
+    assertThat(waiter).isNotDone();
+  }
+
+  @Test
+  void aDeadWaiterBehindALiveHolderDelaysNoRefusal() throws InterruptedException {
+    try (Lease held = patient.client(url).lock("x").acquire()) {
+      plantDeadHolder("-1 day", Duration.ofHours(1));
+
+      assertThat(answer(patient.client(url).lock("x").tryAcquireAsync())).isEmpty();
+      assertThat(held.isHeld()).isTrue();
+    }
+  }
+
   @Test
   @Tag("full")
   void clientsThatLiveShorterThanATtlAddUpWhatTheyHaveSeen() throws InterruptedException {

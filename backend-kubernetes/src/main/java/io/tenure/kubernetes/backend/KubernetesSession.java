@@ -168,10 +168,12 @@ final class KubernetesSession implements StoreSession {
    */
   private boolean isTaken(
       Transaction transaction, Map<QueueName, EntrySpec> specs, Predicate<List<Entry>> grants) {
+    Predicate<Entry> seemsAlive =
+        it -> it.locator().equals(id) || store.expiry().seemsAlive(it.locator());
     List<Entry> live =
         specs.keySet().stream()
-            .flatMap(queue -> transaction.queue(queue.path()).toEntries(Detail.NAMES).stream())
-            .filter(it -> it.locator().equals(id) || store.expiry().seemsAlive(it.locator()))
+            .map(queue -> transaction.queue(queue.path()).toEntries(Detail.NAMES))
+            .flatMap(queue -> SingleAttempts.aheadOfDead(queue, seemsAlive, id).stream())
             .toList();
     // Asking for a session makes the patch test it, in case its client has closed since.
     return SingleAttempts.isTaken(specs, grants, live)

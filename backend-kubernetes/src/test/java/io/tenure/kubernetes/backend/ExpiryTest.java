@@ -55,6 +55,26 @@ class ExpiryTest extends StoreTest {
     assertThat(System.nanoTime() - begun).isGreaterThanOrEqualTo(TTL.toNanos());
   }
 
+  /** The entry of a call stays in the queue for a while after the call has given up. */
+  @Test
+  void aSingleAttemptWaitsForADeadHolderEvenBehindAnAbandonedEntry() {
+    shorten(holder(), Duration.ofHours(1), Instant.EPOCH);
+    StoreConnection probe = passive(cluster.builder());
+    CoordinationClient pod = client("pod");
+    CompletableFuture<Lease> abandoned = pod.lock("x").acquireAsync();
+    eventually(() -> assertThat(answer(probe.read(X, Detail.NAMES)).entries()).hasSize(2));
+    String first = answer(probe.read(X, Detail.NAMES)).entries().get(1).toString();
+    abandoned.cancel(false);
+
+    CompletableFuture<Optional<Lease>> attempt = pod.lock("x").tryAcquireAsync();
+
+    eventually(
+        () ->
+            assertThat(answer(probe.read(X, Detail.NAMES)).entries().stream().skip(1))
+                .anyMatch(entry -> !entry.toString().equals(first)));
+    assertThat(attempt).isNotDone();
+  }
+
   /** The enqueue itself waits for half a request timeout only. */
   @Test
   @Tag("full")

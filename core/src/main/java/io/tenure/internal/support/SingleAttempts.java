@@ -73,6 +73,23 @@ public final class SingleAttempts {
   }
 
   /**
+   * Returns the entries of one queue on which a refusal may rest, on a store where only a waiter
+   * ends a dead session. Those are the entries ahead of the first one that may be dead. A waiter
+   * behind that entry may be about to leave, as after a timeout, and would then not end its
+   * session.
+   *
+   * @param session the locator of the attempt's own entries. If the result would hide one of them,
+   *     it is empty, because that entry may be the attempt's, from an earlier request
+   */
+  public static List<Entry> aheadOfDead(
+      List<Entry> queue, Predicate<Entry> seemsAlive, String session) {
+    List<Entry> ahead = queue.stream().takeWhile(seemsAlive).toList();
+    boolean hidesOwn =
+        queue.stream().skip(ahead.size()).anyMatch(entry -> entry.locator().equals(session));
+    return hidesOwn ? List.of() : ahead;
+  }
+
+  /**
    * Makes an attempt, and answers as {@link StoreSession#tryEnqueue} does.
    *
    * @param enqueue creates the entries. It may be called after the core has stopped waiting for the
