@@ -1,6 +1,5 @@
 package io.tenure.testkit.chaos;
 
-import java.util.Optional;
 import io.tenure.testkit.server.NodeNetwork;
 import io.tenure.testkit.server.Store;
 import io.tenure.testkit.server.StoreCluster;
@@ -8,6 +7,7 @@ import io.tenure.testkit.server.StoreServer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /** Three nodes that elect a leader, each in a network namespace of its own. */
 final class QuorumTestbed implements Testbed {
