@@ -47,6 +47,9 @@ public final class TenureCommand {
     System.setErr(err);
     // Picocli would look up its converters for dates and SQL at every start, and none is used.
     System.setProperty("picocli.converters.excludes", ".*");
+    // The lock advises a timed call that has missed a dead holder to end with tryAcquire(), which
+    // exec does. Programs that use this jar as their class path still need that advice.
+    System.setProperty("org.slf4j.simpleLogger.log.io.tenure.DistributedLock", "error");
     System.exit(run(locale.stream(FileDescriptor.out), err, () -> Invocation.ofThisProcess(args)));
   }
 
