@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.security.cert.CertificateException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -65,11 +67,9 @@ final class ServerConnection implements AutoCloseable {
       tcp = connect(addresses, server.port(), deadline);
       tcp.setTcpNoDelay(true);
       tcp.setKeepAlive(true);
-      // A server without TLS never answers a handshake, and finding that out needs time too. Each
-      // command sets its own timeout.
-      tcp.setSoTimeout(Math.max(1, deadline.remainingMillis() / 2));
+      tcp.setSoTimeout(deadline.remainingMillis());
       return new ServerConnection(
-          server, tcp, tls.isPresent() ? startTls(tcp, server, tls.get()) : tcp);
+          server, tcp, tls.isPresent() ? startTls(tcp, server, tls.get(), deadline) : tcp);
     } catch (IOException e) {
       close(tcp);
       boolean isUntrusted =
@@ -103,7 +103,7 @@ final class ServerConnection implements AutoCloseable {
     }
   }
 
-  private static Socket startTls(Socket tcp, Endpoint server, SSLContext context)
+  private static Socket startTls(Socket tcp, Endpoint server, SSLContext context, Deadline deadline)
       throws IOException {
     SSLSocket socket =
         (SSLSocket)
@@ -111,8 +111,30 @@ final class ServerConnection implements AutoCloseable {
     SSLParameters parameters = socket.getSSLParameters();
     parameters.setEndpointIdentificationAlgorithm("HTTPS");
     socket.setSSLParameters(parameters);
-    socket.startHandshake();
+    // A server without TLS never answers a handshake, and explaining that needs time too. A server
+    // that is only slow gets the rest of the time, because the JDK continues the same handshake.
+    tcp.setSoTimeout(Math.max(1, deadline.remainingMillis() / 2));
+    try {
+      socket.startHandshake();
+    } catch (SocketTimeoutException e) {
+      if (answersInPlainText(server, tcp.getInetAddress(), deadline)) {
+        throw e;
+      }
+      tcp.setSoTimeout(deadline.remainingMillis());
+      socket.startHandshake();
+    }
     return socket;
+  }
+
+  /** Sends a command that needs no login, and waits for a small part of the remaining time. */
+  private static boolean answersInPlainText(Endpoint server, InetAddress ip, Deadline deadline) {
+    Deadline soon = Deadline.after(Duration.ofMillis(deadline.remainingMillis() / 8));
+    try (ServerConnection plain = open(server, ip, Optional.empty(), soon)) {
+      plain.call(soon, "PING");
+      return true;
+    } catch (StoreException e) {
+      return e instanceof ErrorReply;
+    }
   }
 
   Endpoint server() {

@@ -14,13 +14,17 @@ import io.tenure.LeaderLatch;
 import io.tenure.internal.testkit.Certificates;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.testkit.Eventually;
+import io.tenure.testkit.TcpProxy;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.StoreServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
@@ -168,6 +172,25 @@ class SecuredTest {
             () -> assertThat(client.health().problems().toString()).contains("client certificate"));
         run(server, "CONFIG", "SET", "tls-auth-clients", "no");
         Eventually.until("the latch leads", latch::isLeader);
+      }
+    }
+  }
+
+  @Test
+  @Tag("release")
+  void aTlsHandshakeMayTakeMoreThanHalfOfTheTimeout(@TempDir Path files) throws Exception {
+    Certificates certificates = Certificates.in(files, "ip:127.0.0.1");
+    try (StoreServer server = volatileServer().tls(certificates.forServer(true)).start();
+        TcpProxy slow = TcpProxy.to("127.0.0.1", server.port())) {
+      RedisBackend backend =
+          RedisBackend.builder("rediss://" + slow.address())
+              .tls(certificates.context(true))
+              .build();
+      slow.cut();
+      CompletableFuture.delayedExecutor(11, TimeUnit.SECONDS).execute(slow::heal);
+
+      try (RedisDriver driver = open(backend, Duration.ofSeconds(20))) {
+        assertThatEverythingWorks(driver);
       }
     }
   }
