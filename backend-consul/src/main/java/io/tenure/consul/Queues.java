@@ -1,9 +1,12 @@
 package io.tenure.consul;
 
+import io.tenure.internal.support.Stages;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Entry;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.QueueView;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -66,7 +69,7 @@ final class Queues {
         .thenCompose(
             now ->
                 now.pairs().isEmpty()
-                    ? ifPermitted(what, range, now)
+                    ? ifPermitted(what, directory, range, now)
                     : CompletableFuture.completedFuture(now))
         .thenApply(
             now ->
@@ -83,10 +86,20 @@ final class Queues {
   /**
    * Fails if an empty listing comes from a missing permission. Consul silently omits the keys that
    * a token may not read from a listing, but refuses the read of a single key.
+   *
+   * <p>A token that may read the namespace's generation is a client's token. It may be limited to
+   * the locks or to some names, and then gets the listing of what it may read.
    */
-  private CompletableFuture<Snapshot> ifPermitted(String what, KeyRange range, Snapshot empty) {
+  private CompletableFuture<Snapshot> ifPermitted(
+      String what, String directory, KeyRange range, Snapshot empty) {
+    String generation = keys.cell(directory.replaceFirst("[^/]*$", "generation"));
     return agent
         .read(what, new KeyRange(range.path(), KeyRange.Scope.KEY))
+        .exceptionallyCompose(
+            error ->
+                Stages.unwrap(error) instanceof StoreException e && e.outcome() == Outcome.REFUSED
+                    ? agent.read(what, new KeyRange(generation, KeyRange.Scope.KEY))
+                    : CompletableFuture.failedFuture(error))
         .thenApply(permitted -> empty);
   }
 

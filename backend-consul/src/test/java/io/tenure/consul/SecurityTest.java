@@ -110,6 +110,19 @@ class SecurityTest extends ConsulTest {
   }
 
   @Test
+  void aTokenForLocksAloneListsNoElectionsButAClientWithoutRulesIsRefused() {
+    String rules =
+        """
+        key_prefix "tenure/%1$s/lock/" { policy = "write" }
+        key "tenure/%1$s/generation" { policy = "read" }
+        """;
+    StoreConnection narrow = started(with(token(rules.formatted(namespace))), TTL);
+
+    assertThat(answer(narrow.queues(namespace + "/election"))).isEmpty();
+    assertThat(outcome(narrow.queues("foreign/election"))).isEqualTo(Outcome.REFUSED);
+  }
+
+  @Test
   void withAWrongTokenEverythingIsRefused() {
     assertEverythingIsRefused(with("99999999-2222-3333-4444-555555555555"));
   }
