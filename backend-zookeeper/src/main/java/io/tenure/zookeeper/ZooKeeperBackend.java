@@ -197,6 +197,7 @@ public final class ZooKeeperBackend implements Backend {
     private Consumer<CuratorFrameworkFactory.Builder> settings;
     private Function<String, List<ACL>> acls;
     private String root = "/tenure";
+    private boolean needsTls;
     private Duration tickTime = Duration.ofSeconds(3);
     private final List<Credentials.Source> credentials = new ArrayList<>();
 
@@ -324,14 +325,27 @@ public final class ZooKeeperBackend implements Backend {
     /**
      * Sets the configuration of ZooKeeper's client, for example for TLS or SASL. TLS needs {@code
      * zookeeper.client.secure=true}, a key store and a trust store, and {@code
-     * zookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty}.
+     * zookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty}. The configuration
+     * replaces the address's parameters for TLS.
      *
      * @param config the configuration
      * @return this builder
+     * @throws IllegalArgumentException if the address turns TLS on, but the configuration does not
      */
     public Builder clientConfig(ZKClientConfig config) {
       requireNonNull(config, "config");
+      if (needsTls && !config.getBoolean(ZKClientConfig.SECURE_CLIENT)) {
+        throw new IllegalArgumentException(
+            "the address turns TLS on, but clientConfig replaces its parameters: set"
+                + " zookeeper.client.secure=true and the other settings for TLS in that configuration");
+      }
       return set(curator -> curator.zkClientConfig(config));
+    }
+
+    /** Sets the configuration for the TLS that an address asks for. */
+    Builder tlsOfAddress(ZKClientConfig config) {
+      needsTls = true;
+      return clientConfig(config);
     }
 
     private static List<ACL> acl(ACLProvider provider, String path) {

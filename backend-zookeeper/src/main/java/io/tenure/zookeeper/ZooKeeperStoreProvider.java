@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.common.PathUtils;
 import org.apache.zookeeper.data.ACL;
 
 /**
@@ -71,7 +72,7 @@ public final class ZooKeeperStoreProvider implements StoreProvider {
                         "digest", (user + ":" + access.password().orElse("")).getBytes(UTF_8))
                     .acl(ownAndReadable()));
     if (access.tls()) {
-      builder.clientConfig(TlsConfig.of(access));
+      builder.tlsOfAddress(TlsConfig.of(access));
     }
     return builder;
   }
@@ -82,14 +83,30 @@ public final class ZooKeeperStoreProvider implements StoreProvider {
       SecuredAddress address = SecuredAddress.parse(text, Login.USER, given, "tick");
       String location = address.location();
       int path = (location + "/").indexOf('/');
+      String chroot = location.substring(path).replaceFirst("/+$", "");
+      // A slash in a password ends the servers, and ZooKeeper's messages would quote the rest.
+      if (chroot.contains("@") && !isWellFormed(location.substring(0, path), chroot)) {
+        throw new IllegalArgumentException(
+            "it must be zookeeper://user:password@host:port,host:port/chroot; write / and ? in a"
+                + " password as %2F and %3F");
+      }
       List<String> servers =
           ServerAddresses.parse(location.substring(0, path), address.access().tls(), PORT, PORT)
               .servers();
-      String chroot = location.substring(path).replaceFirst("/+$", "");
       return new Address(
           String.join(",", servers) + chroot,
           address.parameters().get("tick").map(ZooKeeperStoreProvider::parseTick),
           address.access());
+    }
+  }
+
+  private static boolean isWellFormed(String servers, String chroot) {
+    try {
+      ServerAddresses.parse(servers, false, PORT, PORT);
+      PathUtils.validatePath(chroot);
+      return true;
+    } catch (IllegalArgumentException e) {
+      return false;
     }
   }
 

@@ -7,6 +7,7 @@ import io.tenure.CoordinationClient;
 import io.tenure.CoordinationException;
 import io.tenure.Lease;
 import io.tenure.Operator;
+import io.tenure.internal.support.Causes;
 import io.tenure.spi.Backend;
 import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreAddress;
@@ -16,6 +17,7 @@ import io.tenure.testkit.server.StoreServer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import org.apache.zookeeper.client.ZKClientConfig;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +53,28 @@ class ZooKeeperStoreProviderTest {
   }
 
   /** Their tick is longer than half of the TTL, so renewals prove less than was assumed. */
+  @Test
+  void aClientConfigCannotTurnOffTheTlsOfTheAddress() {
+    ZooKeeperBackend.Builder builder = ZooKeeperBackend.builder("zookeeper://app:pw@zk?tls=true");
+    ZKClientConfig config = new ZKClientConfig();
+
+    assertThatExceptionOfType(IllegalArgumentException.class)
+        .isThrownBy(() -> builder.clientConfig(config))
+        .withMessageContaining("zookeeper.client.secure=true");
+
+    config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
+    assertThat(builder.clientConfig(config)).isSameAs(builder);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"app:canary/x@zk", "app:canary?x@zk", "app:12/canary@zk/.."})
+  void anUnescapedPasswordIsExplainedAndNotShown(String address) {
+    assertThatExceptionOfType(IllegalArgumentException.class)
+        .isThrownBy(() -> Backend.connect("zookeeper://" + address))
+        .withMessageContaining("%2F and %3F")
+        .satisfies(e -> assertThat(Causes.chain(e).toString()).doesNotContain("canary"));
+  }
+
   @Test
   @NeedsStore("zookeeper")
   void aLongerSessionThanWasAskedForIsRefused() throws Exception {

@@ -54,10 +54,11 @@ public final class AddressParameters {
     boolean mayBeSecret =
         all.stream().anyMatch(any -> any.text().matches("(?is).*(@|password=).*"));
     return new IllegalArgumentException(
-        "the address has an unknown parameter%s (allowed: %s)"
+        "the address has an unknown parameter%s (allowed: %s)%s"
             .formatted(
                 mayBeSecret ? "" : " '" + Printable.line(parameter.name()) + "'",
-                String.join(", ", allowed)));
+                String.join(", ", allowed),
+                mayBeSecret ? "; write / and ? in a password as %2F and %3F" : ""));
   }
 
   /** Returns the value of a parameter. */
