@@ -46,7 +46,7 @@ final class JdbcAddress {
   private static final String AWS_WRAPPER = "aws-wrapper:";
 
   private static final Pattern SECURITY =
-      Pattern.compile("(?i).*(ssl|tls|cert|keystore|truststore).*");
+      Pattern.compile("(?i).*(ssl|tls|cert|keystore|truststore).*|trust");
   private static final List<String> SETTINGS =
       List.of(
           "maxTtl",

@@ -57,6 +57,9 @@ final class SetupMistakes {
               + " MySQL's driver). With allowPublicKeyRetrieval=true, a false server could read"
               + " the password");
     }
+    if (says(e, "Failed load keyStore")) {
+      return Optional.of("Check that the file that serverSslCert names exists and is a PEM file");
+    }
     return e instanceof SQLException sql && MySqlErrors.isWrongPassword(sql)
         ? Optional.of(
             "Check the user and the password, the hosts from which the account may connect, and"

@@ -80,6 +80,7 @@ class JdbcAddressTest {
     "mysql://app:canary%zz@db/app, %25",
     "jdbc:aws-wrapper:mysql://db/app?password=canary, aws-advanced-jdbc-wrapper",
     "mysql:///app, must have the form",
+    "mariadb://db/app?trust=ca.pem, might ignore it",
     "mysql://db/app?sslaccept=strict, sslaccept",
     "mariadb://db/app?trustCertificateKeyStorePassword=canary, might ignore it",
     "mysql://db/app?maxTtl=30, a number and a unit",

@@ -3,6 +3,7 @@ package io.tenure.postgres;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.function.Predicate.not;
 
+import io.tenure.internal.support.AddressParameters;
 import io.tenure.internal.support.Spelling;
 import io.tenure.internal.support.StoreUrl;
 import java.net.URLEncoder;
@@ -113,7 +114,7 @@ record DatabaseAddress(
     return new IllegalArgumentException(
         "a database's address must be postgresql://host:port/database or"
             + " jdbc:postgresql://host,host/database, with ?sslmode=verify-full and the like at"
-            + " the end if needed");
+            + " the end if needed; write / and ? in a password as %2F and %3F");
   }
 
   /** Takes the host and port from the parameters, for an address without a host. */
@@ -169,6 +170,15 @@ record DatabaseAddress(
       warnings.add(
           "the parameter sslrootcert does not protect the connections to %s: add sslmode=verify-full"
               .formatted(this));
+    }
+    for (String parameter : AddressParameters.TLS) {
+      if (properties.containsKey(parameter)) {
+        warnings.add(
+            ("the parameter %s does not protect the connections to %s, because it belongs to other"
+                    + " stores: write sslmode=verify-full&sslrootcert=FILE, and sslcert and sslkey for"
+                    + " a client certificate")
+                .formatted(parameter, this));
+      }
     }
     Stream.of("host", "hostaddr", "port", "service")
         .filter(properties::containsKey)

@@ -64,6 +64,12 @@ final class SetupMistakes {
           "A pooler such as PgBouncer seems to mix up prepared statements: add prepareThreshold=0"
               + " to the address, or set max_prepared_statements in PgBouncer 1.21 or newer");
     }
+    if (says.contains("Could not open SSL root certificate file")) {
+      return Optional.of(
+          "Name the CA's PEM file with "
+              + TLS.trust()
+              + ", or the JVM's CAs with sslrootcert=system");
+    }
     if (says.contains("pg_hba.conf") && says.matches("(?s).*(no encryption|SSL off).*")) {
       return Optional.of(
           "Allow this client in pg_hba.conf, or if the server demands TLS, " + TLS.turnOn());

@@ -146,6 +146,8 @@ class DatabaseAddressTest {
   @CsvSource({
     "sslcrl=a.crl, sslcrl does not protect",
     "sslmode=require&sslrootcert=ca.pem, add sslmode=verify-full",
+    "trust=ca.pem, sslmode=verify-full&sslrootcert=FILE",
+    "tls=true, tls does not protect",
     "port=6432, port is ignored",
     "shema=locks, is unknown: did you mean schema?",
     "sslMode=verify-full, did you mean sslmode?",

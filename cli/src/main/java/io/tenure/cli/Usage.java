@@ -51,8 +51,8 @@ final class Usage {
 
       For ZooKeeper, append the servers' tickTime if it is not 3 s, as in ?tick=2s.
       For MySQL and MariaDB, set TENURE_CLASSPATH to the JDBC driver's jar. The
-      address of a database or Redis may contain passwords, but only in TENURE_STORE,
-      because other users of the machine can read the command line.
+      address may contain a password or a token, but only in TENURE_STORE, because
+      other users of the machine can read the command line.
 
       Options:
       %s

@@ -210,6 +210,7 @@ class FirstConnectionTest {
       refused(app.replace("canary", "canary2") + all, "authentication failed", "Check the user");
       unavailable(app.replace(":canary", "") + all, "no password", "user:password@host");
       refused(app + all, "permission denied");
+      unavailable(app + trust + ".missing", "Could not open", "sslrootcert=FILE");
     }
     wrongPlaces("postgresql://%s");
   }
@@ -235,6 +236,7 @@ class FirstConnectionTest {
       String trust = "?sslMode=verify-full&serverSslCert=";
       refused(app + trust + authority, "Access denied", "client certificate");
       refused(app, "Access denied", "requires TLS");
+      unavailable(app + trust + "missing.pem", "file that serverSslCert");
       refused(app.replace("app:", "able:") + trust + foreign, "does not trust", "serverSslCert");
       refused(app.replace("127.0.0.1", "localhost") + trust + authority, "for another host");
       refused("mariadb://" + plain.address() + "/tenure" + trust + authority, "remove sslMode");
@@ -261,6 +263,8 @@ class FirstConnectionTest {
     String server = scheme + secured.address();
     String untrusting = allFiles().replace("" + authority, "" + foreign);
     refused(server + "?trust=" + authority, "client certificate", "certificate=FILE&key=FILE");
+    String otherKey = allFiles().replace("" + key, "" + serverFiles.key());
+    refused(server + otherKey, "the key that belongs to it");
     refused(server, "expects TLS", "tls=true");
     refused(scheme + plain.address() + allFiles(), "offers no TLS");
     refused(server + untrusting, "does not trust", "trust=FILE");

@@ -33,7 +33,7 @@ public enum ConnectionMistake {
   // The JDK and OpenSSL, which Netty may use, tell these failures apart only in their messages.
   private static final String ALERT = "(?i)(alert: |alert_|tlsv1_)";
   private static final Pattern CERTIFICATE_ALERT =
-      Pattern.compile(ALERT + "(\\w*certificate|unknown_ca)");
+      Pattern.compile(ALERT + "(\\w*certificate|unknown_ca|decrypt_error)");
   private static final Pattern HANDSHAKE_ALERT =
       Pattern.compile(ALERT + "(handshake_failure|protocol_version)");
   private static final Pattern PLAIN_TEXT =
@@ -118,11 +118,11 @@ public enum ConnectionMistake {
           "The server's certificate is for another host: write a name from the certificate in the"
               + " address, or add this host to the certificate";
       case CLIENT_CERTIFICATE ->
-          "The server demands a valid client certificate from a CA that it trusts: set "
+          "The server demands a valid client certificate from a CA that it trusts, with the key that belongs to it: set "
               + names.identity();
       case REFUSED_HANDSHAKE ->
           "The server shares no TLS version or cipher with this JVM, or it demands a client"
-              + " certificate, which you set with "
+              + " certificate and the key that belongs to it, which you set with "
               + names.identity();
     };
   }

@@ -31,6 +31,15 @@ class FirstContactTest {
   }
 
   @Test
+  void aKeyThatDoesNotBelongToTheCertificateIsNamed() {
+    StoreException failure =
+        explain(Outcome.NOT_DONE, new SSLHandshakeException("Received fatal alert: decrypt_error"));
+
+    assertThat(failure.outcome()).isEqualTo(Outcome.REFUSED);
+    assertThat(failure).hasMessageContaining("the key that belongs to it");
+  }
+
+  @Test
   void aWriteThatMayHaveBeenSentKeepsItsUnknownOutcome() {
     assertThat(explain(Outcome.UNKNOWN, ALERT).outcome()).isEqualTo(Outcome.UNKNOWN);
   }
