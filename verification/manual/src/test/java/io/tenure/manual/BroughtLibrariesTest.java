@@ -65,7 +65,7 @@ final class BroughtLibrariesTest {
     assertThat(Artifacts.PUBLISHED)
         .filteredOn(artifact -> !pom.contains(artifact + "</artifactId><scope>test</scope>"))
         .as("the CLI, and the artifacts that come with the backends")
-        .containsOnly("tenure-cli", "tenure-backend-cas", "tenure-fencing", "tenure-kubernetes");
+        .containsOnly("tenure-cli", "tenure-backend-cas", "tenure-kubernetes");
   }
 
   private static List<String> jars() {
