@@ -57,7 +57,8 @@ class StaleTokenTest {
         .singleElement()
         .asString()
         .startsWith("'e': a resource has seen a newer token than ")
-        .contains("the store was replaced", "'tenure generation raise'");
+        .contains("another lock or election", "the store was replaced")
+        .contains("'tenure generation raise'");
 
     end.countDown();
     worker.join();

@@ -160,7 +160,7 @@ public final class TaskTerm {
     recordFailure(e);
     if (isStaleToken(e)) {
       String sentence =
-          "'%s': a resource has seen a newer token than %s, but this lease is held, so the store was replaced or has lost data: stop the clients, run 'tenure generation raise', and start them again"
+          "'%s': a resource has seen a newer token than %s, but this lease is held. Unless another lock or election uses that resource, the store was replaced or has lost data: stop the clients, run 'tenure generation raise', and start them again"
               .formatted(lease.name(), lease.token());
       context.problems.report(staleToken(), sentence);
       log.error("{}", sentence);
