@@ -19,8 +19,7 @@ import java.util.function.Function;
  * A real Consul server under test.
  *
  * <p>Its shortest TTL is lowered for the tests; Consul expires a session after twice that. All
- * clients of the contract connect from one address, up to 51 at a time, so the limit of connections
- * is raised.
+ * clients of the contract connect from one address, so the limit of connections is raised.
  */
 final class ConsulFixture implements BackendFixture {
   private static final String ROOT = "tenure/";
@@ -79,6 +78,12 @@ final class ConsulFixture implements BackendFixture {
   /** With short waits, since a server keeps the query of a closed client until its end. */
   private static ConsulBackend.Builder forTests(ConsulBackend.Builder builder) {
     return builder.sessionTtlMin(Duration.ofSeconds(1)).maxWait(Duration.ofMillis(250));
+  }
+
+  /** With the short waits, each waiter reads the whole queue four times a second. */
+  @Override
+  public int mostWaiters() {
+    return 30;
   }
 
   @Override
