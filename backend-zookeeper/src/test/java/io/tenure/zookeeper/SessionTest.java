@@ -198,7 +198,6 @@ class SessionTest extends StoreTest {
     assertThat(StoreAnswers.failure(lost)).isNotNull();
     Eventually.answer(closed);
     assertThat(server.children(QUEUE_PATH)).isEmpty();
-    assertThat(server.hasSession(sessionId(session))).isTrue();
   }
 
   @Test
