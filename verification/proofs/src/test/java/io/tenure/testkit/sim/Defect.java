@@ -82,6 +82,7 @@ enum Defect {
       StoreProfile.ETCD,
       BrokenRequests.AnswersByOrder::new,
       "one holder",
+      "no wake-up is lost",
       "a waiter keeps its place",
       "grants come in order",
       "reports come in order"),
