@@ -97,7 +97,12 @@ final class Api {
     List<Path> modules;
     try (Stream<Path> paths =
         Files.find(Path.of(""), 4, (path, any) -> path.endsWith("target/classes"))) {
-      modules = paths.filter(path -> !NO_LIBRARIES.contains(path.getName(0).toString())).toList();
+      modules =
+          paths
+              .filter(path -> !NO_LIBRARIES.contains(path.getName(0).toString()))
+              // Git leaves the build output behind when a module moves.
+              .filter(path -> Files.exists(path.getParent().resolveSibling("pom.xml")))
+              .toList();
     }
     if (modules.isEmpty()) {
       throw new IllegalStateException("nothing is compiled here; build the project first");
