@@ -28,8 +28,10 @@
     <module>testkit/contract</module>
     <!--
       A parallel build starts the modules in this order. Modules that other modules wait for come first, beginning with
-      the slowest.
+      the slowest. The first is not published, but it is listed here because the quick suite would otherwise end half a
+      minute later.
     -->
+    <module>verification/in-memory</module>
     <module>backend-zookeeper</module>
     <module>integrations/kubernetes</module>
     <module>backend-kubernetes</module>
@@ -754,7 +756,7 @@
             <!-- Javadoc would read the first module-info on the source path. The class path has all that it needs. -->
             <additionalOption>-sourcepath ''</additionalOption>
           </additionalOptions>
-          <skippedModules>tenure-cli</skippedModules>
+          <skippedModules>tenure-cli,tenure-in-memory-tests</skippedModules>
           <groups>
             <group>
               <title>The API</title>
@@ -890,7 +892,7 @@
       </build>
     </profile>
 
-    <!-- The modules that are not published. Every build has them unless it sets -Dlight. -->
+    <!-- The other modules that are not published. Every build has them unless it sets -Dlight. -->
     <profile>
       <id>unpublished</id>
       <activation>
@@ -899,7 +901,6 @@
         </property>
       </activation>
       <modules>
-        <module>verification/in-memory</module>
         <module>verification/proofs</module>
         <module>examples</module>
         <module>verification/drills</module>

@@ -9,6 +9,7 @@ import io.tenure.fencing.StaleTokenException;
 import java.time.Instant;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -18,6 +19,7 @@ import org.springframework.boot.test.context.SpringBootTest;
  * store.
  */
 @SpringBootTest(properties = "tenure.jobs.enabled=false")
+@Tag("full")
 class BankTest {
   @Autowired CoordinationClient client;
   @Autowired Accounts accounts;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -20,6 +21,7 @@ import org.springframework.test.context.TestPropertySource;
       "spring.datasource.url=jdbc:h2:mem:test",
       "reports.cron=-" // the test runs the job itself
     })
+@Tag("full")
 class NightlyReportsTest {
   @Autowired CoordinationClient client;
   @Autowired NightlyReports reports;

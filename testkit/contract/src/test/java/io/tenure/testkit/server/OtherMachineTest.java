@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
@@ -26,6 +27,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /** Runs tests in a JVM that has an empty home directory and an almost empty {@code PATH}. */
 @NeedsSystem(programs = "sh")
+@Tag("full")
 class OtherMachineTest {
   @TempDir Path home;
   private Path programs;
