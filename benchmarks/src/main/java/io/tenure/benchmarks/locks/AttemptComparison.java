@@ -78,15 +78,7 @@ public final class AttemptComparison {
         Pollers peer = new Pollers()) {
       tenure.connect(rivals.tenure());
       peer.connect(rivals.peer());
-      tenure.grantsPerSecond(options.warmUpSeconds());
-      peer.grantsPerSecond(options.warmUpSeconds());
-      double[] own = new double[options.rounds()];
-      double[] other = new double[options.rounds()];
-      for (int round = 0; round < options.rounds(); round++) {
-        own[round] = tenure.grantsPerSecond(options.seconds());
-        other[round] = peer.grantsPerSecond(options.seconds());
-      }
-      return rivals.row(own, other);
+      return rivals.compare(options, tenure::grantsPerSecond, peer::grantsPerSecond);
     }
   }
 }

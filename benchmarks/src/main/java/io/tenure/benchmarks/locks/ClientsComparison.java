@@ -72,15 +72,10 @@ public final class ClientsComparison {
         Fleet peer = new Fleet()) {
       tenure.connect(rivals.tenure());
       peer.connect(rivals.peer());
-      tenure.perSecond(options.warmUpSeconds(), options.newNames());
-      peer.perSecond(options.warmUpSeconds(), options.newNames());
-      double[] own = new double[options.rounds()];
-      double[] other = new double[options.rounds()];
-      for (int round = 0; round < options.rounds(); round++) {
-        own[round] = tenure.perSecond(options.seconds(), options.newNames());
-        other[round] = peer.perSecond(options.seconds(), options.newNames());
-      }
-      return rivals.row(own, other);
+      return rivals.compare(
+          options,
+          seconds -> tenure.perSecond(seconds, options.newNames()),
+          seconds -> peer.perSecond(seconds, options.newNames()));
     }
   }
 }

@@ -65,8 +65,22 @@ record Rivals(
     return lock.name().replaceFirst(" .*", "");
   }
 
-  /** Formats the rates of Tenure and its peer in each round as the row of a table. */
-  String row(double[] own, double[] other) {
+  /** Measures the rate of one library. */
+  @FunctionalInterface
+  interface Rate {
+    double during(double seconds) throws Exception;
+  }
+
+  /** Warms Tenure and its peer up, lets them take turns, and returns the row of a table. */
+  String compare(Options options, Rate ofTenure, Rate ofPeer) throws Exception {
+    ofTenure.during(options.warmUpSeconds());
+    ofPeer.during(options.warmUpSeconds());
+    double[] own = new double[options.rounds()];
+    double[] other = new double[options.rounds()];
+    for (int round = 0; round < options.rounds(); round++) {
+      own[round] = ofTenure.during(options.seconds());
+      other[round] = ofPeer.during(options.seconds());
+    }
     return String.format(
         Locale.ROOT,
         "| %s | %s | %,.0f | %,.0f | %s |",
