@@ -4,7 +4,10 @@ import static io.tenure.internal.testkit.StoreAnswers.outcome;
 import static io.tenure.testkit.Eventually.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.CoordinationClient;
 import io.tenure.Expected;
+import io.tenure.Lease;
+import io.tenure.LossReason;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
@@ -44,9 +47,12 @@ class TenantsTest extends ConsulTest {
     server.close();
   }
 
+  private static ConsulBackend.Builder builder(String root, String token) {
+    return ConsulBackend.builder(server.url()).sessionTtlMin(SHORT_TTL).root(root).token(token);
+  }
+
   private StoreConnection connect(String root, String token) {
-    return started(
-        ConsulBackend.builder(server.url()).sessionTtlMin(SHORT_TTL).root(root).token(token), TTL);
+    return started(builder(root, token), TTL);
   }
 
   @Test
@@ -84,6 +90,22 @@ class TenantsTest extends ConsulTest {
     String operator = manager.token(Permissions.printed("operator", "tenure", "tenure-sessions"));
     answer(connect("tenure", operator).write(List.of(put(generation, Expected.absent(), "1"))));
     assertThat(answer(client.get(generation))).isPresent();
+  }
+
+  @Test
+  void anOperatorSeesAndRevokesALockOfTheTeam() throws InterruptedException {
+    String token = manager.token(Permissions.printed("operator", "tenure", "tenure-sessions"));
+    try (CoordinationClient client =
+            CoordinationClient.builder(builder("tenure", ours).build())
+                .leaseTtl(TTL)
+                .renewEvery(SHORT_TTL)
+                .build();
+        var operator = io.tenure.Operator.create(builder("tenure", token).build(), "default");
+        Lease lease = client.lock("stuck").acquire()) {
+      assertThat(operator.names()).contains("lock/stuck");
+      assertThat(operator.revoke("lock/stuck", lease.token())).isTrue();
+      assertThat(answer(lease.lost())).isEqualTo(LossReason.REVOKED);
+    }
   }
 
   @Test
