@@ -243,7 +243,8 @@ public final class EtcdBackend implements Backend {
 
     /**
      * Sets the user for authentication, with a password that can be replaced while clients run.
-     * Sessions and leases survive a change if the supplier returns the new password within the TTL.
+     * Sessions and leases survive a change if the supplier returns the new password before their
+     * deadline.
      *
      * @param name the user's name
      * @param password called when a client first authenticates, and again whenever etcd no longer

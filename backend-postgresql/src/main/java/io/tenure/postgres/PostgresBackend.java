@@ -294,10 +294,10 @@ public final class PostgresBackend implements Backend {
     }
 
     /**
-     * Makes waiting clients poll the tables instead of waiting for notifications. Use this behind a
-     * pooler that shares connections between transactions, such as PgBouncer in transaction mode,
-     * where notifications do not arrive. The parameter {@code ?pollEvery=100ms} in an address has
-     * the same effect.
+     * Turns notifications off, and sets how often holders and waiters poll the tables. Use this
+     * behind a pooler that shares connections between transactions, such as PgBouncer in
+     * transaction mode, where notifications do not arrive. The parameter {@code ?pollEvery=100ms}
+     * in an address has the same effect.
      *
      * @param pause the time between two polls. A hand-over may be delayed by up to this time
      * @return this builder
