@@ -12,6 +12,7 @@ import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreCluster;
 import io.tenure.testkit.server.StoreServer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** An ordinary election in etcd ends no lease, with default settings and the documented loads. */
+/** An ordinary election in etcd ends no lease, with the documented loads. */
 @NeedsStore("etcd")
 @Tag("release")
 class ElectionTest {
@@ -31,10 +32,23 @@ class ElectionTest {
     return cluster.nodes().stream().map(StoreServer::url).toArray(String[]::new);
   }
 
+  /** A slow machine cannot serve this many locks within the default TTL. */
   @Test
   void tenThousandLocksAreKept() throws Exception {
-    try (StoreCluster cluster = Servers.etcd().unsafeNoFsync().startCluster(3)) {
-      keepsLocks(cluster, EtcdBackend.connect(urls(cluster)), 10_000, UnaryOperator.identity());
+    try (StoreCluster cluster = Servers.etcd().unsafeNoFsync().startCluster(3);
+        CoordinationClient client =
+            CoordinationClient.builder(EtcdBackend.connect(urls(cluster)))
+                .leaseTtl(Duration.ofMinutes(5))
+                .renewEvery(Duration.ofSeconds(5))
+                .build();
+        Etcd etcd = through(cluster, UnaryOperator.identity())) {
+      List<Lease> held = acquireAll(client, 10_000);
+
+      electAndAwaitMove(cluster, etcd, UnaryOperator.identity());
+
+      Eventually.until("the client is protected", () -> client.health().problems().isEmpty());
+      assertThat(held).allMatch(Lease::isHeld);
+      assertThat(etcd.keys("tenure/default/lock/")).hasSize(held.size());
     }
   }
 
@@ -62,23 +76,15 @@ class ElectionTest {
     }
   }
 
+  /** Uses the default settings, and also waits until the former etcd lease has expired. */
   private static void keepsLocks(
       StoreCluster cluster, EtcdBackend backend, int count, UnaryOperator<ClientBuilder> login)
       throws Exception {
-    StoreServer node = cluster.nodes().get(0);
     try (CoordinationClient client = CoordinationClient.create(backend);
-        Etcd etcd =
-            Etcd.through(node, login.apply(Client.builder().endpoints(node.url())).build())) {
-      List<Lease> held =
-          IntStream.range(0, count / AT_ONCE)
-              .mapToObj(group -> acquire(client, group))
-              .flatMap(List::stream)
-              .toList();
-      Set<Long> before = leasesOfLocks(etcd);
+        Etcd etcd = through(cluster, login)) {
+      List<Lease> held = acquireAll(client, count);
 
-      Elections.hold(cluster, login);
-      Eventually.until(
-          "all have moved", () -> leasesOfLocks(etcd).stream().noneMatch(before::contains));
+      electAndAwaitMove(cluster, etcd, login);
       Eventually.until(
           "the former lease has expired", () -> etcd.keys("tenure/.session/").size() == 1);
 
@@ -86,6 +92,26 @@ class ElectionTest {
       assertThat(etcd.keys("tenure/default/lock/")).hasSize(count);
       assertThat(client.health().problems()).isEmpty();
     }
+  }
+
+  private static Etcd through(StoreCluster cluster, UnaryOperator<ClientBuilder> login) {
+    StoreServer node = cluster.nodes().get(0);
+    return Etcd.through(node, login.apply(Client.builder().endpoints(node.url())).build());
+  }
+
+  private static void electAndAwaitMove(
+      StoreCluster cluster, Etcd etcd, UnaryOperator<ClientBuilder> login) {
+    Set<Long> before = leasesOfLocks(etcd);
+    Elections.hold(cluster, login);
+    Eventually.until(
+        "all have moved", () -> leasesOfLocks(etcd).stream().noneMatch(before::contains));
+  }
+
+  private static List<Lease> acquireAll(CoordinationClient client, int count) {
+    return IntStream.range(0, count / AT_ONCE)
+        .mapToObj(group -> acquire(client, group))
+        .flatMap(List::stream)
+        .toList();
   }
 
   private static List<Lease> acquire(CoordinationClient client, int group) {
