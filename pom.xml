@@ -824,8 +824,8 @@
   <profiles>
     <!--
       mvn -Dlight install: the published artifacts with their sources, and the CLI. It leaves out the tests, the linters
-      and the other modules. Each published module keeps its tests' dependencies in a profile named "tests", so that they
-      are not downloaded.
+      and the modules of the profile "unpublished". Each remaining module keeps its tests' dependencies in a profile named
+      "tests", so that they are not downloaded.
     -->
     <profile>
       <id>light</id>
