@@ -1,6 +1,7 @@
 package io.tenure.jdbc;
 
 import static io.tenure.internal.testkit.MySqlCommands.asRoot;
+import static io.tenure.internal.testkit.StoreAnswers.eventuallySucceeds;
 import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -47,7 +48,7 @@ class MariaDbTest extends AdministrationContract {
     setGlobal("wait_timeout", "1");
     for (JdbcBackend backend :
         List.of(JdbcBackend.connect(url), JdbcBackend.using(new MariaDbDataSource(url)))) {
-      eventually(() -> drivers.add(driver(backend)));
+      eventuallySucceeds(() -> drivers.add(driver(backend)));
     }
     // The next connections must not time out on a busy machine.
     Sql.of("SET GLOBAL wait_timeout = DEFAULT").update(root);

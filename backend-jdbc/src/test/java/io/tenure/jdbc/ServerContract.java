@@ -1,11 +1,11 @@
 package io.tenure.jdbc;
 
 import static io.tenure.internal.testkit.MySqlCommands.asRoot;
+import static io.tenure.internal.testkit.StoreAnswers.eventuallySucceeds;
 import static io.tenure.testkit.Eventually.eventually;
 import static io.tenure.testkit.Eventually.failure;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -284,7 +284,7 @@ abstract class ServerContract extends DriverContract {
     driver(JdbcBackend.connect(url)).create(Map.of("a", stored(1)));
     JdbcBackend backend = JdbcBackend.connect(urlOfUserWith("ALL"));
     AtomicReference<CasDriver> driver = new AtomicReference<>();
-    eventually(() -> driver.set(closing(Drivers.open(backend, Duration.ofSeconds(1)))));
+    eventuallySucceeds(() -> driver.set(closing(Drivers.open(backend, Duration.ofSeconds(1)))));
     blocker.execute("BEGIN");
     blocker.execute("SELECT * FROM tenure_record FOR UPDATE");
 
@@ -299,7 +299,7 @@ abstract class ServerContract extends DriverContract {
     assertThat(tags(driver(backend), "a")).as("the read of another client").containsExactly(1L);
     blocker.execute("ROLLBACK");
     // The driver refuses requests until the server has finished the abandoned statements.
-    eventually(() -> assertThatCode(() -> tags(driver.get(), "a")).doesNotThrowAnyException());
+    eventuallySucceeds(() -> tags(driver.get(), "a"));
     eventually(() -> assertThat(tags(driver(backend), "a")).containsExactly(2L));
   }
 

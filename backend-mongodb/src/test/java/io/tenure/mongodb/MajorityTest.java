@@ -4,6 +4,7 @@ import static io.tenure.internal.testkit.FirstConnections.leads;
 import static io.tenure.internal.testkit.FirstConnections.unavailable;
 import static io.tenure.internal.testkit.MongoCommands.failPoint;
 import static io.tenure.internal.testkit.MongoCommands.run;
+import static io.tenure.internal.testkit.StoreAnswers.eventuallySucceeds;
 import static io.tenure.testkit.Eventually.eventually;
 import static io.tenure.testkit.Eventually.failure;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -64,7 +65,7 @@ class MajorityTest {
             Clients.driver(
                 isBorrowed ? MongoBackend.using(client, "app") : MongoBackend.connect(address),
                 TIMEOUT)) {
-      eventually(() -> driver.create(Map.of(key, Clients.record(1))));
+      eventuallySucceeds(() -> driver.create(Map.of(key, Clients.record(1))));
       secondaries.forEach(member -> failPoint(member, "stopReplProducer", true));
       try {
         assertThatThrownBy(() -> driver.read(Map.of(key, 0L))).isInstanceOf(StoreException.class);
@@ -74,7 +75,7 @@ class MajorityTest {
       } finally {
         secondaries.forEach(member -> failPoint(member, "stopReplProducer", false));
       }
-      eventually(() -> assertThat(driver.read(Map.of(key, 0L))).containsKey(key));
+      eventuallySucceeds(() -> assertThat(driver.read(Map.of(key, 0L))).containsKey(key));
     }
   }
 
@@ -113,7 +114,7 @@ class MajorityTest {
             CoordinationClient.create(MongoBackend.connect(MongoCommands.url(own)))) {
       StoreServer secondary = own.followers().get(0);
       makeArbiter(own.leader(), own.followers().get(1));
-      eventually(() -> client.cells().get("k"));
+      eventuallySucceeds(() -> client.cells().get("k"));
 
       secondary.kill();
       eventually(
@@ -123,7 +124,7 @@ class MajorityTest {
           });
 
       secondary.restart();
-      eventually(() -> client.cells().get("k"));
+      eventuallySucceeds(() -> client.cells().get("k"));
       assertThat(client.health().problems()).noneMatch(it -> it.contains("has an arbiter"));
     }
   }
@@ -145,6 +146,6 @@ class MajorityTest {
     config.remove("term");
     config.put("version", new BsonInt32(config.getNumber("version").intValue() + 100));
     config.getArray("members").forEach(it -> it.asDocument().remove("newlyAdded"));
-    eventually(() -> run(primary, new BsonDocument("replSetReconfig", config).toJson()));
+    eventuallySucceeds(() -> run(primary, new BsonDocument("replSetReconfig", config).toJson()));
   }
 }

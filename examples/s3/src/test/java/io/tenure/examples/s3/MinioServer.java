@@ -1,7 +1,6 @@
 package io.tenure.examples.s3;
 
-import static io.tenure.testkit.Eventually.eventually;
-import static org.assertj.core.api.Assertions.assertThatCode;
+import static io.tenure.internal.testkit.StoreAnswers.eventuallySucceeds;
 
 import io.tenure.testkit.server.ChildProgram;
 import java.io.IOException;
@@ -37,7 +36,7 @@ final class MinioServer implements AutoCloseable {
     minio.environment().put("MINIO_UPDATE", "off");
     process = ChildProgram.start(minio);
     try (S3Client s3 = connect()) {
-      eventually(() -> assertThatCode(s3::listBuckets).doesNotThrowAnyException());
+      eventuallySucceeds(s3::listBuckets);
     }
   }
 

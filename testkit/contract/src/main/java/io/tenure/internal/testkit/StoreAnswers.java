@@ -3,6 +3,7 @@ package io.tenure.internal.testkit;
 import static io.tenure.testkit.Eventually.answer;
 import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 
 /** Waits for the answers to requests that a test sends directly to a backend. */
@@ -54,5 +56,12 @@ public final class StoreAnswers {
           }
         });
     return result.join();
+  }
+
+  /**
+   * Repeats a request until it succeeds, whereas {@link Eventually} ends at an unchecked exception.
+   */
+  public static void eventuallySucceeds(ThrowingCallable request) {
+    Eventually.eventually(() -> assertThatCode(request).doesNotThrowAnyException());
   }
 }
