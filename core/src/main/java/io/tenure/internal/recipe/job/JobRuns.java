@@ -166,7 +166,8 @@ final class JobRuns {
       if (!next.equals(started)) {
         progress.write(next);
       }
-      if (isHandedOver) {
+      // The next leader warns about each interruption, but work that was never called had none.
+      if (isHandedOver && attempt.wasCalled()) {
         planned.interrupted(due);
       }
     } finally {

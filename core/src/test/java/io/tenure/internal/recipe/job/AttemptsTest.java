@@ -104,4 +104,17 @@ class AttemptsTest extends JobFixture {
 
     assertThat(starts).containsExactly(NOON);
   }
+
+  @Test
+  void aShutdownBeforeTheWorkIsCalledIsNotReportedAsAnInterruptedRun() {
+    SingletonTask first = client("a").jobs().named(JOB).schedule(HOURLY, FAIL);
+    replica("b");
+    store.beforeNextWrite = first::close;
+
+    passUntil(at(1));
+
+    assertThat(starts).containsExactly(NOON);
+    assertThat(events(CoordinationEvent.RunInterrupted.class)).isEmpty();
+    assertThat(log("WARN", "drain time")).isEmpty();
+  }
 }
