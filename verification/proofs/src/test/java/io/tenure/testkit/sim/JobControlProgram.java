@@ -52,8 +52,11 @@ final class JobControlProgram implements Consumer<Simulation> {
      */
     private final Set<Instant> ambiguous = new HashSet<>();
 
-    /** From the answer to a pause until the operator sends a resume. */
+    /** From the answer to a pause that no resume has overlapped, until a resume is sent. */
     private boolean isPaused;
+
+    private int resumesSent;
+    private int resumesEnded;
 
     /** The leaders that have begun a scheduled run during this pause. */
     private final Set<FencingToken> begunInPause = new HashSet<>();
@@ -126,8 +129,11 @@ final class JobControlProgram implements Consumer<Simulation> {
         return;
       }
       try {
+        int endedBefore = resumesEnded;
         jobs.pause(JOB);
-        isPaused = true;
+        // The operator of a replica that is stopping may resume the job while its successor pauses
+        // it. Either command may then be the last to take effect.
+        isPaused = resumesSent == endedBefore;
         lastActivity = sim.now();
         replica.sleep(INTERVAL.multipliedBy(2).plusSeconds(1));
         sim.sometimes("pauses");
@@ -136,7 +142,16 @@ final class JobControlProgram implements Consumer<Simulation> {
         begunInPause.clear();
         lastActivity = sim.now();
       }
-      jobs.resume(JOB);
+      resume(jobs);
+    }
+
+    private void resume(Jobs jobs) throws InterruptedException {
+      resumesSent++;
+      try {
+        jobs.resume(JOB);
+      } finally {
+        resumesEnded++;
+      }
     }
 
     void requireProgress() {

@@ -13,8 +13,7 @@ import java.util.stream.Collectors;
  * @param faults as listed in a failure: -1 if it needs none
  */
 record Rerun(Program program, StoreProfile profile, long seed, List<Integer> faults) {
-  private static final Pattern FORM =
-      Pattern.compile("([A-Z]+)/([A-Z]+)/(\\d+)/(-1|\\d+(?:,\\d+)*)");
+  private static final Pattern FORM = Pattern.compile("(\\w+)/(\\w+)/(\\d+)/(-1|\\d+(?:,\\d+)*)");
 
   /** Parses the result of {@link #toString}. */
   static Rerun of(String text) {

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A failed schedule of the build or of a long run can be reproduced with the printed command. */
 class RerunTest {
@@ -18,6 +20,14 @@ class RerunTest {
       assertThat(Rerun.of(rerun.toString())).isEqualTo(rerun);
       assertThat(rerun.command()).endsWith("-Dtenure.sim.again=" + rerun);
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void everyProgramCanBeNamed(Program program) {
+    Rerun rerun = new Rerun(program, StoreProfile.CONSUL, SEED, List.of(1));
+
+    assertThat(Rerun.of(rerun.toString())).isEqualTo(rerun);
   }
 
   @Test
