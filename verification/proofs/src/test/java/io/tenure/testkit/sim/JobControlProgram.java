@@ -56,7 +56,9 @@ final class JobControlProgram implements Consumer<Simulation> {
     private boolean isPaused;
 
     private int resumesSent;
-    private int resumesEnded;
+
+    /** The replicas that await the answer to a resume. One that crashes stays in this set. */
+    private final Set<Replica> resuming = new HashSet<>();
 
     /** The leaders that have begun a scheduled run during this pause. */
     private final Set<FencingToken> begunInPause = new HashSet<>();
@@ -129,11 +131,12 @@ final class JobControlProgram implements Consumer<Simulation> {
         return;
       }
       try {
-        int endedBefore = resumesEnded;
+        int sentBefore = resumesSent;
+        boolean isAlone = resuming.stream().allMatch(Replica::isDead);
         jobs.pause(JOB);
         // The operator of a replica that is stopping may resume the job while its successor pauses
         // it. Either command may then be the last to take effect.
-        isPaused = resumesSent == endedBefore;
+        isPaused = isAlone && resumesSent == sentBefore;
         lastActivity = sim.now();
         replica.sleep(INTERVAL.multipliedBy(2).plusSeconds(1));
         sim.sometimes("pauses");
@@ -142,15 +145,16 @@ final class JobControlProgram implements Consumer<Simulation> {
         begunInPause.clear();
         lastActivity = sim.now();
       }
-      resume(jobs);
+      resume(replica, jobs);
     }
 
-    private void resume(Jobs jobs) throws InterruptedException {
+    private void resume(Replica replica, Jobs jobs) throws InterruptedException {
       resumesSent++;
+      resuming.add(replica);
       try {
         jobs.resume(JOB);
       } finally {
-        resumesEnded++;
+        resuming.remove(replica);
       }
     }
 
