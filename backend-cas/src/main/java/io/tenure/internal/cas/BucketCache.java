@@ -65,6 +65,7 @@ final class BucketCache {
   private Listener listener = (key, bucket, changed, requestNumber) -> {};
   private long lastRequest;
   private int swapsSinceRead;
+  private long swapNanosSinceRead;
   private long lastReadNanos;
 
   /** A copy, with the number and the sending time of the request that read or wrote it. */
@@ -121,8 +122,11 @@ final class BucketCache {
   }
 
   boolean isReadOverdue() {
-    return swapsSinceRead >= MAX_SWAPS_WITHOUT_READ
-        && context.ticker.read() - lastReadNanos >= MAX_NANOS_WITHOUT_READ;
+    boolean hasSwappedOften =
+        swapsSinceRead >= MAX_SWAPS_WITHOUT_READ
+            && context.ticker.read() - lastReadNanos >= MAX_NANOS_WITHOUT_READ;
+    // On a slow store, another client's turn would be over after that many swaps.
+    return hasSwappedOften || swapNanosSinceRead >= turns.maxNanos() / 4;
   }
 
   long tagOf(String key) {
@@ -165,6 +169,7 @@ final class BucketCache {
               layout.verify(found.get(Keys.LAYOUT), layoutTag);
               turns.observe(found.get(Keys.TURN));
               swapsSinceRead = 0;
+              swapNanosSinceRead = 0;
               lastReadNanos = sentNanos;
               Map<String, Copy> fresh = new LinkedHashMap<>();
               for (String key : buckets) {
@@ -230,6 +235,7 @@ final class BucketCache {
     return send(swaps, checked)
         .whenComplete(
             (result, failure) -> {
+              swapNanosSinceRead += context.ticker.read() - sentNanos;
               // A write counts as verified once it is found in the store after a heartbeat that
               // followed it. A heartbeat that was sent while this swap was in flight may have
               // reached the store first, and so must not count. The write therefore gets a new

@@ -55,10 +55,14 @@ final class Turns {
     }
   }
 
+  /** Returns the longest turn, after which this client's own requests still have time left. */
+  long maxNanos() {
+    return context.spec.requestTimeout().toNanos() / 2;
+  }
+
   private Turn decode(Stored found) {
     Fields fields = new Fields(Keys.TURN, found.value());
-    // Whatever the owner asks for, this client's own requests must have time left afterwards.
-    long maxNanos = context.spec.requestTimeout().toNanos() / 2;
+    long maxNanos = maxNanos();
     long roundTripNanos =
         Math.min(TimeUnit.MICROSECONDS.toNanos(fields.number("roundTripMicros")), maxNanos / 4);
     return new Turn(
