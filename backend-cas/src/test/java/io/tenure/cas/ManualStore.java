@@ -218,6 +218,12 @@ final class ManualStore {
       return random.nextDouble();
     }
 
+    /** An id decides the bucket of its session's row, so it has to be the same in every run. */
+    @Override
+    public String uniqueId() {
+      return "%016x%016x".formatted(random.nextLong(), random.nextLong());
+    }
+
     @Override
     public void close() {
       crash();
