@@ -1072,6 +1072,23 @@
       </build>
     </profile>
 
+    <!-- .ci/suites.sh uses this profile to find the linters' jars. -->
+    <profile>
+      <id>linters-class-path</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.google.errorprone</groupId>
+          <artifactId>error_prone_core</artifactId>
+          <version>${error-prone.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>com.uber.nullaway</groupId>
+          <artifactId>nullaway</artifactId>
+          <version>${nullaway.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
+
     <!-- mvn -Pdocs verify: the Javadoc, where a broken link or tag is an error. -->
     <profile>
       <id>docs</id>

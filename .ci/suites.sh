@@ -16,11 +16,22 @@ readonly longest_first=(
 # Maven spends much of its time on loading its plugins. The tests run in other JVMs, which verify their classes as usual.
 export MAVEN_OPTS="-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:MetaspaceSize=512m ${MAVEN_OPTS:-}"
 
+# Prints Maven's own class path, followed by the linters. Without them there, each compilation would load and warm them up again.
+maven_with_linters() {
+  local jars=$suite_logs/linters.classpath home
+  mvn -B -ntp -q -N -Plinters-class-path dependency:build-classpath -DincludeScope=runtime -Dmdep.outputFile="$jars" >&2 || return
+  home=$(mvn -B -v | sed -n 's/^Maven home: //p')
+  printf '%s:' "$home"/boot/*.jar
+  cat "$jars"
+}
+
 # The suites find the other modules in the local Maven repository, so this function installs them there.
 build_suites() {
+  local class_path
   mkdir -p "$suite_logs"
-  # Each compilation loads the linters again. With the default sizes, their classes and code cause dozens of full collections.
-  MAVEN_OPTS="-Xms2g -XX:ReservedCodeCacheSize=512m $MAVEN_OPTS" \
+  class_path=$(maven_with_linters) || return
+  # Only this variable overrides the class path that the script mvn sets.
+  _JAVA_OPTIONS="'-Djava.class.path=$class_path'" MAVEN_OPTS="-Xms1g -XX:ReservedCodeCacheSize=256m $MAVEN_OPTS" \
     "${test_command[@]}" install:install -Pfull -DskipTests -Dmaven.install.skip=false | tee "$suite_logs/build.log"
 }
 
