@@ -52,7 +52,7 @@ public final class StoresTested {
       List<String> untested = untested(stores);
       if (!untested.isEmpty()) {
         System.out.printf(
-            "The backends for these stores were not tested on a server: %s. CONTRIBUTING.md says which commands test them.%n",
+            "The backends for these stores were not tested on a server: %s. docs/internals/builds.md says which commands test them.%n",
             String.join(", ", untested));
       }
     }

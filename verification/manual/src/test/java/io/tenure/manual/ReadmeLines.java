@@ -117,6 +117,10 @@ abstract class ReadmeLines {
     Optional<Lease> maybe = client.lock("accounts/42").tryAcquire(Duration.ofSeconds(2));
   }
 
+  void check(LeaderLatch latch) {
+    System.out.println(latch.isLeader() ? "leader" : "standby");
+  }
+
   void observe(CoordinationClient client) {
     Subscription s = client.election("reports").observe(leader -> log(leader));
   }
