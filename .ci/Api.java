@@ -73,7 +73,7 @@ final class Api {
           added.size() + " additions to the API. If they are intended: java .ci/Api.java record");
     }
     if (!broken.isEmpty()) {
-      System.out.println("This breaks programs. CONTRIBUTING.md has the rules for the API.");
+      System.out.println("This breaks programs. docs/internals/conventions.md has the rules.");
       System.exit(1);
     }
   }
