@@ -257,7 +257,7 @@ final class Entries {
    * Builds the results from the answer to the transaction, once all entries are on the session's
    * current lease.
    *
-   * @param leaseId the lease that the transaction has named
+   * @param leaseId the lease to which the transaction attached the new keys
    */
   private CompletableFuture<List<Enqueued>> enqueued(
       Map<QueueName, EntrySpec> specs, long leaseId, TxnResponse answer) {

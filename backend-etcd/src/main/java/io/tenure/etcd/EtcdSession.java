@@ -72,7 +72,7 @@ final class EtcdSession implements StoreSession {
    *
    * @param openedAt what the client knew about the store before it requested the lease
    * @param openedInTerm the Raft term in which the session's key was written
-   * @param client has the TTL that etcd has granted
+   * @param client the client's settings, with the TTL that etcd granted
    */
   EtcdSession(
       Store.Parts store,
@@ -354,8 +354,8 @@ final class EtcdSession implements StoreSession {
 
   private CompletableFuture<@Nullable Void> revokeAll() {
     List<Long> all = leases.close();
-    // The core closes a lost session at once, because it takes the entries to be gone. Those on the
-    // remaining leases are not, so their holders can have the usual time to stop.
+    // The core closes a lost session at once, because it assumes that the entries are gone. Entries
+    // on the remaining leases still exist, so give their holders the usual time to stop.
     CompletableFuture<@Nullable Void> due = new CompletableFuture<>();
     if (leases.isPartlyLost()) {
       due.completeOnTimeout(null, client.safetyMargin().toNanos(), TimeUnit.NANOSECONDS);

@@ -42,11 +42,11 @@ final class Heartbeats {
   private final Warnings warnings;
   private final String problem;
 
-  /** About when the core gives up the session, unless a heartbeat extends it. */
+  /** Roughly when the core will give up the session, unless a heartbeat extends it. */
   @GuardedBy("this")
   private long deadlineNanos;
 
-  /** Until when heartbeats wait for the move. It is empty while the session is protected. */
+  /** When heartbeats stop waiting for the move, or empty while the session is protected. */
   @GuardedBy("this")
   private OptionalLong waitUntilNanos = OptionalLong.empty();
 

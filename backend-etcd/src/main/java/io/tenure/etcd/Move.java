@@ -34,9 +34,9 @@ final class Move {
   private static final ClientLog log = ClientLog.of(EtcdBackend.class);
 
   /**
-   * A request nests this many groups of this many keys. etcd allows 128 operations for all levels
-   * together by default. Few, large requests matter with authentication, where etcd checks each put
-   * against all keys that the lease had before the request.
+   * The most keys in a nested transaction, and the most such transactions in a request. By default,
+   * etcd allows 128 operations across all levels. Large requests are cheaper with authentication,
+   * where etcd checks each put against all keys that the lease had before the request.
    */
   private static final int GROUP_SIZE = 40;
 
@@ -54,7 +54,7 @@ final class Move {
   /**
    * Creates the mover of a session.
    *
-   * @param client has the TTL that etcd has granted
+   * @param client the client's settings, with the TTL that etcd granted
    */
   Move(Requests requests, Keys keys, SessionLeases leases, ClientSpec client) {
     this.requests = requests;
@@ -201,7 +201,7 @@ final class Move {
         .thenCompose(this::include);
   }
 
-  /** Gives up each former lease whose bound cells are gone. The next call repeats a failed look. */
+  /** Gives up each former lease whose bound cells are gone. The next call retries a failed read. */
   void dropEmptyLeases() {
     for (long leaseId : leases.formerWithCells()) {
       requests
@@ -215,7 +215,7 @@ final class Move {
     }
   }
 
-  /** A list without the mark is outdated, and may lack a cell. */
+  /** A list that lacks the lease's "replaced" key is outdated, so a cell may be missing too. */
   private boolean showsNoCell(long leaseId, List<ByteString> found) {
     return found.contains(keys.replaced(leaseId))
         && found.stream().allMatch(key -> key.startsWith(keys.session(leaseId)));

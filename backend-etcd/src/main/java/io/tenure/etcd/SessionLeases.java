@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * class does no I/O, and is thread-safe.
  */
 final class SessionLeases {
-  /** The ids of a session's leases count up from the first, which leaves room for this many. */
+  /** How many lease ids a session can use. They count up from the id of its first lease. */
   static final long MAX_LEASES = 1L << 32;
 
   private final long firstId;
@@ -33,7 +33,7 @@ final class SessionLeases {
   @GuardedBy("this")
   private long term;
 
-  /** When the session asked for a lease that it does not renew yet. */
+  /** When the session requested its next lease, or empty if it is not waiting for one. */
   @GuardedBy("this")
   private OptionalLong grantSentAtNanos = OptionalLong.empty();
 
@@ -45,8 +45,8 @@ final class SessionLeases {
   private final Set<Long> withCells = new HashSet<>();
 
   /**
-   * The keys on which the core relies. etcd can list the keys of a lease too, but a leader that was
-   * replaced would answer with an outdated list.
+   * The keys that a {@link Move} must attach to the new lease. etcd can list the keys of a lease
+   * too, but a leader that was replaced would answer with an outdated list.
    */
   @GuardedBy("this")
   private final Map<ByteString, MovableKey> movable = new HashMap<>();
@@ -60,7 +60,7 @@ final class SessionLeases {
   /**
    * The key of an entry, or the marker of a withdrawal.
    *
-   * @param createRevision tells the entries apart that follow each other under one key
+   * @param createRevision distinguishes successive entries that have the same key
    * @param leaseId the etcd lease to which the key is attached
    */
   record MovableKey(ByteString key, long createRevision, long leaseId) {
@@ -125,7 +125,7 @@ final class SessionLeases {
     return new Snapshot(ids, term, !draining.isEmpty(), grantAgeNanos);
   }
 
-  /** Records keys, unless one of them is not on the current lease, and returns whether it did. */
+  /** Records all keys, or records none and returns false if any is not on the current lease. */
   synchronized boolean add(List<MovableKey> keys) {
     for (MovableKey key : keys) {
       if (key.leaseId() != currentId) {
@@ -159,7 +159,7 @@ final class SessionLeases {
   /**
    * Makes a granted lease the current one.
    *
-   * @throws StoreException if the session was closed, which has not revoked that lease
+   * @throws StoreException if the session is closed. Closing it did not revoke the new lease
    */
   synchronized void replaceCurrent(long leaseId, long grantedInTerm) {
     if (closed) {

@@ -78,7 +78,7 @@ final class JdbcAddress {
     return parse(text, StoreAccess.NONE);
   }
 
-  /** Combines an address with the login and the files that were given beside it. */
+  /** Combines an address with the login and the files that were configured separately. */
   static JdbcAddress parse(String text, StoreAccess given) {
     AddressStart.check(text, "mariadb", "mysql", "sqlite");
     Address address = Address.of(text);
@@ -120,7 +120,7 @@ final class JdbcAddress {
     if (file.isBlank() || file.contains(":memory:") || url.body().contains("mode=memory")) {
       throw new IllegalArgumentException(Sqlite.NEEDS_FILE);
     }
-    // The parameter key stays with the driver, because it may be the key of an encrypted file.
+    // The parameter "key" is passed to the driver, because it may be SQLite's encryption key.
     AddressParameters parameters =
         parameters(url, UnaryOperator.identity(), List.of("trust", "certificate"));
     if (given.tls()
@@ -165,7 +165,7 @@ final class JdbcAddress {
     boolean needsNoHost =
         parts.hosts().isEmpty() && parameters.ofDriver().containsKey("socketFactory");
     String hosts = needsNoHost ? "" : checked.checkHosts(parts.hosts());
-    // The builder would check the schema later, and quote it.
+    // Check the schema here, because the builder's error would quote a part of the address.
     parameters.get("schema").ifPresent(SchemaChoice::checkName);
     // The JDBC drivers of MySQL and MariaDB each work with both servers, so use the other driver if
     // the driver that the URL names is not on the class path.

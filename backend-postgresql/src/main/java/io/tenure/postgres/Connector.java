@@ -12,13 +12,13 @@ interface Connector {
    * Opens a connection, or borrows it from a pool.
    *
    * @param timeout how long connecting may take. A pool uses its own timeout instead
-   * @param finder the client's choice among several hosts. A pool makes its own
+   * @param finder chooses among several hosts. A pool ignores it
    */
   Connection open(Duration timeout, PrimaryFinder finder) throws SQLException;
 
   /**
-   * Shows the server that a new connection to the client's host reaches, and closes that
-   * connection. A pool cannot do that, and shows nothing.
+   * Opens a new connection to the client's host, passes its server to {@code reached}, and closes
+   * the connection. With a pool, this method does nothing.
    */
   default void check(Duration timeout, PrimaryFinder finder, Consumer<Server> reached)
       throws SQLException {}

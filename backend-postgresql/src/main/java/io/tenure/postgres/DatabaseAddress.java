@@ -41,7 +41,7 @@ record DatabaseAddress(
     Optional<String> schema,
     Optional<Duration> pollEvery,
     List<String> mistakes) {
-  /** The parameters whose names may have any case. */
+  /** The parameters whose names are case-insensitive. */
   private static final List<String> OWN =
       Stream.concat(Stream.of("pollEvery"), AddressParameters.TLS.stream()).toList();
 
@@ -98,7 +98,7 @@ record DatabaseAddress(
     return of(address, StoreAccess.NONE);
   }
 
-  /** Combines an address with the login and the files that were given beside it. */
+  /** Combines an address with the login and the files that were configured separately. */
   static DatabaseAddress of(Address address, StoreAccess given) {
     return FORM.read(address, given, DatabaseAddress::of);
   }

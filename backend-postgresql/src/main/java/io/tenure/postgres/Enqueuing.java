@@ -188,7 +188,7 @@ final class Enqueuing {
    *
    * @param enqueued the result for each queue, or an empty list if a single attempt was refused
    * @param late the other sessions in these queues that seem to be dead
-   * @param refusing the entries in the queues of a single attempt that was refused
+   * @param refusing the entries that were in the queues when a single attempt was refused
    */
   record Added(List<Enqueued> enqueued, Set<Long> late, List<Entry> refusing) {
     Added(List<Enqueued> enqueued, Set<Long> late) {

@@ -57,7 +57,8 @@ final class History {
 
   /**
    * Advances a sequence that is more than a second behind the clock. Clients may come back from
-   * another server that has counted from the clock too, as when a cut-over is called off.
+   * another server whose sequence also started from the clock, for example when a cut-over is
+   * called off.
    *
    * <p>Other clients call {@code nextval} meanwhile. They would have to do so a million times
    * between the test and {@code setval} to overtake the new value. The test is repeated under the

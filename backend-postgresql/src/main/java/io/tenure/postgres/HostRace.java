@@ -63,7 +63,10 @@ final class HostRace {
   enum Client {
     /** It has used no server yet. */
     NEW,
-    /** It is new, and has seen a tie. It waits for all hosts, or one slow answer would decide. */
+    /**
+     * It is new, and has seen a tie. It waits for all hosts, so that a slow answer cannot hide the
+     * tie.
+     */
     UNDECIDED,
     /** It has used the first host so far, and waits for that host's answer. */
     AT_HOME,
@@ -141,7 +144,7 @@ final class HostRace {
     return ask(attempt, host);
   }
 
-  /** Tells a failure after silence from a refusal. No timeout is shorter than a second. */
+  /** Distinguishes a timeout from a refusal by the elapsed time. No timeout is below a second. */
   static boolean hasTimedOut(long begunNanos) {
     return System.nanoTime() - begunNanos > TimeUnit.SECONDS.toNanos(1);
   }
@@ -243,7 +246,8 @@ final class HostRace {
       if (other != null) {
         failures.add(
             new SQLException(
-                other.host() + " is another server than the one that this client is connected to",
+                other.host()
+                    + " is a different server from the one that this client is connected to",
                 CANNOT_CONNECT));
       } else if (answer.failure() instanceof SQLException refusal) {
         failures.add(refusal);

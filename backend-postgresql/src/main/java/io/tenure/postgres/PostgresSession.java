@@ -266,14 +266,14 @@ final class PostgresSession implements StoreSession {
     return sharedAttempts.attempt(
         specs,
         ahead -> {
-          // A refusal that rests on a read shows its entries nowhere else.
+          // If a read alone refuses the attempt, only this callback sees the entries ahead.
           followOwners(ahead);
           return grants.test(ahead);
         },
         () -> enqueuePromptly(queue, spec).thenApply(List::of));
   }
 
-  /** Completes an enqueue, and waits for a while for the end of the dead sessions ahead. */
+  /** Completes an enqueue, and waits a limited time for the dead sessions ahead to end. */
   private CompletableFuture<List<Enqueued>> finish(
       Map<QueueName, EntrySpec> specs, CompletableFuture<Optional<Added>> first) {
     return withoutDead(specs, orAddAll(specs, first)).thenApply(Added::enqueued);

@@ -56,8 +56,9 @@ final class PrimaryFinder {
   /**
    * The chosen host.
    *
-   * @param identity the {@linkplain Server#identity() server} to which it has last led
-   * @param sinceNanos when the client has last left another server
+   * @param identity the {@linkplain Server#identity() server} that was last reached through this
+   *     host
+   * @param sinceNanos when the client last switched servers
    */
   private record Home(String host, String identity, long sinceNanos) {
     /** Another host may lead to the same server, such as a second pooler. */
@@ -123,8 +124,9 @@ final class PrimaryFinder {
   }
 
   /**
-   * Returns whether the client has chosen this run of a server. If not, its next request asks all
-   * hosts. A pooler keeps the connections open while its server is replaced and starts again.
+   * Returns whether the client has chosen this server since the server last started. If not, its
+   * next request asks all hosts. A pooler keeps the connections open while its server is replaced
+   * and starts again.
    */
   boolean hasChosen(String identity) {
     Home present = home;
@@ -254,8 +256,8 @@ final class PrimaryFinder {
   }
 
   /**
-   * Shows where the home leads now, and then looks for a second primary. It opens one connection at
-   * a time.
+   * Passes the server that is now behind the home host to {@code reached}, and then looks for a
+   * second primary. It opens one connection at a time.
    *
    * @throws SQLException if the home cannot be reached. The other hosts may be down
    */
@@ -302,7 +304,7 @@ final class PrimaryFinder {
             .formatted(String.join(" and ", writable.values())));
   }
 
-  /** Returns the second primary that the latest look has found, unless that was long ago. */
+  /** Returns a warning if the latest check found a second primary, unless it is too old. */
   List<String> problems(Duration maxAge) {
     if (System.nanoTime() - comparedAtNanos > maxAge.toNanos()) {
       return List.of();

@@ -20,7 +20,7 @@ final class SetupMistakes {
 
   private SetupMistakes() {}
 
-  /** Returns whether the failure to connect is one that only other settings can end. */
+  /** Returns whether connecting will keep failing until a setting is changed. */
   static boolean isDefinite(SQLException e) {
     return refusesSearchPath(e)
         || ofConnection(e).filter(ConnectionMistake::isDefinite).isPresent();

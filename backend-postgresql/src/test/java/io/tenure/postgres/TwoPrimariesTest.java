@@ -307,7 +307,8 @@ class TwoPrimariesTest extends WithDatabase {
     answer(patient.store(at(former.address())).openSession());
     allowConnections(false);
     for (int i = 0; i < 3; i++) {
-      assertThat(StoreAnswers.failure(store.get("k"))).hasMessageContaining("is another server");
+      assertThat(StoreAnswers.failure(store.get("k")))
+          .hasMessageContaining("is a different server");
       answer(session.heartbeat());
     }
     allowConnections(true);

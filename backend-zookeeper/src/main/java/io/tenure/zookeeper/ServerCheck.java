@@ -112,7 +112,10 @@ final class ServerCheck {
         .thenApply(found -> found.equals(silence) ? Optional.empty() : Optional.of(found));
   }
 
-  /** All followers close all connections once when they lose their leader, which is no refusal. */
+  /**
+   * One closed connection proves nothing, because a follower closes all its connections when it
+   * loses its leader.
+   */
   private static CompletableFuture<Result> checkTwice(InetSocketAddress server) {
     return check(server)
         .thenCompose(

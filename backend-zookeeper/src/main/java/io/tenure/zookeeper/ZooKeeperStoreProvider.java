@@ -71,7 +71,7 @@ public final class ZooKeeperStoreProvider implements StoreProvider {
     StoreAccess access = address.access();
     ZooKeeperBackend.Builder builder = ZooKeeperBackend.builder(connectString(address));
     address.parameters().duration("tick").ifPresent(builder::tickTime);
-    // The roots of the other stores have no slash in front, and the same text works here.
+    // Accept a root without a leading slash, as the other stores do.
     access
         .root()
         .map(root -> root.isEmpty() || root.startsWith("/") ? root : "/" + root)

@@ -116,7 +116,7 @@ final class Execution {
       if (isNeedless()) {
         return TenureCommand.DONE;
       }
-      // The code 0 says that a skipped run is normal, and cron would mail every line.
+      // Exit code 0 means that a skipped run is normal. Print nothing, or cron would mail it.
       if (arguments.busyExitCode() != TenureCommand.DONE) {
         warn.accept(wait.refusal());
       }
@@ -173,7 +173,7 @@ final class Execution {
     return kept || code != 0 ? code : TenureCommand.NOT_DONE;
   }
 
-  /** Tells whether the program could not start because it is a whole line, as flock -c takes it. */
+  /** Tells whether the program could not start because its name is a shell command line. */
   private boolean wasShellCommand(int code) {
     String name = arguments.program().get(0);
     return NOT_STARTED.contains(code)

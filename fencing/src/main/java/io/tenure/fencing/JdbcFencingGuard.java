@@ -254,9 +254,9 @@ public final class JdbcFencingGuard {
       if (table.raise(tx, resource, token, sequence)) {
         return Admission.APPLY;
       }
-      // A further guard of this transaction may still have to wait for a former holder, whose
-      // writes
-      // a snapshot from now would lack. So an admission must do without a plain read.
+      // Avoid a plain read, which would take the transaction's snapshot. Another guard in this
+      // transaction may still have to wait for a former holder, whose writes the snapshot would
+      // miss.
       if (readTakesSnapshot && isRecorded(tx, resource, token, sequence)) {
         return Admission.APPLY;
       }

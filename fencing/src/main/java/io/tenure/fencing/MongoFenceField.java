@@ -54,7 +54,7 @@ import org.bson.conversions.Bson;
  *
  * @param <T> the class of the collection's documents
  */
-@SuppressWarnings("exports") // A transitive requirement would make every user compile with it.
+@SuppressWarnings("exports") // With "requires transitive", every user would need the driver.
 public final class MongoFenceField<T> {
   private final MongoCollection<T> documents;
   private final String field;

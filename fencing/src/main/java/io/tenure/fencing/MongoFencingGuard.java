@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The application must provide MongoDB's synchronous driver, whose exceptions the guard passes
  * on. The guard is thread-safe, and does its I/O on the calling thread.
  */
-@SuppressWarnings("exports") // A transitive requirement would make every user compile with it.
+@SuppressWarnings("exports") // With "requires transitive", every user would need the driver.
 public final class MongoFencingGuard {
   private static final ClientLog log = ClientLog.of(MongoFencingGuard.class);
   private static final long SLOW_SECONDS = 5;

@@ -55,7 +55,7 @@ public record Address(
 
   /** Splits an address. Surrounding whitespace is ignored. */
   public static Address of(String text) {
-    // The AWS wrapper stands before the scheme, and is otherwise like a driver's mode.
+    // Move the prefix of the AWS wrapper after the scheme, so that it is parsed as a driver's mode.
     String plain = text.strip().replaceFirst("(?i)^jdbc:(aws-wrapper:)(\\w+:)", "$2$1");
     Matcher parts = GRAMMAR.matcher(withOneScheme(plain));
     if (!parts.matches()) {

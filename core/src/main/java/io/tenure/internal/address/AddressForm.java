@@ -19,7 +19,10 @@ public record AddressForm(
     String example, Login login, String path, Function<Address, AddressParameters> parameters) {
   static final String ESCAPES = "; write / and ? in a password as %2F and %3F";
 
-  /** Describes a store without a JDBC driver, which has {@code root} and TLS besides the names. */
+  /**
+   * Describes a store without a JDBC driver. It accepts the parameters in {@code names}, {@code
+   * root}, and the TLS parameters.
+   */
   public static AddressForm of(String example, Login login, String path, String... names) {
     return new AddressForm(example, login, path, address -> AddressParameters.of(address, names));
   }
@@ -27,7 +30,7 @@ public record AddressForm(
   /**
    * An address whose login, path and parameters have been checked.
    *
-   * @param access the settings from the address, together with those beside it
+   * @param access the settings from the address, merged with those configured separately
    */
   public record Checked(
       AddressForm form, Address address, AddressParameters parameters, StoreAccess access) {
@@ -72,7 +75,7 @@ public record AddressForm(
   public <T> T read(Address address, StoreAccess given, Function<Checked, T> configure) {
     String user = address.login().orElse("").split(":", 2)[0];
     if (Address.labelsPassword(address.location()) || Address.labelsPassword(user)) {
-      throw mistake(address, "a password stands in the user's name, the hosts or the path");
+      throw mistake(address, "a password appears in the user's name, the hosts or the path");
     }
     if (!path.isEmpty() && !address.path().matches(path)) {
       throw mistake(address, "the path after the hosts is wrong");
@@ -102,7 +105,7 @@ public record AddressForm(
     }
   }
 
-  /** The refusal of a setting ends with its value, which this method cuts off. */
+  /** Applies a setting, and removes the quoted value from the error if the setting is invalid. */
   static <T> T withoutQuote(Supplier<T> setting) {
     try {
       return setting.get();

@@ -16,7 +16,10 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The checked and decoded parameters of an address. The names of Tenure's may have any case. */
+/**
+ * The checked and decoded parameters of an address. The names of Tenure's own parameters are
+ * case-insensitive.
+ */
 public final class AddressParameters {
   /** The parameters for TLS, which all stores have, with the names of the CLI's options. */
   public static final List<String> TLS = List.of("tls", "trust", "certificate", "key");
@@ -28,7 +31,10 @@ public final class AddressParameters {
   private static final Pattern PEM_FILE =
       Pattern.compile("[\\w./:\\\\~ -]+\\.(pem|crt|cer|key)|\\.{0,2}/[\\w./ -]+");
 
-  /** Finds the name of a secret with text after it. SQLite's {@code key} is one, but no file is. */
+  /**
+   * Matches the name of a secret that is followed by more text. {@code key} counts as a secret, as
+   * it is in SQLite, unless its value looks like a file name.
+   */
   private static final Pattern AFTER_SECRET =
       Pattern.compile("(?is)(pass(word)?+|pwd|secret|token).|key=[^&./]*&");
 
@@ -180,8 +186,8 @@ public final class AddressParameters {
   }
 
   /**
-   * Adds the parameters to the settings that were given beside the address. Their root and files
-   * take precedence. Any file turns TLS on, so that a login never travels in plain text by mistake.
+   * Adds the parameters to the settings that were configured separately, whose root and files take
+   * precedence. Any file turns TLS on, so that a login never travels in plain text by mistake.
    *
    * @throws IllegalArgumentException if the parameters contradict each other
    */

@@ -9,8 +9,8 @@ public final class AddressStart {
   private AddressStart() {}
 
   /**
-   * Refuses a text that has a stray sign before its scheme, or a near miss of a store's schemes.
-   * Any other text passes, because some stores also take their client's own form of address.
+   * Refuses a text that has a stray character before its scheme, or a misspelled scheme. Any other
+   * text passes, because some stores also take their client's own form of address.
    */
   public static void check(String text, String... schemes) {
     Address address = Address.of(text);
@@ -24,7 +24,7 @@ public final class AddressStart {
   }
 
   /**
-   * Names a sign that a file or a template has left before the scheme. Nothing after the sign is
+   * Describes a character that a file or a template has left before the scheme. Nothing after it is
    * shown, because a placeholder's default can hold a password.
    *
    * @return a sentence without its subject
@@ -62,7 +62,7 @@ public final class AddressStart {
     return Optional.of("begins with " + scheme + "://" + question);
   }
 
-  /** Other tools add words to a scheme, as in {@code redis+tls}, for what Tenure has parameters. */
+  /** Suggests a known scheme, and turns a suffix as in {@code redis+tls} into a parameter. */
   private static Optional<String> replacement(String scheme, List<String> known) {
     String store = scheme.replace("valkey", "redis").split("[+.-]", 2)[0];
     return Spelling.meant(scheme, known)

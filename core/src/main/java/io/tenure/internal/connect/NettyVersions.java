@@ -66,7 +66,7 @@ public final class NettyVersions {
       return Optional.ofNullable(Class.forName(className, false, loader).getPackage())
           .map(Package::getImplementationVersion);
     } catch (ClassNotFoundException | LinkageError e) {
-      // Not every backend needs every jar, and a request reports a class that it misses.
+      // Not every backend needs every jar. If a needed class is missing, a request reports it.
       return Optional.empty();
     }
   }

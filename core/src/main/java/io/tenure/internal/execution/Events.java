@@ -90,7 +90,7 @@ public final class Events {
     emitUnlogged(event);
   }
 
-  /** Emits an event whose line the caller logs, because it knows more than the event says. */
+  /** Emits an event without logging it, because the caller logs a more detailed line. */
   public void emitUnlogged(CoordinationEvent event) {
     listeners.forEach(listener -> listener.tell(event));
   }

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The sessions that have blocked a caller that may not wait for them. A backend keeps reading each
- * of them until it has ended or is known to have outlived the call, so that a dead holder's lock
- * becomes free without a waiter and without a wall clock. This class is thread-safe.
+ * The sessions that have blocked a caller who might give up before they end. A backend keeps
+ * reading each of them until it has ended or is known to have outlived the call, so that a dead
+ * holder's lock becomes free without a waiter and without a wall clock. This class is thread-safe.
  *
  * @param <K> identifies a session
  */

@@ -34,7 +34,8 @@ final class Chains {
     while (next.isPresent()) {
       X509Certificate last = next.get();
       chain.add(last);
-      // The signature only decides between namesakes, because this JVM may lack its algorithm.
+      // The signature only breaks a tie between issuers with the same name, because this JVM may
+      // lack its algorithm.
       next =
           candidates.stream()
               .filter(it -> it.getSubjectX500Principal().equals(last.getIssuerX500Principal()))

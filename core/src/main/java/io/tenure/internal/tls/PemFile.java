@@ -46,7 +46,7 @@ public record PemFile(Path path, String text) {
    * Lets a path stand for text in memory, because the settings of all stores take only paths.
    *
    * @param text called for each read. It may throw an {@link IllegalArgumentException}
-   * @return frees the path
+   * @return an action that unregisters the path
    */
   public static Runnable keepInMemory(Path path, Supplier<String> text) {
     IN_MEMORY.put(path, text);
@@ -87,7 +87,7 @@ public record PemFile(Path path, String text) {
     }
   }
 
-  /** Reads the file again, unless it is a pipe, which has its content only once. */
+  /** Reads the file again, unless it is a pipe, which can be read only once. */
   PemFile reread() {
     return isPipe(path) ? this : read(path);
   }

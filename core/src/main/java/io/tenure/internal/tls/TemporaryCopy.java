@@ -73,7 +73,7 @@ public final class TemporaryCopy {
   private Written write(TlsContent content) {
     try {
       byte[] bytes = format.of(content);
-      // A cleaner also removes a folder that has become empty.
+      // A cleanup of temporary files may have removed the directory too.
       new File(System.getProperty("java.io.tmpdir")).mkdirs();
       Path file = Files.createTempFile("tenure-", suffix);
       file.toFile().deleteOnExit();

@@ -16,8 +16,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * The certificates and the key that a client's PEM files held at one moment. Each content has a
- * context of its own, so that no connection resumes a TLS session of former certificates.
+ * The certificates and the key that a client's PEM files held at one moment. Each instance has its
+ * own context, so that no connection resumes a TLS session that used older certificates.
  */
 public final class TlsContent {
   /** The password of a key store that exists only in memory, and so need not be secret. */

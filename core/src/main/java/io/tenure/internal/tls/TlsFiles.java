@@ -51,8 +51,8 @@ public final class TlsFiles {
   }
 
   /**
-   * Reads the files, and returns the content for a new connection. The same content is the same
-   * object.
+   * Reads the files, and returns the content for a new connection. It returns the same object as
+   * long as the content is unchanged.
    *
    * @throws IllegalArgumentException if the files have never been readable and valid. Once this
    *     method has returned, it never throws

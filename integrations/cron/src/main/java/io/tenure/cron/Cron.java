@@ -56,7 +56,8 @@ public final class Cron {
    * <p>A range may wrap around, as {@code NOV-MAR} does. Sunday is 0 or 7, and Monday is 1.
    * <b>Quartz and AWS count from 1 for Sunday</b>, so use names such as {@code MON} in an
    * expression that you copy from there. An expression that looks like theirs and has day numbers
-   * is logged as a warning, and a refusal of one with a year has its translation.
+   * causes a warning. An expression with a year is rejected, and the error says what to write
+   * instead.
    *
    * @param expression the expression
    * @param zone the zone of the expression's times, which must be the same in all replicas

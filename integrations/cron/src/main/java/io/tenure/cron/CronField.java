@@ -106,7 +106,7 @@ enum CronField {
     }
     int period = this == DAY_OF_WEEK ? WEEK : max - min + 1;
     int end = to < from ? to + period : to;
-    // A step of the whole period, as in "*/60", means the first value. A longer one cannot be kept.
+    // A step of the whole period, as in "*/60", means the first value. A longer one is rejected.
     int stride = step == null ? 1 : number(step, 1, period);
     NavigableSet<Integer> values = new TreeSet<>();
     for (int value = from; value <= end; value += stride) {

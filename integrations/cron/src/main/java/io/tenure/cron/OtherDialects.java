@@ -47,8 +47,8 @@ final class OtherDialects {
   }
 
   /**
-   * Warns about a valid expression that has their question mark, and days that they read
-   * differently.
+   * Warns about a valid expression that has a question mark, as in Quartz and AWS, and whose days
+   * of the week would mean something else there.
    */
   static void warnIfAmbiguous(List<String> fields) {
     String days = fields.get(fields.size() - 1);
@@ -66,7 +66,7 @@ final class OtherDialects {
     }
   }
 
-  /** Returns empty if the day of the week has a number that they do not allow. */
+  /** Returns empty if the day of the week has a number that Quartz and AWS do not allow. */
   private static Optional<String> translate(List<String> fields) {
     String days = fields.get(fields.size() - 1).toUpperCase(Locale.ROOT);
     if (!DAY_NUMBER.matcher(days).results().allMatch(number -> number.group().matches("0?[1-7]"))) {
@@ -78,7 +78,10 @@ final class OtherDialects {
     return Optional.of(String.join(" ", translated));
   }
 
-  /** Their week runs from Sunday to Saturday, which decides what a step and a lone L mean. */
+  /**
+   * In Quartz and AWS, the week runs from Sunday to Saturday, which decides what a step and a lone
+   * L mean.
+   */
   private static String named(String item) {
     return DAY_NUMBER
         .matcher(item)

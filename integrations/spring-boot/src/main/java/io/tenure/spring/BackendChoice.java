@@ -63,8 +63,8 @@ final class BackendChoice {
     if (usesDatabase) {
       return context.getBean(DatabaseStore.class).backend(settings, properties.parsedLeaseTtl());
     }
-    // With another store's backend, a replica that lacks that store's setting must fail instead of
-    // electing a leader of its own in MongoDB.
+    // If another store's backend is on the class path, a replica that lacks that store's setting
+    // must fail instead of electing a leader of its own in MongoDB.
     List<String> schemes = StoreUri.schemes();
     if (!schemes.isEmpty() && schemes.stream().allMatch(scheme -> scheme.startsWith("mongodb"))) {
       return new MongoStore(context).backend(settings);
@@ -103,7 +103,7 @@ final class BackendChoice {
       return new IllegalArgumentException(
           "tenure.store is not set, and the application has the data sources "
               + List.of(sources)
-              + ": mark the one that is to keep the leases as @Primary, or set tenure.store");
+              + ": mark the one that should keep the leases as @Primary, or set tenure.store");
     }
     if (hasRedisBackend()) {
       return notSet(", and Spring Data Redis has no spring.data.redis.host");

@@ -4,8 +4,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Remembers what an application has been told about its fenced work. Jobs and locked methods have
- * guards of their own, which would otherwise repeat each other. This class is thread-safe.
+ * Remembers which messages about fenced work have been logged. Jobs and locked methods have guards
+ * of their own, which would otherwise repeat each other. This class is thread-safe.
  */
 final class Mentions {
   private final Set<String> subjects = ConcurrentHashMap.newKeySet();

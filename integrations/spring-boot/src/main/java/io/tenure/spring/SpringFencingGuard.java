@@ -96,7 +96,7 @@ public final class SpringFencingGuard implements BeanFactoryAware {
   private record Row(DataSource source, String table, String resource) {}
 
   void admit(String resource, Lease lease) {
-    // No newer token follows a stuck key's attempt, because the term goes on.
+    // The token of a key's stuck attempt would be admitted, because the term continues.
     AttemptLease.refuseIfStuck(lease);
     Row row = new Row(transaction.dataSource(), table, resource);
     SuspendedClaims.refuseLocked(row, resource);

@@ -68,14 +68,14 @@ public final class SpringMongoGuard {
   private record Mark(MongoDatabaseFactory database, String collection, String resource) {}
 
   void admit(Map<String, Lease> leases) {
-    // No newer token follows a stuck key's attempt, because the term goes on.
+    // The token of a key's stuck attempt would be admitted, because the term continues.
     leases.values().forEach(AttemptLease::refuseIfStuck);
     ClientSession session =
         MongoTransactions.session(database)
             .orElseThrow(
                 () ->
                     new IllegalStateException(
-                        "there is no transaction of this guard's MongoDB: define a MongoTransactionManager bean, put @Transactional on the method, and call it from another bean"));
+                        "there is no transaction on this guard's MongoDB database: define a MongoTransactionManager bean, put @Transactional on the method, and call it from another bean"));
     MongoTransactions.endDespiteInterrupt();
     MongoCollection<?> marks =
         database.getMongoDatabase().getCollection(SpringFencingGuard.DEFAULT_TABLE);

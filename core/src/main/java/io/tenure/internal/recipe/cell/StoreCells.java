@@ -41,7 +41,10 @@ public final class StoreCells implements Cells {
   private final @Nullable Guard guard;
   private final boolean bound;
 
-  /** The lease that the caller has given, which may end before the one whose entry is checked. */
+  /**
+   * The caller's lease, and the underlying lease whose entry the store checks. The caller's lease
+   * may end first.
+   */
   private record Guard(Lease given, HeldLease held) {}
 
   public StoreCells(QueueContext context) {

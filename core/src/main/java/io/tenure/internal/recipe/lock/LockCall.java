@@ -64,7 +64,7 @@ abstract sealed class LockCall implements Contender.Listener permits AcquireCall
   /** Starts the timer and lets the contender enter, or refuses the attempt at once. */
   abstract void enter();
 
-  /** Handles the end of the time that was given to {@link #timeOutAfter}. */
+  /** Runs when the timer from {@link #timeOutAfter} expires. */
   abstract void timeOut();
 
   final String what() {
@@ -80,8 +80,8 @@ abstract sealed class LockCall implements Contender.Listener permits AcquireCall
   /**
    * Replaces the timer.
    *
-   * @param afterQuarantineNanos how long the attempt lasts at least after the end of a quarantine
-   *     that the user waits out
+   * @param afterQuarantineNanos the minimum time that the attempt gets after the end of a
+   *     quarantine that the user waits out
    */
   final void timeOutAfter(long nanos, long afterQuarantineNanos) {
     setTimer(nanos, () -> timeOutAfterQuarantine(afterQuarantineNanos));

@@ -4,11 +4,11 @@ import io.tenure.FencingToken;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The calls that a task's work makes in further threads, and that may outlive their term without
+ * The calls that a task's work makes in additional threads, and that may outlive their term without
  * keeping the replica from leading again. Only the lane calls these methods.
  */
 public interface IsolatedCalls {
-  /** The calls of work that has no further threads. */
+  /** The calls of work that has no additional threads. */
   IsolatedCalls NONE = new IsolatedCalls() {};
 
   /**

@@ -47,7 +47,10 @@ public final class LatchTask implements SingletonTask, TermListener {
   private final Backoff rejoining;
   final FailureStreak failures;
 
-  /** Whose refused run has caused a resignation; see {@link TaskTerm#reportRun}. Thread-safe. */
+  /**
+   * The job or key whose refused run caused a resignation; see {@link TaskTerm#reportRun}.
+   * Thread-safe.
+   */
   final AtomicReference<@Nullable Object> resignedFor = new AtomicReference<>();
 
   /** Completes on the lane when the latch has ended and the work has returned. */
@@ -228,7 +231,8 @@ public final class LatchTask implements SingletonTask, TermListener {
   }
 
   /**
-   * Listeners abort all that has the token, so this comes after the term's other calls are over.
+   * Listeners abort all work that uses the token, so call this only after the term's other calls
+   * have ended.
    */
   private void reportStuckCalls() {
     HeldLease lease = unreported;

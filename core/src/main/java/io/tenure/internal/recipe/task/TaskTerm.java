@@ -107,14 +107,14 @@ public final class TaskTerm {
     return wasInterrupted;
   }
 
-  /** Sets the action that passes an interrupt on to the work's further threads, on the lane. */
+  /** Sets the action that passes an interrupt on to the work's additional threads, on the lane. */
   public void onInterrupt(Runnable action) {
     onInterrupt = action;
   }
 
   /**
-   * Creates a further thread for the work. It calls the user's thread factory, so it must not run
-   * on the lane.
+   * Creates an additional thread for the work. It calls the user's thread factory, so it must not
+   * run on the lane.
    *
    * @param exits runs if the thread calls {@link System#exit}, from which it never returns
    */

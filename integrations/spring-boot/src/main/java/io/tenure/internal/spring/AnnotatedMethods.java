@@ -28,7 +28,7 @@ public final class AnnotatedMethods {
    * any method refers to a missing library. In that case this method reads the class files: it
    * throws if the class uses the annotation, and otherwise returns an empty map.
    *
-   * @throws SetupException also if a composed annotation stands where it would be ignored
+   * @throws SetupException also if a composed annotation is placed where it would be ignored
    */
   public static <A extends Annotation> Map<Method, A> of(Class<?> type, Class<A> annotation) {
     Map<Method, A> methods = read(type, annotation);
@@ -58,8 +58,9 @@ public final class AnnotatedMethods {
   }
 
   /**
-   * Names what is or contains the annotation, on the nearest declaration that has it. Equal
-   * annotations count once, because a bridge method repeats those of its target.
+   * Returns the names of the annotations that are the given one or are composed of it, from the
+   * nearest declaration that has any. Equal annotations count once, because a bridge method repeats
+   * those of its target.
    */
   private static List<String> carriers(
       AnnotatedElement element, Class<? extends Annotation> annotation) {

@@ -44,7 +44,7 @@ public final class FirstConnections {
     }
   }
 
-  /** A failure has a type and all the words, and no cause shows a secret. */
+  /** Checks a failure's type and message, and that neither it nor a cause reveals a secret. */
   public static void check(Throwable failure, Class<?> type, String... words) {
     assertThat(failure).isInstanceOf(type).hasMessageContainingAll(words);
     assertThat(MistypedAddresses.printed(failure)).doesNotContain("canary");

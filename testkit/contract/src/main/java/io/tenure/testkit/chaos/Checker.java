@@ -114,9 +114,9 @@ final class Checker {
   }
 
   /**
-   * Checks that a leader of the store that wakes up ends no lease before its deadline. The clients
-   * of this test notice that within milliseconds, so they hardly ever overlap. A holder that is cut
-   * off would go on until its deadline.
+   * Checks that a frozen leader of the store ends no lease early when it wakes up. This test's
+   * clients notice such a loss within milliseconds, so their holds hardly ever overlap. A holder
+   * that is cut off would go on until its deadline.
    */
   private void checkWakeUps() {
     Map<String, Long> deadlines = new HashMap<>();

@@ -151,7 +151,7 @@ final class PostgresTestbed implements Testbed {
     awaitClients(copy);
     LockSupport.parkNanos(ttl.toNanos());
     servers.takeBackPromotion();
-    // The manual has the clients of the new database stopped. Here their leases run out instead.
+    // The manual says to stop the new database's clients. This test lets their leases expire.
     LockSupport.parkNanos(ttl.toNanos());
     configure(old, "synchronous_standby_names = ''");
     configure(old, "default_transaction_read_only = off");

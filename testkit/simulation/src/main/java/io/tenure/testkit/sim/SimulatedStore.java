@@ -193,7 +193,7 @@ final class SimulatedStore extends StoreModel {
 
   // ---- Queues
 
-  /** Like a real backend, believes the client that the entry is the first in its queue. */
+  /** Like a real backend, trusts the client's claim that the entry is the first in its queue. */
   boolean removeHead(StoredSession session, Entry own) {
     boolean removed = remove(session, own);
     if (removed) {

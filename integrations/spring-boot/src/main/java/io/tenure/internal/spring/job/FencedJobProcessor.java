@@ -110,7 +110,7 @@ public final class FencedJobProcessor implements SmartInstantiationAwareBeanPost
           ? MethodAdvisors.proxyClass(beanClass, beans.getBeanClassLoader())
           : beanClass;
     } catch (AopConfigException e) {
-      return beanClass; // The application warns about that when it starts.
+      return beanClass; // Tenure warns about this when the application starts.
     }
   }
 

@@ -59,8 +59,9 @@ final class LoadedEntities {
   }
 
   /**
-   * Refreshes the entities of the thread's sessions, unless that is turned off. Returns the check
-   * to run when the method has returned, which warns if it has changed a versioned one of them.
+   * Refreshes the entities of the thread's sessions, unless that is turned off. Returns a check to
+   * run after the method, which warns if the method has changed a refreshed entity with
+   * {@code @Version}.
    */
   static Runnable afterLock(HibernateSupport support, LockedMethod method) {
     Refresh refresh = method.refresh();

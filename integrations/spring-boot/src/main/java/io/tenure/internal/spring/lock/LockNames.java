@@ -132,7 +132,7 @@ final class LockNames {
       } catch (IllegalArgumentException e) {
         expanded = unexpanded.orElseThrow(() -> e);
         warnings.accept(
-            "a list has an element that is null or has no toString(), so its whole text is one name, which does not exclude calls for its elements");
+            "a list in the lock's name has an element that is null or has no toString(), so the call takes one lock named after the list's whole text instead of one lock per element, and other calls for the same elements can run at the same time");
       }
       names.addAll(expanded);
       whole.addAll(unexpanded.orElse(expanded));
@@ -144,7 +144,7 @@ final class LockNames {
     }
     if (names.size() > MAX_NAMES && whole.size() <= MAX_NAMES && allStable) {
       warnings.accept(
-          "a list is too long for the limit of %d names, so its whole text is one name, which does not exclude calls for its elements: split the list"
+          "a list in the lock's name exceeds the limit of %d locks per call, so the call takes one lock named after the list's whole text instead of one lock per element, and other calls for the same elements can run at the same time: split the list"
               .formatted(MAX_NAMES));
       return List.copyOf(whole);
     }

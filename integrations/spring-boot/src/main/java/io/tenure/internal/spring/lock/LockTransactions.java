@@ -243,7 +243,7 @@ final class LockTransactions {
             : TransactionInterceptor.currentTransactionStatus().hasTransaction();
     if (!isOwn) {
       throw refusal(
-          "the fenced method with the lock %s is called in a transaction of MongoDB that is not of its own or the primary transaction manager, so its writes to a SQL database would not be fenced: give the method a @Transactional that begins or joins a transaction of the database that it writes to",
+          "the fenced method with the lock %s is called in a transaction of MongoDB that belongs to neither the method's transaction manager nor the primary one, so its writes to a SQL database would not be fenced: give the method a @Transactional that begins or joins a transaction of the database that it writes to",
           call.leases().keySet());
     }
   }

@@ -29,7 +29,7 @@ final class LockedMono {
     CompletableFuture<@Nullable Object> start(LockedCall call, LockedCall.Body body);
   }
 
-  /** The locked calls whose {@code Mono} has led to a subscription, with the innermost last. */
+  /** The locked calls that enclose a subscription, with the innermost last. */
   private record Nesting(List<LockedCall> calls) {
     Nesting with(LockedCall call) {
       return new Nesting(Stream.concat(calls.stream(), Stream.of(call)).toList());

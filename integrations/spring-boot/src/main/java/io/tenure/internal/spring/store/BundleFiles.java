@@ -59,7 +59,10 @@ public final class BundleFiles implements AutoCloseable {
     return path;
   }
 
-  /** A third party's provider opens the path itself, so only then is there a file behind it. */
+  /**
+   * Returns a path for the text. It is a real file only if a third-party provider is installed,
+   * because such a provider opens the path itself.
+   */
   private Path place(String name, String text) {
     if (ServiceLoader.load(StoreProvider.class, StoreProvider.class.getClassLoader()).stream()
         .allMatch(provider -> provider.type().getName().startsWith("io.tenure."))) {

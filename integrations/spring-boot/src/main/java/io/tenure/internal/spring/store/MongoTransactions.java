@@ -27,7 +27,10 @@ public final class MongoTransactions {
 
   private MongoTransactions() {}
 
-  /** A transaction is identified by its holder, because a later one has the same database. */
+  /**
+   * An open transaction. Spring's resource holder distinguishes it from later transactions on the
+   * same database.
+   */
   public record Open(MongoDatabaseFactory database, Object holder) {}
 
   public static List<Open> open() {
