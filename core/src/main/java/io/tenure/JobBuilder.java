@@ -1,5 +1,6 @@
 package io.tenure;
 
+import io.tenure.internal.annotation.CheckReturnValue;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -16,7 +17,9 @@ import java.util.concurrent.Callable;
  *     .schedule(Cron.schedule("0 2 * * *", zone), (lease, due) -> rebuild(due));
  * }</pre>
  *
- * <p>A builder is immutable and thread-safe, so each setting returns a new builder.
+ * <p>A builder is immutable and thread-safe, so each setting returns a new builder. In an
+ * implementation other than Tenure's, the default methods throw {@link
+ * UnsupportedOperationException}.
  */
 public interface JobBuilder {
   /** The application code of a job with {@linkplain #scheduleEach keys}. */
@@ -50,6 +53,7 @@ public interface JobBuilder {
    * @return a builder with this setting
    * @throws IllegalArgumentException if the limit is zero or negative
    */
+  @CheckReturnValue
   JobBuilder timeLimit(Duration limit);
 
   /**
@@ -57,14 +61,14 @@ public interface JobBuilder {
    *
    * <p>With one attempt, the work is never started twice for one due time, even after a crash. A
    * start that a shutdown interrupts then counts too, which it does not with more attempts. Only a
-   * store that loses data, {@link Jobs#reset}, or a leader with an earlier version of Tenure can
-   * still repeat the run. The price is that a run may stay unfinished, which {@link
-   * CoordinationEvent.RunSkipped} reports.
+   * store that loses data or {@link Jobs#reset} can still repeat the run. The price is that a run
+   * may stay unfinished, which {@link CoordinationEvent.RunSkipped} reports.
    *
    * @param attempts 1 to 1,000
    * @return a builder with this setting
    * @throws IllegalArgumentException if the number is out of range
    */
+  @CheckReturnValue
   JobBuilder attempts(int attempts);
 
   /**
@@ -76,6 +80,7 @@ public interface JobBuilder {
    * @return a builder with this setting
    * @throws IllegalArgumentException if the duration is negative
    */
+  @CheckReturnValue
   JobBuilder drainWithin(Duration bound);
 
   /**
@@ -85,13 +90,13 @@ public interface JobBuilder {
    * Schedule#fixedDelay fixed delay} is refused. By default there is no deadline.
    *
    * <p>A failover takes up to about two TTLs, so a shorter deadline loses runs, and causes a
-   * warning. A leader with an earlier version of Tenure knows no deadline.
+   * warning.
    *
    * @param deadline a positive duration
    * @return a builder with this setting
    * @throws IllegalArgumentException if the duration is zero or negative
-   * @throws UnsupportedOperationException if this builder was not created by Tenure
    */
+  @CheckReturnValue
   default JobBuilder startWithin(Duration deadline) {
     throw new UnsupportedOperationException(getClass().getName() + " has no deadline");
   }
@@ -107,8 +112,8 @@ public interface JobBuilder {
    * @param runs 1 to 1,000
    * @return a builder with this setting
    * @throws IllegalArgumentException if the number is out of range
-   * @throws UnsupportedOperationException if this builder was not created by Tenure
    */
+  @CheckReturnValue
   default JobBuilder parallel(int runs) {
     throw new UnsupportedOperationException(getClass().getName() + " has no keys");
   }
@@ -141,7 +146,6 @@ public interface JobBuilder {
    * @param work the work, which runs in the job's own thread
    * @return the running job, which ends when it or the client is closed
    * @throws ClientClosedException if the client is closed
-   * @throws UnsupportedOperationException if this builder was not created by Tenure
    */
   default SingletonTask scheduleFrom(Callable<Schedule> schedule, SingletonTask.DueWork work) {
     throw new UnsupportedOperationException(getClass().getName() + " has only fixed schedules");
@@ -171,7 +175,6 @@ public interface JobBuilder {
    * @return the running job, which ends when it or the client is closed
    * @throws IllegalArgumentException if the job's name leaves no room for a key
    * @throws ClientClosedException if the client is closed
-   * @throws UnsupportedOperationException if this builder was not created by Tenure
    */
   default SingletonTask scheduleEach(Callable<Map<String, Schedule>> schedules, KeyWork work) {
     throw new UnsupportedOperationException(getClass().getName() + " has no keys");
