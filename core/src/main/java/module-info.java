@@ -23,6 +23,10 @@ module io.tenure.core {
       io.tenure.redis,
       io.tenure.spring,
       io.tenure.zookeeper;
+  exports io.tenure.internal.annotation to
+      io.tenure.cas,
+      io.tenure.fencing,
+      io.tenure.testkit.sim;
   exports io.tenure.internal.support to
       io.tenure.cas,
       io.tenure.cli,

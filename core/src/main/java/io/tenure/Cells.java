@@ -1,5 +1,6 @@
 package io.tenure;
 
+import io.tenure.internal.annotation.CheckReturnValue;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -155,6 +156,7 @@ public interface Cells {
    * @return the view
    * @throws IllegalArgumentException if the lease is another client's
    */
+  @CheckReturnValue
   Cells guardedBy(Lease lease);
 
   /**
@@ -174,5 +176,6 @@ public interface Cells {
    * @return the view
    * @throws IllegalArgumentException if the lease is another client's
    */
+  @CheckReturnValue
   Cells boundTo(Lease lease);
 }

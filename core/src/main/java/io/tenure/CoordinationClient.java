@@ -203,6 +203,12 @@ public interface CoordinationClient extends AutoCloseable {
    * Adds a listener for future events. To receive every event from the start, use {@link
    * ClientBuilder#onEvent}.
    *
+   * <p>Of the events about jobs, this listener gets {@link CoordinationEvent.RunsMissed}, {@link
+   * CoordinationEvent.RunSkipped}, {@link CoordinationEvent.RunInterrupted}, {@link
+   * CoordinationEvent.TaskFailed} and {@link CoordinationEvent.TaskStuck}. It gets no {@link
+   * JobEvent}, such as the end of a run or a stuck key, so an alert on jobs also needs {@link
+   * #onJobEvent}.
+   *
    * @param listener called on the client's executor with one event at a time
    * @return a subscription that removes the listener when it is closed
    */
@@ -212,6 +218,11 @@ public interface CoordinationClient extends AutoCloseable {
    * Adds a listener for the events of the scheduled jobs that this client leads, such as the end of
    * a run or a new due time. Earlier events are not replayed. Up to 1,000 events are queued for the
    * listener. Further events are dropped with a warning in the log.
+   *
+   * <p>This listener gets only {@link JobEvent}s. <b>An alert on jobs also needs {@link
+   * #onEvent}</b>, which alone gets {@link CoordinationEvent.RunsMissed}, {@link
+   * CoordinationEvent.RunSkipped}, {@link CoordinationEvent.RunInterrupted}, {@link
+   * CoordinationEvent.TaskFailed} and {@link CoordinationEvent.TaskStuck}.
    *
    * @param listener called on the client's executor with one event at a time, in order. There is no
    *     order between these calls and the calls of other listeners

@@ -2,6 +2,7 @@ package io.tenure;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tenure.internal.annotation.CheckReturnValue;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -205,6 +206,7 @@ public interface DistributedLock {
    * @return the view; other views of the same lock compete with it
    * @throws IllegalArgumentException if {@code holders} is out of that range
    */
+  @CheckReturnValue
   DistributedLock sharedBy(int holders);
 
   /**
@@ -217,6 +219,7 @@ public interface DistributedLock {
    *
    * @return the view; this lock is the corresponding write lock
    */
+  @CheckReturnValue
   DistributedLock shared();
 
   /**
@@ -235,6 +238,7 @@ public interface DistributedLock {
    * @return the view; other views of the same lock compete with it as usual
    * @throws IllegalArgumentException if {@code limit} is shorter than 1 ms
    */
+  @CheckReturnValue
   DistributedLock atMostFor(Duration limit);
 
   /**
@@ -243,6 +247,7 @@ public interface DistributedLock {
    * @param policy what happens when a lease is lost
    * @return the view
    */
+  @CheckReturnValue
   DistributedLock onLoss(LossPolicy policy);
 
   /**

@@ -43,8 +43,7 @@ public interface JobDetails {
   State state();
 
   /**
-   * Returns when the attempt in progress began, by the leader's clock and to within a second. If
-   * the leader has an earlier version of Tenure, the result is the run's due time.
+   * Returns when the attempt in progress began, by the leader's clock and to within a second.
    *
    * @return empty unless the state is {@link State#RUNNING}, and for all keys of a job together
    */
@@ -55,15 +54,14 @@ public interface JobDetails {
    * not wait for that time.
    *
    * @return empty unless the state is {@link State#RETRYING}. It is also empty for a moment after
-   *     the failure, and if the leader has an earlier version of Tenure
+   *     the failure
    */
   default Optional<Instant> nextAttempt() {
     return Optional.empty();
   }
 
   /**
-   * Returns the latest attempt that failed or was given up. A later success does not erase it,
-   * unless the leader has an earlier version of Tenure.
+   * Returns the latest attempt that failed or was given up. A later success does not erase it.
    *
    * @return empty if no failure is known
    */
@@ -149,8 +147,7 @@ public interface JobDetails {
 
   /**
    * Some of a job's keys, as its leader has last stored them. The failing, running, paused and
-   * stuck keys share room for 50 names. A leader with an earlier version of Tenure names only the
-   * failing keys, and counts no paused or stuck ones.
+   * stuck keys share room for 50 names.
    *
    * @param count how many keys the group has
    * @param names the first of those keys, sorted

@@ -1,5 +1,6 @@
 package io.tenure;
 
+import io.tenure.internal.annotation.CheckReturnValue;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -24,11 +25,13 @@ import java.util.SortedMap;
  * of these commands has succeeded for the same job or key. Thread-safe.
  *
  * <p>The job's leader acts on a command within one {@linkplain ClientBuilder#renewEvery renewal
- * interval}. If an attempt is in progress, only {@link #cancel} takes effect before it has ended.
- * If any candidate's version of Tenure is too old to obey commands, {@link #runNow} and {@link
- * #pause} throw an {@link IllegalStateException} that names those replicas. All commands throw an
- * {@link IllegalStateException} if there is no such job. If this client has only just scheduled the
- * job, a command first waits for it to start, for at most the request timeout.
+ * interval}. If an attempt is in progress, only {@link #cancel} takes effect before it has ended. A
+ * command throws an {@link IllegalStateException} if there is no such job, or if one of the job's
+ * candidates could not obey it. If this client has only just scheduled the job, a command first
+ * waits for it to start, for at most the request timeout.
+ *
+ * <p>In an implementation other than Tenure's, the default methods throw {@link
+ * UnsupportedOperationException}.
  */
 public interface Jobs {
   /**
@@ -57,8 +60,8 @@ public interface Jobs {
    * @param key a key of a job from {@link JobBuilder#scheduleEach}
    * @return the view
    * @throws IllegalArgumentException if the key is invalid
-   * @throws UnsupportedOperationException if this view was not created by Tenure
    */
+  @CheckReturnValue
   default Jobs forKey(String key) {
     throw new UnsupportedOperationException(getClass().getName() + " has no keys");
   }
@@ -71,7 +74,6 @@ public interface Jobs {
    *
    * @param name the job's name
    * @throws IllegalStateException if the job's schedule does not come from a function
-   * @throws UnsupportedOperationException if this view was not created by Tenure
    * @throws InterruptedException if the thread is interrupted
    */
   default void reload(String name) throws InterruptedException {
@@ -99,7 +101,6 @@ public interface Jobs {
    * Like {@link #list}, but with further facts about each job.
    *
    * @return the jobs, sorted by name
-   * @throws UnsupportedOperationException if this view was not created by Tenure
    * @throws InterruptedException if the thread is interrupted
    */
   default List<JobDetails> details() throws InterruptedException {
@@ -111,7 +112,6 @@ public interface Jobs {
    *
    * @param name the job's name
    * @return empty if there is no such job
-   * @throws UnsupportedOperationException if this view was not created by Tenure
    * @throws InterruptedException if the thread is interrupted
    */
   default Optional<JobDetails> details(String name) throws InterruptedException {
@@ -126,7 +126,6 @@ public interface Jobs {
    * @param name the job's name
    * @return the details of each key
    * @throws IllegalStateException if there is no such job, or it was not scheduled with keys
-   * @throws UnsupportedOperationException if this view was not created by Tenure
    * @throws InterruptedException if the thread is interrupted
    */
   default SortedMap<String, JobDetails> keys(String name) throws InterruptedException {
@@ -156,7 +155,6 @@ public interface Jobs {
    * @throws IllegalArgumentException if the time is in the future, or before 1970
    * @throws IllegalStateException if the job has no leader, its scheduled run for that time is
    *     unfinished, or another manual run is unfinished
-   * @throws UnsupportedOperationException if this view was not created by Tenure
    * @throws InterruptedException if the thread is interrupted
    */
   default void runAgain(String name, Instant due) throws InterruptedException {
@@ -172,7 +170,6 @@ public interface Jobs {
    * @return the due time for each key that has such a run
    * @throws IllegalArgumentException if the period ends before it begins
    * @throws IllegalStateException if the job was not scheduled with keys
-   * @throws UnsupportedOperationException if this view was not created by Tenure
    * @throws InterruptedException if the thread is interrupted
    */
   default SortedMap<String, Instant> givenUp(String name, Instant since, Instant until)
@@ -196,7 +193,6 @@ public interface Jobs {
    * @return the due time for each key whose run this call has requested
    * @throws IllegalArgumentException if the period ends before it begins
    * @throws IllegalStateException if the job was not scheduled with keys, or has no leader
-   * @throws UnsupportedOperationException if this view was not created by Tenure
    * @throws InterruptedException if the thread is interrupted
    */
   default SortedMap<String, Instant> repeatGivenUp(String name, Instant since, Instant until)
@@ -248,8 +244,6 @@ public interface Jobs {
    *
    * @param name the job's name
    * @return the due times of the cancelled runs; empty if there was nothing to cancel
-   * @throws IllegalStateException if a candidate's version of Tenure is too old to cancel a run
-   * @throws UnsupportedOperationException if this view was not created by Tenure
    * @throws InterruptedException if the thread is interrupted
    */
   default List<Instant> cancel(String name) throws InterruptedException {
@@ -266,8 +260,6 @@ public interface Jobs {
    * @param name the job's name
    * @param due the result of {@link #runNow}, or of {@link JobStatus#running()}
    * @return false if the job has no unfinished run for that due time
-   * @throws IllegalStateException if a candidate's version of Tenure is too old to cancel a run
-   * @throws UnsupportedOperationException if this view was not created by Tenure
    * @throws InterruptedException if the thread is interrupted
    */
   default boolean cancel(String name, Instant due) throws InterruptedException {

@@ -1,5 +1,6 @@
 package io.tenure;
 
+import io.tenure.internal.annotation.CheckReturnValue;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -157,6 +158,7 @@ public interface LeaderLatch extends AutoCloseable {
    *     that thread is interrupted under every policy.
    * @return the latch
    */
+  @CheckReturnValue
   LeaderLatch onLoss(LossPolicy policy);
 
   /**
@@ -168,6 +170,7 @@ public interface LeaderLatch extends AutoCloseable {
    * @return the latch
    * @throws IllegalArgumentException if {@code bound} is negative
    */
+  @CheckReturnValue
   LeaderLatch drainWithin(Duration bound);
 
   /**
@@ -190,6 +193,7 @@ public interface LeaderLatch extends AutoCloseable {
    * @param function for example {@code () -> databaseResponds() ? buildNumber : 0}
    * @return the latch
    */
+  @CheckReturnValue
   LeaderLatch fitness(IntSupplier function);
 
   /**

@@ -2,6 +2,7 @@ package io.tenure.cas;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tenure.internal.annotation.CheckReturnValue;
 import io.tenure.internal.cas.CasConnection;
 import io.tenure.internal.cas.ChangingIdentity;
 import io.tenure.internal.cas.Settings;
@@ -76,6 +77,7 @@ public final class CasBackend implements Backend {
    * @param wrapper receives the present factory, and returns the factory to use instead
    * @return a new backend
    */
+  @CheckReturnValue
   public CasBackend withDrivers(UnaryOperator<CasDriver.Factory> wrapper) {
     CasDriver.Factory next = requireNonNull(wrapper.apply(drivers), "the wrapped factory");
     return new CasBackend(

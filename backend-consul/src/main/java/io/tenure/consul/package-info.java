@@ -16,8 +16,8 @@
  * <ul>
  *   <li>An entry is a key that a session holds. Consul deletes the key when the session ends. The
  *       key's create index is both the entry's position in the queue and its fencing token.
- *   <li>One transaction creates an entry and reads its queue. Some names have a second key, for
- *       clients of the first version ({@code Keys}).
+ *   <li>One transaction creates an entry and reads its queue. Some names have a second key ({@code
+ *       Keys}).
  *   <li>A request that has timed out may be applied after later requests, so a withdrawal leaves a
  *       marker key that blocks a late enqueue.
  *   <li>A watch is a blocking query, which occupies a connection ({@code ConnectionBudget}).

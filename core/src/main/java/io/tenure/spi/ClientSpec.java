@@ -1,5 +1,6 @@
 package io.tenure.spi;
 
+import io.tenure.internal.annotation.CheckReturnValue;
 import java.time.Duration;
 
 /**
@@ -35,6 +36,7 @@ public record ClientSpec(
    * @param granted the session's time to live
    * @return these settings with {@code granted} as TTL
    */
+  @CheckReturnValue
   public ClientSpec withTtl(Duration granted) {
     if (granted.compareTo(ttl) >= 0) {
       return new ClientSpec(candidate, granted, renewEvery, safetyMargin, requestTimeout);

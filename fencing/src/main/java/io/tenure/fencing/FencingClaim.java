@@ -2,6 +2,7 @@ package io.tenure.fencing;
 
 import io.tenure.FencingToken;
 import io.tenure.Lease;
+import io.tenure.internal.annotation.CheckReturnValue;
 import io.tenure.internal.queue.AttemptLease;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -102,6 +103,7 @@ public record FencingClaim(String name, String owner, FencingToken token, Option
    * @return the claim
    * @throws IllegalArgumentException if the number is not positive, or the token is shared
    */
+  @CheckReturnValue
   public FencingClaim withSequence(long number) {
     return new FencingClaim(name, owner, token, OptionalLong.of(number));
   }

@@ -1,5 +1,6 @@
 package io.tenure.testkit.sim;
 
+import io.tenure.internal.annotation.CheckReturnValue;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -52,6 +53,7 @@ public final class Schedules {
    * @param seed the first seed, from which the other seeds count up
    * @return the changed schedules
    */
+  @CheckReturnValue
   public Schedules from(long seed) {
     return new Schedules(count, seed, profiles, settings);
   }
@@ -63,6 +65,7 @@ public final class Schedules {
    * @return the changed schedules
    * @throws IllegalArgumentException if the list is empty or has a duplicate
    */
+  @CheckReturnValue
   public Schedules on(StoreProfile... stores) {
     List<StoreProfile> narrowed = List.of(stores);
     if (narrowed.isEmpty() || narrowed.stream().distinct().count() < narrowed.size()) {
@@ -78,6 +81,7 @@ public final class Schedules {
    * @param change for example {@code setup -> setup.lasting(Duration.ofSeconds(20))}
    * @return the changed schedules
    */
+  @CheckReturnValue
   public Schedules with(UnaryOperator<Setup> change) {
     return new Schedules(count, firstSeed, profiles, setup -> change.apply(settings.apply(setup)));
   }

@@ -2,6 +2,7 @@ package io.tenure.testkit.sim;
 
 import static java.util.stream.Collectors.joining;
 
+import io.tenure.internal.annotation.CheckReturnValue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -64,6 +65,7 @@ public final class Setup {
    * @return the changed setup
    * @throws IllegalArgumentException if the set is empty
    */
+  @CheckReturnValue
   public Setup allowing(Set<FaultKind> kinds) {
     if (kinds.isEmpty()) {
       throw new IllegalArgumentException(
@@ -80,6 +82,7 @@ public final class Setup {
    * @return the changed setup
    * @throws IllegalArgumentException if the time is not positive
    */
+  @CheckReturnValue
   public Setup lasting(Duration time) {
     if (time.isNegative() || time.isZero()) {
       throw new IllegalArgumentException(
@@ -95,6 +98,7 @@ public final class Setup {
    * @param indexes the indexes of the faults to keep, counted from 0, or -1 for no faults
    * @return the changed setup
    */
+  @CheckReturnValue
   public Setup onlyFaults(int... indexes) {
     return keeping(IntStream.of(indexes).boxed().toList());
   }
@@ -136,6 +140,7 @@ public final class Setup {
     return allowed;
   }
 
+  @CheckReturnValue
   Duration lasting() {
     return lasting;
   }
