@@ -11,12 +11,15 @@ import io.tenure.spi.ClientLog;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.data.mongodb.MongoDatabaseFactory;
+import org.springframework.data.mongodb.core.ReactiveMongoOperations;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionManager;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -31,6 +34,7 @@ final class MongoFencing implements Fencing {
   private final Fencing sql;
   private final Mentions mentions;
   private final UnfencedTemplates templates;
+  private final ReactiveTemplates reactiveTemplates;
   private final SingletonSupplier<Boolean> expectsSql = SingletonSupplier.of(this::findsSql);
   private final Caveat onlySql =
       new Caveat(
@@ -40,6 +44,10 @@ final class MongoFencing implements Fencing {
       new Caveat(
           DataSource.class,
           "a fenced job or method runs in a transaction of MongoDB, which does not fence writes to the DataSource: if it writes there, define a transaction manager for that DataSource, and name it in the method's @Transactional");
+  private final Caveat onlySynchronous =
+      new Caveat(
+          ReactiveMongoOperations.class,
+          "a fenced job or method runs in a transaction of a MongoTransactionManager, which does not fence reactive writes: if it writes through ReactiveMongoTemplate or a reactive repository, use MongoTemplate instead");
   private volatile boolean usesCollection;
 
   MongoFencing(ConfigurableListableBeanFactory beans, Fencing sql, Mentions mentions) {
@@ -47,6 +55,7 @@ final class MongoFencing implements Fencing {
     this.sql = sql;
     this.mentions = mentions;
     this.templates = new UnfencedTemplates(beans, mentions);
+    this.reactiveTemplates = new ReactiveTemplates(beans, mentions);
   }
 
   @Override
@@ -56,6 +65,11 @@ final class MongoFencing implements Fencing {
     } else {
       usesCollection = true;
     }
+  }
+
+  @Override
+  public void checkServer(Optional<TransactionManager> declared) {
+    new StandaloneCheck(beans, mentions).start(declared);
   }
 
   @Override
@@ -82,6 +96,8 @@ final class MongoFencing implements Fencing {
       } else {
         onlyMongo.mention();
       }
+      onlySynchronous.mention();
+      reactiveTemplates.mention();
       for (Open each : own.isEmpty() ? open : own) {
         templates.mention(each.database());
         new SpringMongoGuard(each.database()).admit(leases);
@@ -144,8 +160,8 @@ final class MongoFencing implements Fencing {
   }
 
   /**
-   * A note about the database that is not guarded. It is no warning, because Tenure cannot know
-   * whether the work writes there, and so no correct program could end it.
+   * A note about a database or template that is not guarded. It is no warning, because Tenure
+   * cannot know whether the work writes there, and so no correct program could end it.
    */
   private final class Caveat {
     private final Class<?> unguarded;

@@ -17,10 +17,12 @@ import io.tenure.internal.spring.lock.WithLockProcessor;
 import io.tenure.internal.spring.store.BundleFiles;
 import io.tenure.internal.spring.store.DatabaseStore;
 import io.tenure.internal.spring.store.IdleTransactions;
+import io.tenure.internal.spring.store.MongoEventLoops;
 import io.tenure.internal.spring.store.MongoTransactions;
 import io.tenure.internal.warning.SetupWarnings;
 import io.tenure.jdbc.JdbcBackend;
 import io.tenure.micrometer.TenureMetrics;
+import io.tenure.mongodb.MongoBackend;
 import io.tenure.postgres.PostgresBackend;
 import io.tenure.spi.Backend;
 import java.time.Duration;
@@ -318,6 +320,16 @@ public class TenureAutoConfiguration {
     @ConditionalOnMissingBean
     SpringMongoGuard springMongoGuard(MongoDatabaseFactory database) {
       return new SpringMongoGuard(database);
+    }
+  }
+
+  /** Cleans up after the second client that the backend's driver gives a reactive application. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(value = MongoBackend.class, name = Libraries.REACTIVE_MONGO_CLIENT)
+  static class ReactiveMongoConfiguration {
+    @Bean
+    static MongoEventLoops tenureMongoEventLoops() {
+      return new MongoEventLoops();
     }
   }
 

@@ -3,6 +3,7 @@ package io.tenure.internal.spring;
 import io.tenure.Lease;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.BeanFactory;
@@ -10,6 +11,7 @@ import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionManager;
 
 /** Guards the transactions of fenced jobs and methods. */
 public interface Fencing {
@@ -26,6 +28,14 @@ public interface Fencing {
    * @param leases empty if no lease is at hand
    */
   void prepare(Collection<Lease> leases);
+
+  /**
+   * Warns if the server of a fenced job has no transactions. This method does not wait for the
+   * server.
+   *
+   * @param declared the manager of the job's {@code @Transactional}, or empty for the main one
+   */
+  default void checkServer(Optional<TransactionManager> declared) {}
 
   /**
    * Returns the action that guards a transaction. The action uses only the transaction's
@@ -68,8 +78,13 @@ public interface Fencing {
                 beans, PlatformTransactionManager.class, true, false)
             .length
         == 0) {
+      String reactive =
+          Libraries.HAS_REACTIVE_MONGO
+              ? ". Reactive writes cannot be fenced in this way, because ReactiveMongoTemplate and reactive repositories do not join that manager's transaction: write through MongoTemplate"
+              : "";
       throw new IllegalArgumentException(
-          "a fenced job or method needs a DataSource and its transaction manager, or for MongoDB a bean of type MongoTransactionManager, which Spring Boot does not create");
+          "a fenced job or method needs a DataSource and its transaction manager, or for MongoDB a bean of type MongoTransactionManager, which Spring Boot does not create"
+              + reactive);
     }
   }
 }

@@ -11,6 +11,11 @@ public final class Libraries {
       has("com.mongodb.client.MongoClient")
           && has("org.springframework.data.mongodb.MongoDatabaseFactory");
 
+  public static final String REACTIVE_MONGO_CLIENT =
+      "com.mongodb.reactivestreams.client.MongoClient";
+
+  public static final boolean HAS_REACTIVE_MONGO = has(REACTIVE_MONGO_CLIENT);
+
   public static final boolean CAN_FENCE = HAS_JDBC || HAS_MONGO;
 
   private Libraries() {}

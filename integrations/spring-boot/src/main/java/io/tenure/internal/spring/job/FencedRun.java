@@ -102,13 +102,15 @@ final class FencedRun {
   }
 
   /**
-   * Checks the method's transaction, and creates the table for a second database's guard.
+   * Checks the method's transaction and its server, and creates the table for a second database's
+   * guard.
    *
    * @throws IllegalArgumentException if the transaction cannot be guarded
    */
   void prepare() {
     try {
       plan.obtain();
+      fencing.checkServer(declared.map(method -> method.manager(beans)));
     } catch (SetupException e) {
       // An application may start before its database. The first run tries again.
     }

@@ -162,11 +162,9 @@ class MongoApplicationTest {
 
   @Test
   @Tag("release")
-  void aReactiveApplicationKeepsItsLeasesThroughSpringBootsSecondClient() {
-    // With two clients, Spring Boot leaves Netty's threads running, so the program does not end.
-    try (ChildProgram program = start(MongoReplica.Reactive.class, List.of(UNRELATED))) {
-      await(program, () -> assertThat(program.output()).contains("placed"));
-    }
+  void aReactiveApplicationKeepsItsLeasesThroughSpringBootsSecondClient()
+      throws InterruptedException {
+    assertSucceeds(start(MongoReplica.Reactive.class, List.of(UNRELATED)));
 
     assertThat(collections()).containsOnly("orders", "tenure_store");
   }

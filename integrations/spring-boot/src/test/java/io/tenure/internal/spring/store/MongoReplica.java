@@ -53,7 +53,6 @@ final class MongoReplica {
     public static void main(String[] arguments) {
       try (var context = run(Reactive.class, arguments)) {
         context.getBean(ReactiveOrders.class).place().block();
-        System.out.println("placed");
       }
     }
   }
