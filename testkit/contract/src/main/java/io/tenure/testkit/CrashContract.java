@@ -113,10 +113,10 @@ abstract class CrashContract extends ContractGroup {
     victim.client.lock("theirs").acquire();
     TestClient binder = joinWithDirectory("binder");
     Lease lease = binder.lock("x").acquire();
-    binder.cells().guardedBy(lease);
+    var unusedGuarded = binder.cells().guardedBy(lease);
     assertThat(directory.files()).hasSize(1);
 
-    binder.cells().boundTo(lease);
+    var unusedBound = binder.cells().boundTo(lease);
 
     assertThat(directory.files()).isEmpty();
     victim.crash();
