@@ -38,7 +38,7 @@ class MongoApplicationTest {
       Pattern.compile("due times since .* were missed|failed, retrying in|renewal failed");
 
   private static final String BACKEND = "backend-mongodb";
-  private static final String REACTIVE = "driver-reactivestreams";
+  private static final String REACTIVE = "driver-reactivestreams|reactive-streams|reactor";
   private static final String SYNCHRONOUS = "driver-sync";
 
   private static StoreServer server;
