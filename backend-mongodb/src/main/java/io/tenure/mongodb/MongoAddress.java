@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
-import java.util.stream.Stream;
 
 /**
  * A checked address such as {@code mongodb://user:password@host:27017/app?replicaSet=rs}.
@@ -46,60 +45,28 @@ record MongoAddress(
   private static final String SRV = "mongodb+srv";
   private static final int PORT = 27017;
 
-  /** The parameters that say how to reach the servers. */
-  private static final List<String> PASSED_ON =
-      words(
-          """
-          appName authMechanism authMechanismProperties authSource compressors connectTimeoutMS
-          directConnection heartbeatFrequencyMS loadBalanced maxIdleTimeMS maxLifeTimeMS proxyHost
-          proxyPassword proxyPort proxyUsername replicaSet serverMonitoringMode srvMaxHosts
-          srvServiceName tlsAllowInvalidHostnames tlsInsecure zlibCompressionLevel""");
-
-  /** An application's address may have these parameters, but Tenure makes its own choices. */
-  private static final List<String> IGNORED =
-      words(
-          """
-          journal localThresholdMS maxConnecting maxPoolSize maxStalenessSeconds minPoolSize
-          readConcernLevel readPreference retryReads retryWrites safe serverSelectionTimeoutMS
-          socketTimeoutMS timeoutMS uuidRepresentation w waitQueueTimeoutMS wtimeoutMS""");
-
   private static final AddressForm FORM =
       AddressForm.of(
           "mongodb://user:password@host:27017,host:27017/database?name=value, or mongodb+srv://…",
           Login.NONE,
           "[\\p{L}\\p{N}_-]{0,63}",
-          Stream.concat(PASSED_ON.stream(), IGNORED.stream()).toArray(String[]::new));
-
-  private static List<String> words(String text) {
-    return List.of(text.split("\\s+"));
-  }
+          AddressOptions.names());
 
   /** Returns a builder with the settings of an address, and with those beside it. */
   static MongoBackend.Builder builder(String text, StoreAccess given) {
     AddressStart.check(text, "mongodb", SRV);
-    Address address = Address.of(withCommonNames(text));
+    Address address = Address.of(AddressOptions.inCommonForm(text));
     if (!address.hasSlashes() || !List.of("mongodb", SRV).contains(address.scheme())) {
       throw FORM.mistake(address, "the address has no scheme of MongoDB");
     }
     return FORM.read(address, given, MongoAddress::builder);
   }
 
-  /**
-   * Translates MongoDB's parameters for TLS, whose files its Java driver would ignore. The tags of
-   * a read preference are dropped here, because they may be empty or repeated.
-   */
-  private static String withCommonNames(String text) {
-    return text.replaceAll("(?i)(?<=[?&])ssl=", "tls=")
-        .replaceAll("(?i)(?<=[?&])tlsCAFile=", "trust=")
-        .replaceAll("(?i)(?<=[?&])tlsCertificateKeyFile=", "certificate=")
-        .replaceAll("(?i)(?<=[?&])readPreferenceTags=[^&@]*(&|$)", "");
-  }
-
   private static MongoBackend.Builder builder(Checked checked) {
     StoreAccess access = checked.access();
     Optional<String> tls = checked.parameters().flag("tls").map(String::valueOf);
     Map<String, String> options = new LinkedHashMap<>();
-    PASSED_ON.forEach(
+    AddressOptions.PASSED_ON.forEach(
         name -> checked.parameters().get(name).ifPresent(it -> options.put(name, it)));
     tls.ifPresent(it -> options.put("tls", it));
     Address written = checked.address();

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import com.mongodb.ConnectionString;
 import io.tenure.spi.Backend;
+import java.lang.reflect.Field;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** MongoDB's own rules. The module verification/manual tests those that all stores share. */
 class MongoAddressTest {
@@ -44,6 +47,42 @@ class MongoAddressTest {
     assertThat(address.getMinConnectionPoolSize()).isNull();
   }
 
+  /** This test fails when a new version of the driver has an option that Tenure has to learn. */
+  @Test
+  void everyOptionOfTheDriverIsKnown() throws ReflectiveOperationException {
+    Field names = ConnectionString.class.getDeclaredField("ALL_KEYS");
+    names.setAccessible(true);
+
+    assertThat((Set<?>) names.get(null))
+        .isNotEmpty()
+        .allSatisfy(
+            name -> {
+              String address = "mongodb://a/shop?" + name + "=1&last=1";
+              assertThatIllegalArgumentException()
+                  .isThrownBy(() -> MongoBackend.connect(address))
+                  .withMessageMatching(".*('last'|number 2) is unknown.*");
+            });
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "tls=true&wtimeout=5&j=true&maxAdaptiveRetries=2",
+        "w=1;tls=true",
+        "appName=shop;readPreferenceTags=;ssl=true",
+        "ssl=true&tls=true"
+      })
+  void theDriversOtherSpellingsAreUnderstood(String query) {
+    assertThat(parsed(MongoBackend.connect("mongodb://a/shop?" + query)).getSslEnabled()).isTrue();
+  }
+
+  @Test
+  void aPasswordThatResemblesAnOptionIsLeftAlone() {
+    ConnectionString address = parsed(MongoBackend.connect("mongodb://app:a;w=1&ssl=b@a/shop"));
+
+    assertThat(new String(address.getPassword())).isEqualTo("a;w=1&ssl=b");
+  }
+
   @Test
   void aLoginBesideTheAddressKeepsItsAuthSource() {
     char[] password = "p@ss: /%+é".toCharArray();
@@ -65,6 +104,11 @@ class MongoAddressTest {
           mongodb://a/local                                    | belongs to MongoDB
           mongodb://app@a/shop                                 | both a user and a password
           mongodb://a/shop?replicaSett=rs                      | did you mean replicaSet?
+          mongodb://a/shop?rot=team                            | parameter 'rot' is unknown
+          mongodb://a/shop?w=1;root=canary                     | separate the parameters with &
+          mongodb://a/shop?ssl=false&tls=true                  | twice
+          mongodb://a/shop?tlsAllowInvalidCertificates=true    | parameter 'tlsAllowInvalidCertificates'
+          mongodb://a/shop?tlsDisableOCSPEndpointCheck=true    | parameter 'tlsDisableOCSPEndpointCheck'
           mongodb://a,b/shop?directConnection=true             | Direct connections
           mongodb://a/shop?connectTimeoutMS=canary             | connecttimeoutms
           mongodb+srv://c.mongo.invalid:1/shop                 | port

@@ -55,6 +55,21 @@ class SecuredTest {
   }
 
   @Test
+  void theOptionsThatSkipTheCheckOfTheHostNameAreHonoured(@TempDir Path files) throws Exception {
+    Certificates certificates = Certificates.in(files, "dns:other.mongo.invalid");
+    try (StoreServer server =
+        Servers.mongodb().processes().tls(certificates.forServer(false)).start()) {
+      String address = server.url() + "?trust=" + certificates.certificate("authority");
+
+      refused(address, "certificate");
+      leads(address + "&tlsInsecure=true");
+      leads(address + "&tlsAllowInvalidHostnames=true");
+      leads(address + "&sslInvalidHostNameAllowed=true");
+      refused(server.url() + "?tls=true&tlsInsecure=true", "trust");
+    }
+  }
+
+  @Test
   void anSrvAddressTakesItsServersAndItsAuthSourceFromTheDns(@TempDir Path files) throws Exception {
     Certificates certificates = Certificates.in(files, "dns:n1.mongo.invalid");
     Path both = files.resolve("both.pem");
