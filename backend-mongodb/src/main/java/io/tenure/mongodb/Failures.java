@@ -36,6 +36,10 @@ final class Failures {
   /** The codes BadValue, AuthenticationFailed and MechanismUnavailable. */
   private static final Set<Integer> REFUSED_LOGIN = Set.of(2, 18, 334);
 
+  private static final String STALLED =
+      "If the primary is reachable and not overloaded, replication may have stalled: check the"
+          + " secondaries with rs.status()";
+
   private final FirstContact contact = new FirstContact(TlsNames.PARAMETERS);
   private final String database;
 
@@ -107,14 +111,33 @@ final class Failures {
     if (e instanceof MongoTimeoutException && !cluster.hasWritableServer()) {
       return contact.explain(noPrimary(cluster, outcome), false);
     }
-    return contact.explain(failed("MongoDB: " + Causes.message(e), e, outcome, cluster), false);
+    String message = "MongoDB: " + Causes.message(e);
+    if (e instanceof MongoTimeoutException && mayReplicate(cluster)) {
+      // A linearizable read has no wtimeout, so the server never says what it was waiting for.
+      message = Causes.withAdvice(message, STALLED);
+    }
+    return contact.explain(failed(message, e, outcome, cluster), false);
+  }
+
+  private static boolean mayReplicate(ClusterDescription cluster) {
+    return cluster.getServerDescriptions().stream()
+        .anyMatch(
+            it ->
+                it.isReplicaSetMember()
+                    ? it.getHosts().size() + it.getPassives().size() > 1
+                    : !it.isStandAlone());
   }
 
   /** Explains the {@code writeConcernError} of an answer. */
   StoreException unconfirmed(BsonDocument error, Outcome outcome, ClusterDescription cluster) {
     String reason = error.getString("errmsg", new BsonString("no reason given")).getValue();
-    String message = "no majority of MongoDB's members has confirmed a write: ";
-    return failed(message + Printable.line(reason), null, outcome, cluster);
+    String message =
+        "no majority of MongoDB's members has confirmed a write: " + Printable.line(reason);
+    String advice =
+        mayReplicate(cluster)
+            ? "Check the members' state and lag with rs.status()"
+            : "Check the server's disk and load";
+    return failed(Causes.withAdvice(message, advice), null, outcome, cluster);
   }
 
   /** A login also fails if the server shuts down or steps down at that moment. */

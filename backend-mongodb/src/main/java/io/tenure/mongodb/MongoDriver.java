@@ -19,17 +19,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
 
 /**
- * Runs each call as one command on the primary.
+ * Runs each call as one command on the primary. A read may first ask whether that server is alone.
  *
  * <p>MongoDB's client never repeats such a command, and adds neither its write concern nor its read
  * concern to it. So no setting of an address or of a borrowed client can weaken a lock.
  */
 final class MongoDriver implements CasDriver {
-  private static final BsonDocument MAJORITY = BsonDocument.parse("{w: 'majority', j: true}");
-
   /** Asked for a majority, a standalone server answers before its journal is on the disk. */
   private static final BsonDocument JOURNAL = BsonDocument.parse("{w: 1, j: true}");
 
@@ -38,7 +39,8 @@ final class MongoDriver implements CasDriver {
   private final MongoDatabase database;
   private final StoreDocument document;
   private final Failures failures;
-  private volatile boolean isStandalone;
+  private final Duration timeout;
+  private volatile ServerKind lastKind = ServerKind.UNKNOWN;
   private volatile long storedBytes;
 
   MongoDriver(Settings settings, MongoClient client, Failures failures, Duration timeout) {
@@ -47,10 +49,10 @@ final class MongoDriver implements CasDriver {
     this.database =
         client
             .getDatabase(settings.database())
-            .withCodecRegistry(MongoClientSettings.getDefaultCodecRegistry())
-            .withTimeout(timeout.toMillis(), MILLISECONDS);
+            .withCodecRegistry(MongoClientSettings.getDefaultCodecRegistry());
     this.document = new StoreDocument(settings.root());
     this.failures = failures;
+    this.timeout = timeout;
   }
 
   @Override
@@ -58,8 +60,8 @@ final class MongoDriver implements CasDriver {
     Set<String> keys = knownTags.keySet();
     Optional<BsonDocument> returned =
         secondariesAreAMajority()
-            ? returned(send(document.read(keys), Outcome.NOT_DONE))
-            : change(document.readByWriting(keys), Outcome.NOT_DONE);
+            ? returned(send(document.read(keys), Outcome.NOT_DONE, timeout))
+            : readByUpdate(keys);
     return returned.map(part -> StoreDocument.records(part, keys)).orElse(Map.of());
   }
 
@@ -76,6 +78,27 @@ final class MongoDriver implements CasDriver {
       case REPLICA_SET ->
           servers.stream().filter(ServerDescription::isSecondary).count() > servers.size() / 2;
       default -> false;
+    };
+  }
+
+  private Optional<BsonDocument> readByUpdate(Set<String> keys) {
+    long startNanos = System.nanoTime();
+    ServerKind kind = kindForRead();
+    BsonDocument command = kind.isAlone() ? document.readAlone(keys) : document.readByWriting(keys);
+    Duration remaining = timeout.minusNanos(System.nanoTime() - startNanos);
+    return change(command, kind, Outcome.NOT_DONE, remaining);
+  }
+
+  /**
+   * Asks an only member again for each read. Since any earlier answer, including the one that
+   * MongoDB's client remembers, its set may have grown and elected another primary. A standalone
+   * server reveals such a change in its answer to the read itself.
+   */
+  private ServerKind kindForRead() {
+    ServerKind kind = lastKind;
+    return switch (kind) {
+      case ONLY_MEMBER, UNKNOWN -> ServerKind.of(hello());
+      case STANDALONE, ONE_OF_SEVERAL -> kind;
     };
   }
 
@@ -102,9 +125,13 @@ final class MongoDriver implements CasDriver {
   /** The identity is constant, because a failover loses no write that a majority has journaled. */
   @Override
   public Server server() {
-    BsonDocument hello = send(BsonDocument.parse("{hello: 1}"), Outcome.NOT_DONE);
-    isStandalone = Stream.of("setName", "isreplicaset", "msg").noneMatch(hello::containsKey);
-    return new Server("-", Instant.ofEpochMilli(hello.getDateTime("localTime").getValue()));
+    return new Server("-", Instant.ofEpochMilli(hello().getDateTime("localTime").getValue()));
+  }
+
+  private BsonDocument hello() {
+    BsonDocument hello = send(BsonDocument.parse("{hello: 1}"), Outcome.NOT_DONE, timeout);
+    lastKind = ServerKind.of(hello);
+    return hello;
   }
 
   @Override
@@ -123,18 +150,26 @@ final class MongoDriver implements CasDriver {
   }
 
   private boolean write(BsonDocument command) {
-    return change(command, Outcome.UNKNOWN).isPresent();
+    return change(command, lastKind, Outcome.UNKNOWN, timeout).isPresent();
   }
 
-  private Optional<BsonDocument> change(BsonDocument command, Outcome ifFailed) {
-    boolean isAlone = isStandalone;
-    BsonDocument answer =
-        send(command.append("writeConcern", isAlone ? JOURNAL : MAJORITY), ifFailed);
-    if (isAlone && answer.containsKey("operationTime")) {
-      isStandalone = false;
+  private Optional<BsonDocument> change(
+      BsonDocument command, ServerKind kind, Outcome ifFailed, Duration limit) {
+    boolean isStandalone = kind == ServerKind.STANDALONE;
+    command.put("writeConcern", isStandalone ? JOURNAL : majority(limit));
+    BsonDocument answer = send(command, ifFailed, limit);
+    if (isStandalone && answer.containsKey("operationTime")) {
+      lastKind = ServerKind.UNKNOWN;
       throw new StoreException(ifFailed, "the standalone MongoDB server has joined a replica set");
     }
     return returned(answer);
+  }
+
+  /** The server gives up before the client, so that it can say what it was waiting for. */
+  private static BsonDocument majority(Duration limit) {
+    return new BsonDocument("w", new BsonString("majority"))
+        .append("j", BsonBoolean.TRUE)
+        .append("wtimeout", new BsonInt32(millis(limit.minus(limit.dividedBy(10)))));
   }
 
   private Optional<BsonDocument> returned(BsonDocument answer) {
@@ -144,10 +179,13 @@ final class MongoDriver implements CasDriver {
     return returned;
   }
 
-  private BsonDocument send(BsonDocument command, Outcome ifFailed) {
+  private BsonDocument send(BsonDocument command, Outcome ifFailed, Duration limit) {
     BsonDocument answer;
     try {
-      answer = database.runCommand(command, ReadPreference.primary(), BsonDocument.class);
+      answer =
+          database
+              .withTimeout(millis(limit), MILLISECONDS)
+              .runCommand(command, ReadPreference.primary(), BsonDocument.class);
     } catch (MongoException e) {
       throw failures.explain(e, ifFailed, client.getClusterDescription());
     }
@@ -157,5 +195,10 @@ final class MongoDriver implements CasDriver {
     }
     failures.connected();
     return answer;
+  }
+
+  /** To MongoDB and its client, a timeout of zero would mean no limit. */
+  private static int millis(Duration limit) {
+    return (int) Math.min(Math.max(1, limit.toMillis()), Integer.MAX_VALUE);
   }
 }

@@ -65,6 +65,17 @@ record StoreDocument(String root) {
     return command(id(), count, keys);
   }
 
+  /**
+   * Reads with an update that changes nothing, and so conflicts with no write. Its write concern
+   * waits for all earlier writes, so no crash can undo what it has returned. A deposed primary
+   * answers it with old data, however, so it is only for a server that is alone.
+   */
+  BsonDocument readAlone(Collection<String> keys) {
+    BsonDocument nothing =
+        new BsonDocument("$setOnInsert", new BsonDocument(READS, new BsonInt64(0)));
+    return command(id(), nothing, keys);
+  }
+
   /** Replaces records, if they and the checked ones have their tags. A tag of 0 matches any. */
   BsonDocument swap(List<Swap> swaps, Map<String, Long> checks) {
     BsonDocument filter = id();

@@ -8,21 +8,21 @@ import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoDatabase;
 import io.tenure.cas.CasDriver;
 import io.tenure.spi.StoreException;
-import io.tenure.testkit.Eventually;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.bson.BsonDocument;
-import org.bson.BsonValue;
+import org.bson.BsonInt32;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks which guarantees the driver asks for. The slower {@link MajorityTest} and {@link
- * DeploymentsTest} show that MongoDB keeps them.
+ * SingleServerTest} show that MongoDB keeps them.
  */
 @NeedsStore("mongodb")
 class ConcernsTest {
@@ -33,7 +33,7 @@ class ConcernsTest {
   private BsonDocument lastCommand;
 
   @Test
-  void aWriteWaitsForTheJournalAndInAReplicaSetAlsoForAMajority() throws Exception {
+  void aRequestWaitsForTheJournalAndInAReplicaSetAlsoForAMajority() throws Exception {
     try (StoreServer standalone = Servers.mongodb().start();
         StoreServer member = Servers.mongodbReplicaSet().start();
         MongoClient beforeJoining = MongoClients.create(standalone.url());
@@ -47,10 +47,21 @@ class ConcernsTest {
             .isInstanceOfSatisfying(
                 StoreException.class,
                 e -> assertThat(e.outcome()).isEqualTo(StoreException.Outcome.UNKNOWN));
-        assertThat(concernOfAWrite(driver)).isEqualTo(MAJORITY);
+        assertThat(concernOfAWrite(driver)).containsAllEntriesOf(MAJORITY);
       }
       try (CasDriver driver = driver()) {
-        assertThat(concernOfAWrite(driver)).isEqualTo(MAJORITY);
+        assertThat(concernOfAWrite(driver))
+            .containsAllEntriesOf(MAJORITY)
+            .containsEntry("wtimeout", new BsonInt32(81_000));
+      }
+
+      target = beforeJoining;
+      try (CasDriver driver = driver()) {
+        assertThat(concernOfARead(driver)).isEqualTo(JOURNAL);
+
+        target = afterJoining;
+        assertThatThrownBy(() -> concernOfARead(driver)).hasMessageContaining("has joined");
+        assertThat(concernOfARead(driver)).containsAllEntriesOf(MAJORITY);
       }
     }
   }
@@ -61,9 +72,14 @@ class ConcernsTest {
         .containsEntry("readConcern", BsonDocument.parse("{level: 'linearizable'}"));
   }
 
-  private BsonValue concernOfAWrite(CasDriver driver) throws Exception {
+  private BsonDocument concernOfAWrite(CasDriver driver) throws Exception {
     driver.create(Map.of("a", Clients.record(1)));
-    return lastCommand.get("writeConcern");
+    return lastCommand.getDocument("writeConcern");
+  }
+
+  private BsonDocument concernOfARead(CasDriver driver) throws Exception {
+    driver.read(Map.of("a", 0L));
+    return lastCommand.getDocument("writeConcern");
   }
 
   /** Opens a driver that sends each command to the present {@link #target}. */
@@ -85,7 +101,7 @@ class ConcernsTest {
                 method.getName().equals("getDatabase")
                     ? database
                     : method.invoke(target, arguments));
-    return Clients.driver(MongoBackend.using(client, "app"), Eventually.BOUND);
+    return Clients.driver(MongoBackend.using(client, "app"), Duration.ofSeconds(100));
   }
 
   private static <T> T proxy(Class<T> type, InvocationHandler calls) {

@@ -1,22 +1,15 @@
 package io.tenure.mongodb;
 
-import static io.tenure.internal.testkit.MongoCommands.failPoint;
 import static io.tenure.internal.testkit.MongoCommands.run;
 import static io.tenure.testkit.Eventually.answer;
-import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
-import io.tenure.cas.CasDriver;
-import io.tenure.spi.StoreException;
 import io.tenure.testkit.cas.DriverFixture;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
-import java.time.Duration;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -38,18 +31,9 @@ class DeploymentsTest {
   }
 
   @Test
-  void aStandaloneServerAnswersOnlyWhatItHasJournaled() throws Exception {
-    try (StoreServer server = Servers.mongodb().start();
-        CasDriver driver =
-            Clients.driver(MongoBackend.connect(server.url()), Duration.ofSeconds(5))) {
+  void aStandaloneServerServes() {
+    try (StoreServer server = Servers.mongodb().start()) {
       isExclusive(server);
-
-      failPoint(server, "pauseJournalFlusherBeforeFlush", true);
-      // The flusher may finish one more round before it pauses.
-      eventually(
-          () ->
-              assertThatThrownBy(() -> driver.read(Map.of("layout", 0L)))
-                  .isInstanceOf(StoreException.class));
     }
   }
 

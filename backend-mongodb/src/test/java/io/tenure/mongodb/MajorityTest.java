@@ -24,9 +24,8 @@ import io.tenure.testkit.server.StoreServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.bson.BsonArray;
 import org.bson.BsonDocument;
-import org.bson.BsonInt32;
+import org.bson.BsonString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -76,6 +75,24 @@ class MajorityTest {
         secondaries.forEach(member -> failPoint(member, "stopReplProducer", false));
       }
       eventuallySucceeds(() -> assertThat(driver.read(Map.of(key, 0L))).containsKey(key));
+    }
+  }
+
+  @Test
+  void stalledReplicationIsNamed() throws Exception {
+    List<StoreServer> secondaries = set.followers();
+    try (CasDriver driver = Clients.driver(MongoBackend.connect(MongoCommands.url(set)), TIMEOUT)) {
+      secondaries.forEach(member -> failPoint(member, "stopReplProducer", true));
+
+      // On a busy machine, the client can give up before the server's answer arrives.
+      eventually(
+          () ->
+              assertThatThrownBy(() -> driver.create(Map.of("stalled", Clients.record(1))))
+                  .hasMessageContainingAll("no majority", "rs.status()"));
+      assertThatThrownBy(() -> driver.read(Map.of("stalled", 0L)))
+          .hasMessageContaining("replication may have stalled");
+    } finally {
+      secondaries.forEach(member -> failPoint(member, "stopReplProducer", false));
     }
   }
 
@@ -132,20 +149,8 @@ class MajorityTest {
   /** A member cannot change its kind, so it leaves the set and joins again. */
   private static void makeArbiter(StoreServer primary, StoreServer member) {
     run(primary, "{setDefaultRWConcern: 1, defaultWriteConcern: {w: 1}}");
-    BsonDocument config =
-        BsonDocument.parse(run(primary, "{replSetGetConfig: 1}").getDocument("config").toJson());
-    BsonArray members = config.getArray("members");
-    members.removeIf(it -> it.asDocument().getString("host").getValue().equals(member.address()));
-    reconfigure(primary, config);
-    members.add(
-        BsonDocument.parse("{_id: 9, host: '%s', arbiterOnly: true}".formatted(member.address())));
-    reconfigure(primary, config);
-  }
-
-  private static void reconfigure(StoreServer primary, BsonDocument config) {
-    config.remove("term");
-    config.put("version", new BsonInt32(config.getNumber("version").intValue() + 100));
-    config.getArray("members").forEach(it -> it.asDocument().remove("newlyAdded"));
-    eventuallySucceeds(() -> run(primary, new BsonDocument("replSetReconfig", config).toJson()));
+    BsonString host = new BsonString(member.address());
+    Members.reconfigure(primary, all -> all.removeIf(it -> it.asDocument().containsValue(host)));
+    Members.add(primary, member, true);
   }
 }
