@@ -16,8 +16,8 @@ import java.util.concurrent.Future;
 
 /**
  * Measures how long there is no leader after the leader is stopped, killed or paused, and after the
- * store's own leader is killed. The program starts real clusters, and runs the replicas in separate
- * processes. It prints a table and draws a chart.
+ * store's own leader is killed or paused. The program starts real clusters, and runs the replicas
+ * in separate processes. It prints a table and draws a chart.
  */
 public final class Availability {
   private static final Path CHART = Path.of("target", "availability.svg");
@@ -59,6 +59,7 @@ public final class Availability {
     sideBySide(stores, Series.KILL);
     sideBySide(stores, Series.FREEZE);
     oneByOne(stores, Series.STORE_LEADER);
+    oneByOne(stores, Series.STORE_LEADER_FROZEN);
     out.println();
     out.printf(
         Locale.ROOT,

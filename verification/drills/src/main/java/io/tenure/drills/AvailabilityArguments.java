@@ -30,8 +30,8 @@ final class AvailabilityArguments extends Arguments {
       split = ",",
       description =
           "The stores to measure: etcd, consul, zookeeper, postgresql, kubernetes, redis, mariadb,"
-              + " mongodb or sqlite. The default is all of them. The last three run without replication, so"
-              + " the series store-leader leaves them out.")
+              + " mongodb or sqlite. The default is all of them. Redis, MariaDB and SQLite run"
+              + " without replication, so the series store-leader leaves them out.")
   Set<Stores> stores = new LinkedHashSet<>(Stores.measured());
 
   @Option(
@@ -57,7 +57,7 @@ final class AvailabilityArguments extends Arguments {
       description =
           "The faults to measure: ${COMPLETION-CANDIDATES}. The default is all of them. The series"
               + " crash-directory kills a leader that shares a crash directory with its standby,"
-              + " and needs Linux.")
+              + " and needs Linux. The series store-leader-frozen measures only MongoDB.")
   Set<Series> series = new LinkedHashSet<>(List.of(Series.values()));
 
   @Override

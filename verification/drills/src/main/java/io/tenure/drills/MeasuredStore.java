@@ -9,10 +9,15 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Measures the times without a leader for one store and TTL. */
 final class MeasuredStore {
@@ -86,7 +91,12 @@ final class MeasuredStore {
             }
             case STORE_LEADER -> {
               if (store instanceof ReplicatedStore replicated && replicated.hasSeveralServers()) {
-                killStoreLeaders(replicated, series.title());
+                failStoreLeaders(series, replicated::another, ReplicatedStore::leaderKiller);
+              }
+            }
+            case STORE_LEADER_FROZEN -> {
+              if (store instanceof StartedStore started && started.kind() == Stores.MONGODB) {
+                failStoreLeaders(series, started::another, StartedStore::leaderFreezer);
               }
             }
           }
@@ -110,31 +120,43 @@ final class MeasuredStore {
   }
 
   /**
-   * Measures repeatedly what happens when the store's leading server is killed, and starts a new
+   * Measures repeatedly what happens when the store's leading server fails, and starts a new
    * cluster for each run. A second kill in the same cluster would leave no majority, because Consul
    * permanently removes a killed server, and a server that rejoins cannot vote at first.
    */
-  private void killStoreLeaders(ReplicatedStore model, String title)
+  private <S extends RunningStore> void failStoreLeaders(
+      Series series, Supplier<S> clusters, Function<S, Runnable> fault)
       throws IOException, InterruptedException {
-    List<AcquireProbe.Answer> answers = new ArrayList<>();
-    repeat(title + ": no leader", longRuns(), () -> killLeader(model, answers));
-    add(title + ": nothing is acquired", answers.stream().map(AcquireProbe.Answer::toAny).toList());
-    add(
-        title + ": a pending acquire waits",
-        answers.stream().map(AcquireProbe.Answer::toFirst).toList());
+    Map<String, List<Duration>> results = new LinkedHashMap<>();
+    for (int i = 0; i < longRuns(); i++) {
+      failLeader(
+          clusters,
+          fault,
+          (what, length) -> {
+            String title = series.title() + ": " + what;
+            List<Duration> lengths = results.computeIfAbsent(title, key -> new ArrayList<>());
+            lengths.add(length);
+            print(title, lengths);
+          });
+    }
+    results.forEach(this::add);
   }
 
-  private Duration killLeader(ReplicatedStore model, List<AcquireProbe.Answer> answers)
+  private <S extends RunningStore> void failLeader(
+      Supplier<S> clusters, Function<S, Runnable> fault, BiConsumer<String, Duration> results)
       throws IOException, InterruptedException {
-    try (ReplicatedStore own = cleanup.add(model.another());
+    try (S own = cleanup.add(clusters.get());
         ReplicaPair replicas = startPair(own.uri(), Optional.empty());
         CoordinationClient another = client(own.uri())) {
       another.lock("before").acquire().close();
-      Runnable killer = own.leaderKiller();
-      TimedReport killed = replicas.note(Report.of(Report.What.KILLED, "the store's leader"));
-      killer.run();
-      answers.add(AcquireProbe.since(killed.atNanos(), another, patience));
-      return replicas.outageSince(killed);
+      Runnable injection = fault.apply(own);
+      replicas.sleepRandomly();
+      TimedReport failed = replicas.note(Report.of(Report.What.LOGGED, "the store's leader fails"));
+      injection.run();
+      AcquireProbe.Answer answer = AcquireProbe.since(failed.atNanos(), another, patience);
+      results.accept("no leader", replicas.outageSince(failed));
+      results.accept("nothing is acquired", answer.toAny());
+      results.accept("a pending acquire waits", answer.toFirst());
     }
   }
 

@@ -96,7 +96,7 @@ final class ReplicaPair implements AutoCloseable {
   }
 
   /** Waits for a random time, so that faults hit every point of the renewal interval. */
-  private void sleepRandomly() throws InterruptedException {
+  void sleepRandomly() throws InterruptedException {
     long third = settings.ttl().toNanos() / 3;
     TimeUnit.NANOSECONDS.sleep(ThreadLocalRandom.current().nextLong(third));
   }

@@ -8,7 +8,8 @@ enum Series {
   CRASH_DIRECTORY("SIGKILL with a crash directory"),
   KILL("SIGKILL"),
   FREEZE("SIGSTOP"),
-  STORE_LEADER("store's leader killed");
+  STORE_LEADER("store's leader killed"),
+  STORE_LEADER_FROZEN("store's leader frozen");
 
   private final String title;
 

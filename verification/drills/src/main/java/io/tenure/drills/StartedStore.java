@@ -46,7 +46,7 @@ final class StartedStore implements ReplicatedStore {
   }
 
   @Override
-  public ReplicatedStore another() {
+  public StartedStore another() {
     return start(kind, setup, cluster.nodes().size());
   }
 
@@ -58,6 +58,15 @@ final class StartedStore implements ReplicatedStore {
   @Override
   public Runnable leaderKiller() {
     return cluster.leader()::kill;
+  }
+
+  /** Finds the leading server, and returns the action that silences it without closing a socket. */
+  Runnable leaderFreezer() {
+    return cluster.leader()::pause;
+  }
+
+  Stores kind() {
+    return kind;
   }
 
   @Override
