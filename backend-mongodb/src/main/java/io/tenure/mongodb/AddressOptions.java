@@ -45,11 +45,12 @@ final class AddressOptions {
     if (parts.length == 1) {
       return address;
     }
-    return Stream.of(parts[1].split("&"))
-        .flatMap(AddressOptions::splitAtSemicolons)
+    List<String> options =
+        Stream.of(parts[1].split("&")).flatMap(AddressOptions::splitAtSemicolons).toList();
+    return options.stream()
+        .filter(option -> !isRedundantAlias(option, options))
         .filter(option -> !option.matches("(?i)readPreferenceTags=[^@]*"))
         .map(AddressOptions::withCommonName)
-        .distinct()
         .collect(joining("&", parts[0] + "?", ""));
   }
 
@@ -65,6 +66,12 @@ final class AddressOptions {
               + " separate the parameters with &");
     }
     return Stream.of(text.split(";(?=\\w+=)"));
+  }
+
+  /** The driver accepts {@code ssl=true&tls=true}. */
+  private static boolean isRedundantAlias(String option, List<String> all) {
+    String common = withCommonName(option);
+    return !common.equals(option) && all.contains(common);
   }
 
   /** Translates MongoDB's options for TLS, whose files its Java driver would ignore. */
