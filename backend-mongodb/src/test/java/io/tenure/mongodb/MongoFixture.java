@@ -27,12 +27,6 @@ final class MongoFixture extends DriverFixture {
     return 128 * 1024;
   }
 
-  /** With one member, each poll of a waiter is a write to the one document. */
-  @Override
-  public int mostWaiters() {
-    return 10;
-  }
-
   @Override
   public boolean restart() {
     server.restart();
