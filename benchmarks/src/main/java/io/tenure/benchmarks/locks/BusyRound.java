@@ -1,30 +1,23 @@
 package io.tenure.benchmarks.locks;
 
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
 
 /**
- * One round in which threads wait for accounts, and hold each for a millisecond. The n-th account
- * is wanted in proportion to 1/n, which is a Zipf distribution.
+ * One round in which threads wait for {@link Accounts}, and hold each for a millisecond.
  *
  * <p>The first quarter of the round only fills the queues. A thread that still waits at the end
  * adds its wait but not its grant, so that a library cannot hide a wait by letting a thread starve.
  */
 final class BusyRound {
-  private static final long HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-
-  private final double[] cumulativeWeights;
-  private final AtomicIntegerArray holders;
+  private final Accounts accounts;
   private final AtomicLongArray busiestByClient;
   private final LongAdder grants = new LongAdder();
   private final long fromNanos;
@@ -44,10 +37,7 @@ final class BusyRound {
   }
 
   private BusyRound(int clients, int accounts, double seconds) {
-    cumulativeWeights = new double[accounts];
-    Arrays.setAll(cumulativeWeights, i -> 1.0 / (i + 1));
-    Arrays.parallelPrefix(cumulativeWeights, Double::sum);
-    holders = new AtomicIntegerArray(accounts);
+    this.accounts = new Accounts(accounts, Duration.ofMillis(1));
     busiestByClient = new AtomicLongArray(clients);
     fromNanos = System.nanoTime() + (long) (seconds * 1e9 / 3);
     toNanos = fromNanos + (long) (seconds * 1e9);
@@ -82,11 +72,11 @@ final class BusyRound {
   private List<Long> compete(int client, WaitingLocks locks) throws Exception {
     List<Long> waits = new ArrayList<>();
     for (long asked = System.nanoTime(); asked - toNanos < 0; asked = System.nanoTime()) {
-      int account = chooseAccount();
-      AutoCloseable held = locks.acquirer().acquire("account-" + account);
+      int account = accounts.choose(ThreadLocalRandom.current());
+      AutoCloseable held = locks.acquirer().acquire(Accounts.lockName(account));
       long granted = System.nanoTime();
       try (held) {
-        hold(account, granted);
+        accounts.hold(account, granted);
       }
       if (granted - fromNanos >= 0) {
         waits.add(granted - asked);
@@ -97,23 +87,5 @@ final class BusyRound {
       }
     }
     return waits;
-  }
-
-  private int chooseAccount() {
-    double total = cumulativeWeights[cumulativeWeights.length - 1];
-    int found =
-        Arrays.binarySearch(cumulativeWeights, ThreadLocalRandom.current().nextDouble(total));
-    return found < 0 ? -found - 1 : found;
-  }
-
-  private void hold(int account, long grantedNanos) {
-    if (holders.incrementAndGet(account) > 1) {
-      throw new IllegalStateException("account " + account + " has two holders");
-    }
-    long endNanos = grantedNanos + HOLD_NANOS;
-    for (long left = HOLD_NANOS; left > 0; left = endNanos - System.nanoTime()) {
-      LockSupport.parkNanos(left);
-    }
-    holders.decrementAndGet(account);
   }
 }

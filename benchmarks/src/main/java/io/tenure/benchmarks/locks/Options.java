@@ -14,6 +14,8 @@ record Options(
     double seconds,
     int rounds,
     int locks,
+    int calls,
+    List<Integer> rates,
     boolean newNames,
     Duration roundTrip) {
   private static final Set<String> NAMES =
@@ -23,6 +25,8 @@ record Options(
           "--seconds",
           "--rounds",
           "--locks",
+          "--calls",
+          "--rates",
           "--names",
           "--round-trip-ms");
 
@@ -37,6 +41,10 @@ record Options(
         Double.parseDouble(given.getOrDefault("--seconds", "3")),
         Integer.parseInt(given.getOrDefault("--rounds", "3")),
         Integer.parseInt(given.getOrDefault("--locks", "0")),
+        Integer.parseInt(given.getOrDefault("--calls", "1000")),
+        Arrays.stream(given.getOrDefault("--rates", "100,300").split(","))
+            .map(Integer::valueOf)
+            .toList(),
         isNew(given.getOrDefault("--names", "reused")),
         Duration.ofNanos(
             (long) (Double.parseDouble(given.getOrDefault("--round-trip-ms", "0")) * 1e6)));

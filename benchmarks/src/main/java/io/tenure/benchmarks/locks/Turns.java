@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /** The measurements and statistics of the comparisons in which libraries take turns. */
@@ -86,6 +87,18 @@ final class Turns {
         median(ratios),
         ratios[ratios.length / 4],
         ratios[ratios.length - 1 - ratios.length / 4]);
+  }
+
+  /** Sleeps more precisely than {@link Thread#sleep}, which rounds to milliseconds. */
+  static void sleepUntil(long endNanos) {
+    for (long left; (left = endNanos - System.nanoTime()) > 0; ) {
+      LockSupport.parkNanos(left);
+    }
+  }
+
+  static double quantileMillis(List<Long> nanos, double quantile) {
+    List<Long> sorted = nanos.stream().sorted().toList();
+    return sorted.isEmpty() ? Double.NaN : sorted.get((int) (sorted.size() * quantile)) / 1e6;
   }
 
   static double median(double... figures) {

@@ -14,7 +14,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 
 /**
- * One application server's client for {@link BusyLockComparison}, with its own connections and with
+ * One application server's client among the {@link Competitors}, with its own connections and with
  * the library's default settings.
  *
  * @param stop closes the client and its connections

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 @Tag("release")
 class BusyLockComparisonTest {
   private static final Options BRIEFLY =
-      Options.parse("--warm-up=0", "--seconds=0.1", "--rounds=1", "--round-trip-ms=1");
+      Options.parse(
+          "--warm-up=0", "--seconds=0.1", "--rounds=1", "--calls=10", "--round-trip-ms=1");
 
   @Test
   @NeedsStore("postgresql")
@@ -29,6 +30,24 @@ class BusyLockComparisonTest {
         .satisfiesExactly(
             row -> assertThat(row).startsWith("| redis | 2 |"),
             row -> assertThat(row).startsWith("| redis | 5 |"));
+  }
+
+  @Test
+  @NeedsStore("redis")
+  void randomArrivalsGetARowForEachRateAndLibrary() throws Exception {
+    assertThat(ArrivalComparison.rows("redis", BRIEFLY))
+        .hasSize(4)
+        .anyMatch(row -> row.contains("| 100 | Redisson |"))
+        .anyMatch(row -> row.contains("| 300 | Tenure |"));
+  }
+
+  @Test
+  @NeedsStore("postgresql")
+  void furtherClientsAreMeasuredInAnElectionAndOnTheLock() throws Exception {
+    assertThat(CrowdComparison.rows("postgresql", BRIEFLY, 2))
+        .hasSize(6)
+        .anyMatch(row -> row.contains("| 4, and 2 in an election | Tenure |"))
+        .anyMatch(row -> row.contains("| 6 | JdbcLockRegistry |"));
   }
 
   @Test
