@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The setting {@code startWithin}. */
-class DeadlineTest extends JobFixture {
+class DeadlineTest extends KeysFixture {
   DeadlineTest() {
     settings = job -> job.startWithin(MINUTE.multipliedBy(7));
   }
@@ -87,5 +87,19 @@ class DeadlineTest extends JobFixture {
     settings = job -> job.startWithin(Duration.ofSeconds(1));
     replica("three");
     assertThat(log("startWithin", "failover")).hasSize(1);
+  }
+
+  @Test
+  void aKeyThatWaitsTooLongForASlotIsGivenUp() {
+    table.put("busy", minutes(0));
+    table.put("late", minutes(1, 2, 60));
+    works.put("busy", take(MINUTE.multipliedBy(10)));
+    keyed("a");
+
+    passUntil(at(61));
+
+    assertThat(runs).containsExactly("busy@0", "late@60");
+    assertThat(dropped()).containsExactly(at(1));
+    assertThat(log("key 'late'", at(2).toString(), "startWithin is")).hasSize(1);
   }
 }

@@ -186,8 +186,12 @@ abstract class JobFixture {
   }
 
   Optional<String> cell(String prefix) {
+    return cellNamed(prefix + JOB);
+  }
+
+  Optional<String> cellNamed(String name) {
     turns.settle();
-    return Optional.ofNullable(store.cells.get(NAMES.cell(prefix + JOB))).map(Versioned::text);
+    return Optional.ofNullable(store.cells.get(NAMES.cell(name))).map(Versioned::text);
   }
 
   void put(String prefix, String text) {

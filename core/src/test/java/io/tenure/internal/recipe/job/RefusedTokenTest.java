@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A guard refuses the token of a job's leader, although its lease is held. */
-class RefusedTokenTest extends JobFixture {
+class RefusedTokenTest extends KeysFixture {
   private static final class Refusal extends CoordinationException {
     private static final long serialVersionUID = 1L;
     private final long refused;
@@ -119,5 +119,20 @@ class RefusedTokenTest extends JobFixture {
 
     assertThat(starts).hasSize(3);
     assertThat(resignations()).isZero();
+  }
+
+  @Test
+  void theRunOfAKeyGetsDoneToo() throws InterruptedException {
+    refuseTheNext(2);
+    settings = job -> job.attempts(2);
+    hourly("acme");
+    works.put("acme", work);
+    List.of("a", "b").forEach(this::keyed);
+
+    passUntil(at(1));
+
+    assertThat(runs).containsExactly("acme@0", "acme@0", "acme@0");
+    assertThat(resignations()).isEqualTo(2);
+    assertThat(key("acme").status().lastRun().orElseThrow().outcome()).isEqualTo(Outcome.SUCCEEDED);
   }
 }
