@@ -2,7 +2,7 @@ package io.tenure;
 
 import static java.util.Objects.requireNonNull;
 
-import io.tenure.internal.recipe.job.FixedDelay;
+import io.tenure.internal.recipe.job.stored.FixedDelay;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;

@@ -39,6 +39,12 @@ class LayersTest {
           "recipe.lock",
           "recipe.election",
           "recipe.task",
+          "recipe.job.stored",
+          "recipe.job.control",
+          "recipe.job.rules",
+          "recipe.job.run",
+          "recipe.job.leader",
+          "recipe.job.keys",
           "recipe.job",
           "recipe");
 

@@ -110,13 +110,13 @@ final class RecipeDefects {
           // A run that kills its process is then repeated forever.
           CoreDefect.of(
                   "START_OF_A_RUN_NOT_RECORDED",
-                  "internal/recipe/job/JobRuns.java",
+                  "internal/recipe/job/run/RunRecorder.java",
                   "if (!progress.write(started)) { return; }",
                   "")
               .inContract("ScheduledTasks.aRunThatThrowsIsStartedThreeTimesAndThenSkipped"),
           CoreDefect.of(
                   "REPEATED_RUN_BEFORE_ITS_TIME",
-                  "internal/recipe/job/JobProgress.java",
+                  "internal/recipe/job/stored/JobProgress.java",
                   "Instant first = first(schedule); if (first.isAfter(now)) { return"
                       + " Optional.empty(); }",
                   "Instant first = first(schedule); if (running.isEmpty() && first.isAfter(now)) {"
@@ -124,7 +124,7 @@ final class RecipeDefects {
               .inSchedules("SCHEDULE", "MEMORY", Set.of(), "no run begins before it is due"),
           CoreDefect.of(
                   "COMMAND_STARTS_A_RETRY",
-                  "internal/recipe/job/JobTerm.java",
+                  "internal/recipe/job/run/Runner.java",
                   "} else if (retryInNanos > 0) {",
                   "} else if (retryInNanos > 0 && !mayAttempt) {")
               .inSchedules(
@@ -136,9 +136,9 @@ final class RecipeDefects {
                   "a cancelled run is not retried"),
           CoreDefect.of(
                   "SINGLE_ATTEMPT_IS_HANDED_OVER",
-                  "internal/recipe/job/JobRuns.java",
-                  "(job.attempts() > 1 || !attempt.wasCalled())",
-                  "(job.attempts() > 0 || !attempt.wasCalled())")
+                  "internal/recipe/job/run/RunRecorder.java",
+                  "(policy.attempts() > 1 || !attempt.wasCalled())",
+                  "(policy.attempts() > 0 || !attempt.wasCalled())")
               .inSchedules(
                   "JOB_INCIDENTS",
                   "MEMORY",
@@ -146,14 +146,14 @@ final class RecipeDefects {
                   "a single attempt is not repeated"),
           CoreDefect.of(
                   "TIME_LIMIT_IS_NOT_WATCHED",
-                  "internal/recipe/job/Attempt.java",
-                  "job.timeLimit().ifPresentOrElse(this::watchLimit, overrun::begin);",
+                  "internal/recipe/job/run/Attempt.java",
+                  "policy.timeLimit().ifPresentOrElse(this::watchLimit, overrun::begin);",
                   "overrun.begin();")
               .inSchedules(
                   "JOB_INCIDENTS", "MEMORY", Set.of(), "a run is interrupted at its limit"),
           CoreDefect.of(
                   "FIXED_DELAY_COUNTS_FROM_THE_DUE_TIME",
-                  "internal/recipe/job/JobProgress.java",
+                  "internal/recipe/job/stored/JobProgress.java",
                   "finished(schedule instanceof FixedDelay ? later(due, now) : due)",
                   "finished(due)")
               .inSchedules(
@@ -163,9 +163,9 @@ final class RecipeDefects {
                   "a fixed delay counts from the end of a run"),
           CoreDefect.of(
                   "CHANGE_DROPS_A_COMMON_TIME",
-                  "internal/recipe/job/PlannedCell.java",
-                  "owed.isPresent() ? new JobProgress(appeared, owed, 0) : record.since(appeared);",
-                  "record.since(appeared);")
+                  "internal/recipe/job/run/ScheduleCells.java",
+                  "owed.isPresent() ? new JobProgress(appeared, owed, 0) : record.skippedUpTo(appeared);",
+                  "record.skippedUpTo(appeared);")
               .inSchedules("JOB_KEYS", "MEMORY", Set.of(), "no run of a key is lost"),
           CoreDefect.of(
                   "SHARDS_ARE_KEPT",

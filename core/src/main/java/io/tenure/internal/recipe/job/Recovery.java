@@ -8,6 +8,11 @@ import io.tenure.internal.queue.HeldLease;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.election.QueuedLatch;
 import io.tenure.internal.recipe.election.TermListeners.TermListener;
+import io.tenure.internal.recipe.job.stored.CellContent;
+import io.tenure.internal.recipe.job.stored.CellKind;
+import io.tenure.internal.recipe.job.stored.JobCommands;
+import io.tenure.internal.recipe.job.stored.JobId;
+import io.tenure.internal.recipe.job.stored.JobProgress;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.Mutation;
 import io.tenure.spi.Scheduler;
@@ -121,12 +126,12 @@ final class Recovery implements TermListener {
   }
 
   private void check(Memory known) {
-    ifAbsent(JobCell.PROGRESS, known, () -> ifAbsent(JobCell.PLANNED, known, () -> gone(known)));
+    ifAbsent(CellKind.PROGRESS, known, () -> ifAbsent(CellKind.PLANNED, known, () -> gone(known)));
   }
 
-  private void ifAbsent(String prefix, Memory known, Runnable then) {
+  private void ifAbsent(CellKind kind, Memory known, Runnable then) {
     ask(
-        () -> context.store.get(context.names.cell(prefix + name)),
+        () -> context.store.get(context.names.cell(JobId.of(name).cell(kind))),
         known,
         cell -> {
           if (cell.isEmpty()) {
@@ -145,21 +150,20 @@ final class Recovery implements TermListener {
       return;
     }
     Runnable restoreProgress =
-        () -> create(JobCell.PROGRESS, known.progress.orElseThrow(), known, this::restored);
+        () -> create(CellKind.PROGRESS, known.progress.orElseThrow(), known, this::restored);
     // The pause comes first, so that no leader finds the progress without it.
     JobCommands commands = known.commands.orElseThrow().withoutManualRuns();
     if (commands.equals(JobCommands.NONE)) {
       restoreProgress.run();
     } else {
-      create(JobCell.COMMANDS, commands, known, isCreated -> restoreProgress.run());
+      create(CellKind.COMMANDS, commands, known, isCreated -> restoreProgress.run());
     }
   }
 
-  private void create(
-      String prefix, JobCell.Content content, Memory known, Consumer<Boolean> then) {
+  private void create(CellKind kind, CellContent content, Memory known, Consumer<Boolean> then) {
     Mutation write =
         new Mutation(
-            context.names.cell(prefix + name),
+            context.names.cell(JobId.of(name).cell(kind)),
             Expected.absent(),
             Optional.of(content.encode()),
             false);

@@ -10,6 +10,15 @@ import io.tenure.internal.execution.Durations;
 import io.tenure.internal.execution.Identity;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.election.QueuedLatch;
+import io.tenure.internal.recipe.job.keys.KeysLeader;
+import io.tenure.internal.recipe.job.keys.StuckKeys;
+import io.tenure.internal.recipe.job.leader.FunctionWatch;
+import io.tenure.internal.recipe.job.leader.JobLeader;
+import io.tenure.internal.recipe.job.leader.LocalJob;
+import io.tenure.internal.recipe.job.leader.MixedKindsCheck;
+import io.tenure.internal.recipe.job.rules.RunPolicy;
+import io.tenure.internal.recipe.job.stored.FixedDelay;
+import io.tenure.internal.recipe.job.stored.JobId;
 import io.tenure.internal.recipe.task.IsolatedCalls;
 import io.tenure.internal.recipe.task.LatchTask;
 import io.tenure.internal.recipe.task.TaskTerm;
@@ -22,11 +31,10 @@ import java.time.ZoneOffset;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.BiFunction;
 
 /**
  * A scheduled job in one replica. Each time that the replica becomes the job's leader, this class
- * runs a new {@link SingleTerm} or {@link KeyedTerm}.
+ * runs a new {@link SingleLeader} or {@link KeysLeader}.
  */
 public final class ScheduledWork implements TaskTerm.Work {
   private static final ClientLog log = ClientLog.of(SingletonTask.class);
@@ -35,46 +43,46 @@ public final class ScheduledWork implements TaskTerm.Work {
   private static final int MANY_JOBS = 300;
 
   private final QueueContext context;
-  private final Leading.Owner owner;
-  private final BiFunction<Leading.Owner, TaskTerm, Leading> terms;
-  private volatile Optional<Leading> present = Optional.empty();
+  private final Recovery recovery;
+  private final LocalJob local;
+  private final Leaders leaders;
+  private volatile Optional<JobLeader> present = Optional.empty();
 
   /** A schedule that follows the local time of a zone. */
   public interface Zoned extends Schedule {
     ZoneId zone();
   }
 
-  private ScheduledWork(
-      QueuedLatch latch,
-      JobDefinition job,
-      boolean hasKeys,
-      BiFunction<Leading.Owner, TaskTerm, Leading> terms) {
+  /** Creates the leader for one term. */
+  private interface Leaders {
+    JobLeader create(LocalJob local, Recovery recovery, TaskTerm term);
+  }
+
+  private ScheduledWork(QueuedLatch latch, RunPolicy policy, boolean hasKeys, Leaders leaders) {
     this.context = latch.context();
-    this.owner =
-        new Leading.Owner(
-            context,
-            job,
-            Recovery.start(latch),
-            new Mixture(latch, hasKeys),
-            new FunctionWatch(latch));
-    this.terms = terms;
+    this.recovery = Recovery.start(latch);
+    this.local =
+        new LocalJob(
+            context, policy, new MixedKindsCheck(latch, hasKeys), new FunctionWatch(latch));
+
+    this.leaders = leaders;
   }
 
   public static SingletonTask start(
       LeaderLatch latch, Schedule schedule, SingletonTask.DueWork work) {
-    return start(latch, JobDefinition.DEFAULT, schedule, work);
+    return start(latch, RunPolicy.DEFAULT, schedule, work);
   }
 
   static SingletonTask start(
-      LeaderLatch latch, JobDefinition job, Schedule schedule, SingletonTask.DueWork work) {
+      LeaderLatch latch, RunPolicy policy, Schedule schedule, SingletonTask.DueWork work) {
     requireNonNull(work, "work");
     QueuedLatch own = unstarted(latch);
     String name = own.name();
     // Reject an invalid schedule now, instead of failing in every term.
-    Instant next = job.check(schedule, own.context().config.clock().instant());
+    Instant next = policy.check(schedule, own.context().config.clock().instant());
     if (schedule == Schedule.never()) {
       log.info("job '{}' is switched off in this replica", name);
-      return new ScheduledTask(SwitchedOffTask.start(own), StoreJobs.of(own.context()), name);
+      return new ScheduledTask(SwitchedOffTask.start(own), own.context(), name);
     }
     if (schedule instanceof FixedDelay fixed) {
       log.info(
@@ -89,16 +97,17 @@ public final class ScheduledWork implements TaskTerm.Work {
     }
     return new ScheduledWork(
             own,
-            job,
+            policy,
             false,
-            (owner, term) ->
-                new SingleTerm(owner, term, Optional.of(schedule), Optional.empty(), work))
+            (local, recovery, term) ->
+                new SingleLeader(
+                    local, recovery, term, Optional.of(schedule), Optional.empty(), work))
         .enter(own, "", IsolatedCalls.NONE);
   }
 
   static SingletonTask startFrom(
       LeaderLatch latch,
-      JobDefinition job,
+      RunPolicy policy,
       Callable<Schedule> function,
       SingletonTask.DueWork work) {
     requireNonNull(function, "schedule");
@@ -107,16 +116,17 @@ public final class ScheduledWork implements TaskTerm.Work {
     log.info("job '{}' takes its schedule from a function", own.name());
     return new ScheduledWork(
             own,
-            job,
+            policy,
             false,
-            (owner, term) ->
-                new SingleTerm(owner, term, Optional.empty(), Optional.of(function), work))
+            (local, recovery, term) ->
+                new SingleLeader(
+                    local, recovery, term, Optional.empty(), Optional.of(function), work))
         .enter(own, Identity.number(Identity.RELOADS, 1), IsolatedCalls.NONE);
   }
 
   static SingletonTask startEach(
       LeaderLatch latch,
-      JobDefinition job,
+      RunPolicy policy,
       int parallel,
       Callable<Map<String, Schedule>> function,
       JobBuilder.KeyWork work) {
@@ -132,11 +142,14 @@ public final class ScheduledWork implements TaskTerm.Work {
     StuckKeys stuck = new StuckKeys(own, parallel);
     ScheduledWork keyed =
         new ScheduledWork(
-            own, job, true, (owner, term) -> new KeyedTerm(owner, term, stuck, function, work));
+            own,
+            policy,
+            true,
+            (local, recovery, term) -> new KeysLeader(local, term, stuck, function, work));
     SingletonTask task =
         keyed.enter(
             own, Identity.number(Identity.RELOADS, 1) + Identity.number(Identity.KEYS, 1), stuck);
-    keyed.owner.mixture().check();
+    keyed.local.kinds().check();
     return task;
   }
 
@@ -148,7 +161,7 @@ public final class ScheduledWork implements TaskTerm.Work {
               + own.name()
               + "' was started already");
     }
-    JobCell.checkName(own.name());
+    JobId.checkName(own.name());
     return own;
   }
 
@@ -158,11 +171,9 @@ public final class ScheduledWork implements TaskTerm.Work {
     context.jobs.add(name);
     own.closed().thenRun(() -> context.jobs.remove(name));
     warnAboutSettings(name);
-    own.acceptCommands(lines, () -> present.ifPresent(Leading::wake));
+    own.acceptCommands(lines, () -> present.ifPresent(JobLeader::wake));
     return new ScheduledTask(
-        LatchTask.run(own, SingletonTask.OnFailure.RETRY, this, calls),
-        StoreJobs.of(context),
-        name);
+        LatchTask.run(own, SingletonTask.OnFailure.RETRY, this, calls), context, name);
   }
 
   private void warnAboutSettings(String name) {
@@ -172,8 +183,8 @@ public final class ScheduledWork implements TaskTerm.Work {
           MANY_JOBS);
     }
     Duration failover = Duration.ofNanos(context.config.ttlNanos()).multipliedBy(2);
-    owner
-        .job()
+    local
+        .policy()
         .startWithin()
         .filter(deadline -> deadline.compareTo(failover) < 0)
         .ifPresent(
@@ -193,13 +204,13 @@ public final class ScheduledWork implements TaskTerm.Work {
 
   @Override
   public void run(TaskTerm term) {
-    Leading leading = terms.apply(owner, term);
-    present = Optional.of(leading);
+    JobLeader leader = leaders.create(local, recovery, term);
+    present = Optional.of(leader);
     term.lease
         .entriesRemoved()
-        .thenRun(() -> present.filter(leading::equals).ifPresent(Leading::stopWatching));
+        .thenRun(() -> present.filter(leader::equals).ifPresent(JobLeader::stopWatching));
     try {
-      leading.run();
+      leader.run();
     } finally {
       present = Optional.empty();
     }
@@ -207,6 +218,6 @@ public final class ScheduledWork implements TaskTerm.Work {
 
   @Override
   public boolean isFinishing() {
-    return present.filter(Leading::isRunning).isPresent();
+    return present.filter(JobLeader::isRunning).isPresent();
   }
 }

@@ -12,8 +12,16 @@ import io.tenure.internal.execution.Durations;
 import io.tenure.internal.execution.Identity;
 import io.tenure.internal.execution.Names;
 import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.recipe.job.control.GivenUpRuns;
+import io.tenure.internal.recipe.job.control.JobFinder;
+import io.tenure.internal.recipe.job.control.OperatorCells;
+import io.tenure.internal.recipe.job.control.StoredJob;
+import io.tenure.internal.recipe.job.stored.Announcements;
+import io.tenure.internal.recipe.job.stored.CellKind;
+import io.tenure.internal.recipe.job.stored.JobCommands;
+import io.tenure.internal.recipe.job.stored.JobId;
+import io.tenure.internal.recipe.job.stored.OpenRun;
 import io.tenure.internal.session.BlockingStore;
-import io.tenure.internal.session.GenerationCell;
 import io.tenure.spi.Entry;
 import io.tenure.spi.Ticker;
 import java.time.Duration;
@@ -74,12 +82,8 @@ public final class StoreJobs implements Jobs {
   }
 
   public static StoreJobs of(QueueContext context) {
-    Duration timeout = Duration.ofNanos(context.config.requestTimeoutNanos());
-    BlockingStore store = new BlockingStore(context.store, context.scheduler, timeout);
-    JobFinder finder =
-        new JobFinder(
-            new OperatorCells(store, context.names), context.ticker, context.jobs::contains);
-    return new StoreJobs(finder, context.config.clock(), Optional.empty(), Optional.empty());
+    return new StoreJobs(
+        JobFinder.of(context), context.config.clock(), Optional.empty(), Optional.empty());
   }
 
   /** Returns a view that can also schedule jobs, with latches from the given function. */
@@ -97,7 +101,7 @@ public final class StoreJobs implements Jobs {
   public JobBuilder named(String name) {
     id(name);
     return latches.isPresent()
-        ? JobSettings.of(() -> latches.get().apply(name))
+        ? StandardJobBuilder.of(() -> latches.get().apply(name))
         : Jobs.super.named(name);
   }
 
@@ -116,7 +120,7 @@ public final class StoreJobs implements Jobs {
     return BlockingStore.request(
         "listing the jobs",
         () -> {
-          int generation = generation();
+          int generation = cells.generation();
           List<JobDetails> found = new ArrayList<>();
           for (StoredJob job : all()) {
             Optional<StoredJob> shown = key.isEmpty() ? Optional.of(job) : keyOf(job, key.get());
@@ -148,15 +152,7 @@ public final class StoreJobs implements Jobs {
 
   @Override
   public Optional<JobDetails> details(String name) throws InterruptedException {
-    JobId id = id(name);
-    return BlockingStore.request(
-        "reading the " + id,
-        () -> {
-          Optional<StoredJob> job = finder.find(id).filter(it -> key.isPresent() || it.exists());
-          return job.isPresent()
-              ? Optional.of(job.get().details(generation(), clock.instant()))
-              : Optional.empty();
-        });
+    return finder.details(id(name), clock);
   }
 
   @Override
@@ -164,7 +160,7 @@ public final class StoreJobs implements Jobs {
     return BlockingStore.request(
         "reading the " + id(name),
         () -> {
-          int generation = generation();
+          int generation = cells.generation();
           SortedMap<String, JobDetails> found = new TreeMap<>();
           keysInView(name)
               .forEach(
@@ -207,7 +203,7 @@ public final class StoreJobs implements Jobs {
         () -> {
           List<Entry> queue = finder.existing(id).queue();
           if (!queue.isEmpty()
-              && queue.stream().noneMatch(it -> StoredJob.says(it, Identity.RELOADS))) {
+              && queue.stream().noneMatch(it -> Announcements.says(it, Identity.RELOADS))) {
             throw new IllegalStateException(
                 "the "
                     + id
@@ -267,7 +263,7 @@ public final class StoreJobs implements Jobs {
       JobCommands commands =
           JobCommands.in(
               BlockingStore.request(
-                  "reading the " + id, () -> cells.get(id.cell(JobCell.COMMANDS))));
+                  "reading the " + id, () -> cells.get(id.cell(CellKind.COMMANDS))));
       if (!commands.requested().equals(Optional.of(due))) {
         return Optional.of(
             commands
@@ -364,7 +360,7 @@ public final class StoreJobs implements Jobs {
                 "the " + id + " cannot be reset during its run for " + running.get());
           }
           if (job.progress().isPresent()
-              && !cells.replace(id.cell(JobCell.PROGRESS), job.progress(), Optional.empty())) {
+              && !cells.replace(id.cell(CellKind.PROGRESS), job.progress(), Optional.empty())) {
             throw OperatorCells.contended();
           }
           cells.wakeLeader(id);
@@ -403,13 +399,9 @@ public final class StoreJobs implements Jobs {
 
   /** Validates a name before any request, so that a bad name is not reported as a failed one. */
   private JobId id(String name) {
-    JobCell.checkName(requireNonNull(name, "a job's name"));
+    JobId.checkName(requireNonNull(name, "a job's name"));
     names.election(name);
     return key.map(it -> JobId.of(name, it)).orElseGet(() -> JobId.of(name));
-  }
-
-  private int generation() throws InterruptedException {
-    return GenerationCell.of(store.read(() -> store.connection().get(names.generation())));
   }
 
   private Instant now() {

@@ -11,6 +11,11 @@ import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.queue.QueueObserver;
 import io.tenure.internal.recipe.cell.StoreCells;
 import io.tenure.internal.recipe.election.QueuedLatch;
+import io.tenure.internal.recipe.job.stored.CellKind;
+import io.tenure.internal.recipe.job.stored.JobId;
+import io.tenure.internal.recipe.job.stored.KeyPages;
+import io.tenure.internal.recipe.job.stored.ScheduleHistory;
+import io.tenure.internal.recipe.job.stored.StoredCells;
 import io.tenure.spi.Scheduler;
 import java.time.Duration;
 import java.util.List;
@@ -79,7 +84,7 @@ final class SwitchedOffTask implements SingletonTask, ClientResource {
     if (isOffEverywhere && !ended.isDone()) {
       Stages.whenDone(
           cells
-              .getAsync(JobCell.PROGRESS + name)
+              .getAsync(JobId.of(name).cell(CellKind.PROGRESS))
               .thenCompose(this::orKeys)
               .thenCompose(this::writeIfItHasRun),
           (done, error) -> {
@@ -94,25 +99,25 @@ final class SwitchedOffTask implements SingletonTask, ClientResource {
   private CompletionStage<Optional<Versioned>> orKeys(Optional<Versioned> progress) {
     return progress.isPresent() || !JobId.hasRoomForKeys(name)
         ? CompletableFuture.completedFuture(progress)
-        : cells.getAsync(KeyIndex.cell(name, 0));
+        : cells.getAsync(KeyPages.cell(name, 0));
   }
 
   private CompletionStage<?> writeIfItHasRun(Optional<Versioned> record) {
     return record.isEmpty()
         ? CompletableFuture.completedFuture(null)
-        : cells.getAsync(JobCell.PLANNED + name).thenCompose(this::write);
+        : cells.getAsync(JobId.of(name).cell(CellKind.PLANNED)).thenCompose(this::write);
   }
 
   private CompletionStage<?> write(Optional<Versioned> changes) {
-    if (changes.filter(PlannedSchedules::isOff).isPresent()) {
+    if (changes.filter(ScheduleHistory::isOff).isPresent()) {
       return CompletableFuture.completedFuture(null);
     }
     // The result is ignored, so a compare-and-swap that finds a changed value is not retried. A
     // changed value means that another replica has just switched the job off or on.
     return cells.compareAndSwapAsync(
-        JobCell.PLANNED + name,
-        JobCell.expecting(changes),
-        PlannedSchedules.off(context.config.clock().instant()));
+        JobId.of(name).cell(CellKind.PLANNED),
+        StoredCells.expecting(changes),
+        ScheduleHistory.off(context.config.clock().instant()));
   }
 
   private void failed(Throwable cause) {

@@ -10,9 +10,9 @@
  * Tenure leaves a foreign cell alone.
  *
  * <pre>
- *   in each replica:  ScheduledWork --&gt; SingleTerm or KeyedTerm: waits, in each term
- *                        |                +--&gt; JobTerm: decides what comes next
- *                        |                       +--&gt; JobRuns: records starts and ends
+ *   in each replica:  ScheduledWork --&gt; SingleLeader or KeysLeader: waits, in each term
+ *                        |                +--&gt; Runner: decides what comes next
+ *                        |                       +--&gt; RunRecorder: records starts and ends
  *                        |                              +--&gt; Attempt: calls the work, and stops it
  *                        +--&gt; Recovery: outlives the terms, and restores lost cells
  *   in any client:    StoreJobs     --&gt; StoredJob: reads all that is stored about a job
@@ -26,7 +26,7 @@
  *   key              content          written by          answers
  *   schedule:NAME    JobProgress      leader              What is done, and what has started?
  *   commands:NAME    JobCommands      operators, leader   What have operators ordered?
- *   planned:NAME     PlannedSchedules leader              Has the schedule changed?
+ *   planned:NAME     ScheduleHistory leader              Has the schedule changed?
  *   upcoming:NAME    UpcomingTimes    leader              Was a missed time ever planned?
  *   runs:NAME        RunRecord        leader              What do operators see?
  *   tenure:jobs      JobIndex         all leaders         Which jobs exist?
@@ -53,7 +53,7 @@
  * <h2>Keys</h2>
  *
  * <p>A job from {@code scheduleEach} has <i>keys</i>. Each key has the first five cells under its
- * own {@link JobId}, and its own {@link JobTerm}, so all rules of a job hold for a key. The job
+ * own {@code JobId}, and its own {@code Runner}, so all rules of a job hold for a key. The job
  * itself has no progress. Its {@code commands:} pause all keys, and its {@code runs:} sum them up.
  *
  * <pre>
@@ -64,7 +64,7 @@
  *   StuckKeys, FunctionWatch: the calls of the work and of the function that outlive a term
  * </pre>
  *
- * <p>An operator adds a key to the {@link ChangedKeys} between the command and the wake.
+ * <p>An operator adds a key to the {@code ChangedKeys} between the command and the wake.
  *
  * <h2>The states</h2>
  *

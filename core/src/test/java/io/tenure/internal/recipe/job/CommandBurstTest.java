@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.Schedule;
 import io.tenure.Versioned;
 import io.tenure.internal.execution.Names;
+import io.tenure.internal.recipe.job.stored.ChangedKeys;
+import io.tenure.internal.recipe.job.stored.StoredCells;
 import io.tenure.spi.Mutation;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +23,7 @@ class CommandBurstTest extends KeysFixture {
     String cell = new Names("n").cell(ChangedKeys.cell(JOB));
     Optional<Versioned> read = Optional.ofNullable(store.cells.get(cell));
     byte[] next = ChangedKeys.with(JOB, read, key);
-    store.write(List.of(new Mutation(cell, JobCell.expecting(read), Optional.of(next), false)));
+    store.write(List.of(new Mutation(cell, StoredCells.expecting(read), Optional.of(next), false)));
     store.wakeLeader();
   }
 

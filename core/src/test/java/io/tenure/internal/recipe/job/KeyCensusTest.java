@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.CoordinationClient;
 import io.tenure.JobDetails;
 import io.tenure.JobDetails.KeyGroup;
+import io.tenure.internal.recipe.job.stored.KeyCensus;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

@@ -10,6 +10,8 @@ import io.tenure.Jobs;
 import io.tenure.Schedule;
 import io.tenure.Versioned;
 import io.tenure.internal.execution.Names;
+import io.tenure.internal.recipe.job.stored.ChangedKeys;
+import io.tenure.internal.recipe.job.stored.JobCommands;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

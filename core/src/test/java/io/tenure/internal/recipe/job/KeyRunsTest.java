@@ -8,6 +8,8 @@ import io.tenure.JobDetails;
 import io.tenure.JobEvent;
 import io.tenure.Schedule;
 import io.tenure.internal.execution.Names;
+import io.tenure.internal.recipe.job.stored.CellKind;
+import io.tenure.internal.recipe.job.stored.JobId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -136,10 +138,11 @@ class KeyRunsTest extends KeysFixture {
 
   @Test
   void theCellsOfKeysHaveTheirOwnNames() throws Exception {
-    assertThat(JobId.of("invoices", "4:2").cell(JobCell.RUNS)).isEqualTo("key-runs:8:invoices:4:2");
-    assertThat(JobId.of("invoices:4", "2").cell(JobCell.RUNS))
+    assertThat(JobId.of("invoices", "4:2").cell(CellKind.RUNS))
+        .isEqualTo("key-runs:8:invoices:4:2");
+    assertThat(JobId.of("invoices:4", "2").cell(CellKind.RUNS))
         .isEqualTo("key-runs:10:invoices:4:2");
-    assertThat(JobId.of("n".repeat(200), "k".repeat(30)).cell(JobCell.COMMANDS).length())
+    assertThat(JobId.of("n".repeat(200), "k".repeat(30)).cell(CellKind.COMMANDS).length())
         .isLessThanOrEqualTo(Names.MAX_BYTES);
     hourly("a b");
     keyed("one");

@@ -7,6 +7,11 @@ import io.tenure.JobRun;
 import io.tenure.Jobs;
 import io.tenure.Versioned;
 import io.tenure.internal.execution.Names;
+import io.tenure.internal.recipe.job.stored.CellKind;
+import io.tenure.internal.recipe.job.stored.JobCommands;
+import io.tenure.internal.recipe.job.stored.JobId;
+import io.tenure.internal.recipe.job.stored.OpenRun;
+import io.tenure.internal.recipe.job.stored.StoredCells;
 import io.tenure.spi.Mutation;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,10 +41,10 @@ class LateCommandTest extends KeysFixture {
   /** Prepares a write as an operator does, and returns its delivery. */
   private Runnable delayed(UnaryOperator<JobCommands> command) {
     turns.settle();
-    String key = new Names("n").cell(id.cell(JobCell.COMMANDS));
+    String key = new Names("n").cell(id.cell(CellKind.COMMANDS));
     Optional<Versioned> read = Optional.ofNullable(store.cells.get(key));
     byte[] next = command.apply(JobCommands.in(read)).encode();
-    Mutation write = new Mutation(key, JobCell.expecting(read), Optional.of(next), false);
+    Mutation write = new Mutation(key, StoredCells.expecting(read), Optional.of(next), false);
     return () -> store.write(List.of(write));
   }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.JobRun;
+import io.tenure.internal.recipe.job.stored.JobCommands;
+import io.tenure.internal.recipe.job.stored.OpenRun;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -25,10 +25,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A year of each time zone that the JDK knows, and one in which a zone skipped a whole day. */
-class ZonedScheduleTest {
+public class ZonedScheduleTest {
   private static final List<Year> YEARS = List.of(Year.of(2011), Year.of(2027));
 
-  static UnaryOperator<LocalDateTime> daily(LocalTime time) {
+  public static UnaryOperator<LocalDateTime> daily(LocalTime time) {
     return after -> {
       LocalDateTime today = after.with(time);
       return today.isAfter(after) ? today : today.plusDays(1);

@@ -1,0 +1,148 @@
+package io.tenure.internal.recipe.job.control;
+
+import io.tenure.JobDetails;
+import io.tenure.internal.execution.Identity;
+import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.recipe.job.stored.JobId;
+import io.tenure.internal.session.BlockingStore;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.Ticker;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * Reads the job or key that an operator names, and refuses a command that it cannot take. Failed
+ * requests throw {@link StoreException}.
+ *
+ * @param isOwn tells whether this client has scheduled a job, which may then still be starting
+ */
+public record JobFinder(
+    OperatorCells cells, KeyLookup keys, Ticker ticker, Predicate<String> isOwn) {
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  public JobFinder(OperatorCells cells, Ticker ticker, Predicate<String> isOwn) {
+    this(cells, new KeyLookup(cells), ticker, isOwn);
+  }
+
+  /** Returns a finder that uses a client's connection. */
+  public static JobFinder of(QueueContext context) {
+    Duration timeout = Duration.ofNanos(context.config.requestTimeoutNanos());
+    BlockingStore store = new BlockingStore(context.store, context.scheduler, timeout);
+    return new JobFinder(
+        new OperatorCells(store, context.names), context.ticker, context.jobs::contains);
+  }
+
+  /** Returns what users see of a job or key. A failed request throws an exception of the API. */
+  public Optional<JobDetails> details(JobId id, InstantSource clock) throws InterruptedException {
+    return BlockingStore.request(
+        "reading the " + id,
+        () -> {
+          Optional<StoredJob> job = find(id).filter(it -> id.key().isPresent() || it.exists());
+          return job.isPresent()
+              ? Optional.of(job.get().details(cells.generation(), clock.instant()))
+              : Optional.empty();
+        });
+  }
+
+  /** Returns empty if there is no such job or key. */
+  Optional<StoredJob> find(JobId id) throws InterruptedException {
+    StoredJob job = read(id.name());
+    if (id.key().isEmpty()) {
+      return Optional.of(job).filter(it -> it.exists() || it.progress().isPresent());
+    }
+    return keys.one(job, id.key().get());
+  }
+
+  public StoredJob read(String name) throws InterruptedException {
+    return cells.store().read(() -> StoredJob.read(cells, JobId.of(name), true));
+  }
+
+  /**
+   * Waits for a job that this client has just scheduled, or for a key that was just added to it.
+   */
+  public StoredJob existing(JobId id) throws InterruptedException {
+    long startNanos = ticker.read();
+    Optional<StoredJob> job = find(id);
+    while (isOwn.test(id.name())
+        && job.filter(it -> !it.queue().isEmpty()).isEmpty()
+        && ticker.read() - startNanos < cells.store().timeout().toNanos()) {
+      cells.store().scheduler().await(new CompletableFuture<Void>(), POLL_NANOS);
+      job = find(id);
+    }
+    if (job.isPresent()) {
+      return job.get();
+    }
+    if (id.key().isPresent()) {
+      StoredJob whole = find(JobId.of(id.name())).orElseThrow(() -> missing(id.name()));
+      withKeys(whole);
+      throw new IllegalStateException(
+          "the job '%s' has no key '%s'; if the key is new, reload the job, and check that it is not among the job's failing keys"
+              .formatted(id.name(), id.key().get()));
+    }
+    throw missing(id.name());
+  }
+
+  private IllegalStateException missing(String name) {
+    return new IllegalStateException(
+        isOwn.test(name)
+            ? "the job '" + name + "' is still starting, and has not entered its election yet"
+            : "there is no job '" + name + "'");
+  }
+
+  /** Returns a job or key all of whose candidates have a level of {@link Identity#COMMANDS}. */
+  public StoredJob obeying(JobId id, int level, String ability) throws InterruptedException {
+    StoredJob job = existing(id);
+    List<String> outdated = job.replicasBelow(level);
+    if (!outdated.isEmpty()) {
+      throw new IllegalStateException(
+          "the job '%s' has candidates that are too old to %s: update Tenure in %s"
+              .formatted(id.name(), ability, String.join(", ", outdated)));
+    }
+    return job;
+  }
+
+  /** Returns a job or key for which a manual run can be requested. */
+  public StoredJob runnable(JobId id) throws InterruptedException {
+    return withLeader(withRuns(obeying(id, StoredJob.OBEYS_COMMANDS, "obey commands")));
+  }
+
+  /** Returns a job for whose keys manual runs can be requested. */
+  public StoredJob withRunnableKeys(String name) throws InterruptedException {
+    return withLeader(withKeys(obeying(JobId.of(name), StoredJob.OBEYS_COMMANDS, "obey commands")));
+  }
+
+  /** Refuses a job or key that no leader would run. */
+  private static StoredJob withLeader(StoredJob job) {
+    JobId id = job.id();
+    if (job.queue().isEmpty() || (id.key().isPresent() && !job.hasKeys())) {
+      throw new IllegalStateException("the " + id + " has no leader that could run it");
+    }
+    if (job.isOff()) {
+      throw new IllegalStateException(
+          "the " + id + " has vanished or has an invalid schedule, so it cannot run");
+    }
+    return job;
+  }
+
+  /** Refuses a job with keys, because only its keys have runs. */
+  public static StoredJob withRuns(StoredJob job) {
+    if (job.id().key().isEmpty() && job.hasKeys()) {
+      throw new IllegalStateException(
+          "the " + job.id() + " has keys, so name one with --for or Jobs.forKey");
+    }
+    return job;
+  }
+
+  /** Refuses a job without keys. */
+  public static StoredJob withKeys(StoredJob job) {
+    if (!job.hasKeys()) {
+      throw new IllegalStateException("the " + job.id() + " has no keys");
+    }
+    return job;
+  }
+}

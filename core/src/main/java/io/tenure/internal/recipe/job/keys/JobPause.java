@@ -1,0 +1,62 @@
+package io.tenure.internal.recipe.job.keys;
+
+import io.tenure.JobRun;
+import io.tenure.SingletonTask;
+import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.recipe.job.run.CommandCell;
+import io.tenure.internal.recipe.job.run.JobCell;
+import io.tenure.internal.recipe.job.run.Runner;
+import io.tenure.internal.recipe.job.stored.CellKind;
+import io.tenure.internal.recipe.job.stored.JobCommands;
+import io.tenure.internal.recipe.job.stored.JobId;
+import io.tenure.internal.recipe.task.TaskTerm;
+import io.tenure.spi.ClientLog;
+import java.time.Instant;
+
+/**
+ * The pause of all keys of a job. The thread of the term reads it from the store, and any thread
+ * may ask what is {@link #known}.
+ */
+final class JobPause {
+  private static final ClientLog log = ClientLog.of(SingletonTask.class);
+
+  private final QueueContext context;
+  private final JobId id;
+  private final CommandCell cell;
+  private volatile JobCommands known = JobCommands.NONE;
+
+  JobPause(QueueContext context, TaskTerm term) {
+    this.context = context;
+    this.id = JobId.of(term.lease.name());
+    this.cell = new CommandCell(new JobCell(context, term, id.cell(CellKind.COMMANDS)));
+  }
+
+  JobCommands known() {
+    return known;
+  }
+
+  /** Reads the commands, and returns whether a pause has begun or ended. */
+  boolean read() {
+    JobCommands before = known;
+    cell.read();
+    cell.update(told -> withoutRequest(corrected(told, before)));
+    known = cell.known();
+    return !known.paused().equals(before.paused()) || !known.resumed().equals(before.resumed());
+  }
+
+  /** Stores the corrected end of a pause, so that all keys and later leaders use the same one. */
+  private JobCommands corrected(JobCommands told, JobCommands before) {
+    Instant now = context.config.clock().instant();
+    Instant stillPaused = before.paused().isPresent() ? Runner.stillPausedAt(context) : Instant.MIN;
+    return told.lastPause()
+        .map(pause -> told.after(pause.until(Runner.endOfPause(pause.end(), stillPaused, now))))
+        .orElse(told);
+  }
+
+  /** Only an earlier version of Tenure requests a run without a key, and it waits for an answer. */
+  private JobCommands withoutRequest(JobCommands told) {
+    told.requested()
+        .ifPresent(due -> log.warn("{} has keys, so a manual run without a key is given up", id));
+    return told.requested().map(due -> told.finish(due, JobRun.Outcome.GIVEN_UP)).orElse(told);
+  }
+}

@@ -1,0 +1,121 @@
+package io.tenure.internal.recipe.job.keys;
+
+import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.recipe.job.leader.JobLeader;
+import io.tenure.internal.recipe.job.rules.Wait;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Knows what each key of a job does next. A key is in one of five places. Only the thread of the
+ * term uses this class.
+ *
+ * <pre>
+ *   chores    needs steps without an attempt: it is new, has changed, or has a command
+ *   waiting   waits for its due time, or for a free slot
+ *   retries   waits for the pause after a failure, and then becomes a chore
+ *   running   is lent to a thread for an attempt
+ *   blocked   waits for its stuck call to return, and then becomes a chore
+ * </pre>
+ */
+final class KeyAgenda {
+  private final QueueContext context;
+  private final StuckKeys stuck;
+  private final long begunNanos;
+  private final KeyQueue<Instant> chores = new KeyQueue<>();
+  private final KeyQueue<Instant> waiting = new KeyQueue<>();
+
+  /** The times count from {@link #begunNanos}, because the ticker may wrap around. */
+  private final KeyQueue<Long> retries = new KeyQueue<>();
+
+  private final Set<Key> running = new HashSet<>();
+  private final Set<Key> blocked = new HashSet<>();
+
+  KeyAgenda(QueueContext context, StuckKeys stuck) {
+    this.context = context;
+    this.stuck = stuck;
+    this.begunNanos = context.ticker.read();
+  }
+
+  /** Lets a key take steps, after any attempt in progress and the chores of earlier times. */
+  void revisit(Key key, Instant urgency) {
+    key.isStale = true;
+    if (!running.contains(key)) {
+      waiting.remove(key);
+      retries.remove(key);
+      blocked.remove(key);
+      chores.add(key, urgency);
+    }
+  }
+
+  /** Takes a key back after its steps. */
+  void takeBack(Key key, Wait wait) {
+    running.remove(key);
+    if (key.isStale) {
+      chores.add(key, key.due);
+    } else if (stuck.contains(key.name)) {
+      blocked.add(key);
+    } else if (wait instanceof Wait.Until until) {
+      waiting.add(key, until.due());
+    } else if (wait instanceof Wait.Retry retry) {
+      retries.add(key, retry.atNanos() - begunNanos);
+    }
+  }
+
+  /** Removes a key, and returns false if it is running. */
+  boolean remove(Key key) {
+    chores.remove(key);
+    waiting.remove(key);
+    retries.remove(key);
+    blocked.remove(key);
+    return !running.contains(key);
+  }
+
+  Optional<Key> nextChore() {
+    for (Key key : List.copyOf(blocked)) {
+      if (!stuck.contains(key.name)) {
+        revisit(key, key.due);
+      }
+    }
+    Optional<Key> next = retries.takeUpTo(elapsedNanos()).or(() -> chores.takeUpTo(Instant.MAX));
+    next.ifPresent(key -> key.isStale = false);
+    return next;
+  }
+
+  boolean hasDue() {
+    return running.size() < stuck.slots()
+        && waiting.firstTime().filter(due -> !due.isAfter(now())).isPresent();
+  }
+
+  /** Returns the key with the earliest due time, which now counts as running. */
+  Optional<Key> nextDue() {
+    Optional<Key> next = waiting.takeUpTo(now());
+    next.ifPresent(running::add);
+    return next;
+  }
+
+  Set<Key> running() {
+    return Collections.unmodifiableSet(running);
+  }
+
+  /** Returns how long there is nothing to do, unless an attempt ends. */
+  long idleNanos() {
+    Instant due =
+        waiting.firstTime().filter(any -> running.size() < stuck.slots()).orElse(Instant.MAX);
+    return Math.min(
+        JobLeader.pauseNanos(now(), due),
+        retries.firstTime().map(at -> at - elapsedNanos()).orElse(Long.MAX_VALUE));
+  }
+
+  private long elapsedNanos() {
+    return context.ticker.read() - begunNanos;
+  }
+
+  private Instant now() {
+    return context.config.clock().instant();
+  }
+}

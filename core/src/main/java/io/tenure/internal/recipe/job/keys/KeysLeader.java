@@ -1,0 +1,268 @@
+package io.tenure.internal.recipe.job.keys;
+
+import io.tenure.JobBuilder;
+import io.tenure.Schedule;
+import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.recipe.job.leader.JobLeader;
+import io.tenure.internal.recipe.job.leader.LocalJob;
+import io.tenure.internal.recipe.job.leader.MixedKindsCheck;
+import io.tenure.internal.recipe.job.leader.ScheduleSource;
+import io.tenure.internal.recipe.job.leader.Signal;
+import io.tenure.internal.recipe.job.leader.StandstillNotice;
+import io.tenure.internal.recipe.job.rules.Wait;
+import io.tenure.internal.recipe.job.run.RunLog;
+import io.tenure.internal.recipe.job.run.Runner;
+import io.tenure.internal.recipe.job.stored.RunRecord;
+import io.tenure.internal.recipe.task.TaskTerm;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+
+/**
+ * Runs the keys of a job during one term. Each key has a {@link Runner}, as a job has. The thread
+ * of the term takes the steps that need no attempt, so a new key or a change is recorded even while
+ * all slots are taken. Only that thread uses this class, except where a method says so.
+ */
+public final class KeysLeader implements JobLeader {
+
+  /** The pause before a key tries again whose steps have thrown. */
+  private static final long BROKEN_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final QueueContext context;
+  private final TaskTerm term;
+  private final RunLog log;
+  private final KeyThreads threads;
+  private final JobPause pause;
+  private final Key.Shared shared;
+  private final StuckKeys stuck;
+  private final MixedKindsCheck kinds;
+  private final Signal signal = new Signal();
+  private final ScheduleSource<Map<String, Schedule>> source;
+
+  /** The newest answer that is not adopted yet. */
+  private final AtomicReference<Optional<Answer>> answer = new AtomicReference<>(Optional.empty());
+
+  private final TimeShare adopting;
+  private final TimeShare obeying;
+  private final AtomicBoolean isWoken = new AtomicBoolean(true);
+  private final ChangedKeysCell changedKeys;
+  private final StandstillNotice notice;
+
+  private final KeyAgenda agenda;
+
+  /** The keys whose progress lies in the future by this host's clock, and the sentence for that. */
+  private final Map<Key, String> ahead = new HashMap<>();
+
+  /** What the function has returned, and when. */
+  private record Answer(Map<String, Schedule> schedules, Instant seen) {}
+
+  public KeysLeader(
+      LocalJob local,
+      TaskTerm term,
+      StuckKeys stuck,
+      Callable<Map<String, Schedule>> function,
+      JobBuilder.KeyWork work) {
+    this.context = local.context();
+    this.term = term;
+    this.stuck = stuck;
+    this.kinds = local.kinds();
+    this.log = new RunLog(context, term);
+    this.threads = new KeyThreads(context, term, signal, stuck);
+    this.pause = new JobPause(context, term);
+    this.shared = new Key.Shared(context, term, local.policy(), work, log, pause, threads::abandon);
+    this.changedKeys = new ChangedKeysCell(context, term);
+    this.notice = new StandstillNotice(context, term);
+    this.agenda = new KeyAgenda(context, stuck);
+    this.adopting = new TimeShare(context.ticker, Duration.ofSeconds(30));
+    this.obeying = new TimeShare(context.ticker, Duration.ofSeconds(1));
+    this.source = new ScheduleSource<>(local, term, signal, function, this::received);
+  }
+
+  /** Runs in the thread of the function. The map is copied, because its owner may change it. */
+  private void received(Map<String, Schedule> schedules, Instant seen) {
+    answer.set(Optional.of(new Answer(new LinkedHashMap<>(schedules), seen)));
+    signal.raise();
+  }
+
+  @Override
+  public void run() {
+    try {
+      stuck.follow(Optional.of(threads));
+      source.start();
+      kinds.check();
+      KeySummary summary = new KeySummary(context, term, log);
+      try {
+        lead(new KeyRoster(shared, agenda, summary), summary);
+      } finally {
+        summary.close();
+      }
+    } finally {
+      source.close();
+      threads.awaitEnd();
+      stuck.follow(Optional.empty());
+      log.close();
+    }
+  }
+
+  /** Each round takes one chore at most, so that a takeover of many keys delays no due run. */
+  private void lead(KeyRoster roster, KeySummary summary) {
+    while (term.isActive()) {
+      CompletableFuture<Void> woken = signal.arm();
+      for (var result = threads.nextResult(); result.isPresent(); result = threads.nextResult()) {
+        takeBack(result.get(), roster, summary);
+      }
+      if (answer.get().isPresent()) {
+        adopting.runUnlessResting(() -> adopt(roster));
+      }
+      if (hasCommands(roster)) {
+        obeying.runUnlessResting(() -> obey(roster, summary));
+      }
+      startDue(roster, summary);
+      Optional<Key> chore = agenda.nextChore();
+      chore.ifPresent(key -> takeBack(key.advance(false), roster, summary));
+      boolean isBusy = chore.isPresent() || roster.deleteOneExpired();
+      if (!ahead.isEmpty() && isAllAhead(roster)) {
+        log.clockBehind(ahead.values().iterator().next());
+        return;
+      }
+      publish(roster, summary);
+      if (stuck.slots() == 0 && agenda.running().isEmpty()) {
+        // No later round will tell operators which keys have ended the term.
+        summary.hurry();
+        publish(roster, summary);
+        term.resign();
+      } else if (!isBusy) {
+        term.pause(idleNanos(roster, summary), woken);
+      }
+    }
+  }
+
+  private void publish(KeyRoster roster, KeySummary summary) {
+    if (roster.hasAnswer()) {
+      summary.stuck(stuck.names());
+      summary.publish(
+          roster.keys(), roster.count(), agenda.running(), pause.known().paused().isPresent());
+    } else {
+      source.standstill().ifPresent(notice::show);
+    }
+  }
+
+  private long idleNanos(KeyRoster roster, KeySummary summary) {
+    long answerNanos = answer.get().isPresent() ? adopting.restNanos() : Long.MAX_VALUE;
+    long commandsNanos = hasCommands(roster) ? obeying.restNanos() : Long.MAX_VALUE;
+    return Math.min(
+        Math.min(answerNanos, commandsNanos), Math.min(agenda.idleNanos(), summary.dueInNanos()));
+  }
+
+  private void adopt(KeyRoster roster) {
+    answer.getAndSet(Optional.empty()).ifPresent(it -> roster.adopt(it.schedules(), it.seen()));
+  }
+
+  private boolean hasCommands(KeyRoster roster) {
+    return roster.hasAnswer() && isWoken.get();
+  }
+
+  /** If no key can run by this host's clock, another replica has to try, as for a single job. */
+  private boolean isAllAhead(KeyRoster roster) {
+    return ahead.size() >= roster.keys().size()
+        && ahead.keySet().containsAll(roster.keys())
+        && !roster.keys().isEmpty();
+  }
+
+  private void obey(KeyRoster roster, KeySummary summary) {
+    isWoken.set(false);
+    readPause(roster, summary);
+    Predicate<String> isCommanded = changedKeys.take();
+    Instant now = context.config.clock().instant();
+    for (Key key : roster.keys()) {
+      if (isCommanded.test(key.name)) {
+        key.runs().expectCommands();
+        context.lane.execute(() -> key.runs().wake());
+        // Overdue keys come first, so that a stream of commands cannot hold them up.
+        agenda.revisit(key, key.due.isBefore(now) ? key.due : now);
+      }
+    }
+  }
+
+  private void readPause(KeyRoster roster, KeySummary summary) {
+    if (pause.read()) {
+      log.showPause(pause.known().paused());
+      summary.changed();
+      for (Key key : roster.keys()) {
+        if (key.isPaused) {
+          agenda.revisit(key, key.due);
+        }
+      }
+    }
+  }
+
+  private void startDue(KeyRoster roster, KeySummary summary) {
+    if (agenda.hasDue()) {
+      // As for a job, a pause counts even if the operator could not wake the leader.
+      readPause(roster, summary);
+      while (term.isActive() && agenda.hasDue()) {
+        agenda.nextDue().ifPresent(threads::start);
+        summary.changed();
+      }
+    }
+  }
+
+  /** Takes a key back after its steps. */
+  private void takeBack(Key.Result result, KeyRoster roster, KeySummary summary) {
+    Key key = result.key();
+    ahead.remove(key);
+    if (!term.isActive()) {
+      return;
+    }
+    if (result.failure().isEmpty()) {
+      key.record = Optional.of(key.runs().journal.record());
+      key.record.ifPresent(summary::include);
+      key.due = key.record.flatMap(RunRecord::nextDue).orElse(Instant.MAX);
+      key.isPaused = key.wasPaused();
+    }
+    Wait wait = result.next().orElseGet(this::laterRetry);
+    if (wait instanceof Wait.ClockBehind behind) {
+      ahead.put(key, behind.sentence());
+      summary.broken(key.name, new IllegalStateException(behind.sentence()));
+      wait = laterRetry();
+    } else if (key.isWanted) {
+      result
+          .failure()
+          .ifPresentOrElse(e -> summary.broken(key.name, e), () -> summary.clearProblem(key.name));
+    }
+    // The job may have been resumed after the key's thread had seen the pause.
+    key.isStale |= result.failure().isEmpty() && key.isPaused && key.runs().pausedSince().isEmpty();
+    agenda.takeBack(key, wait);
+    roster.dropIfUnwanted(key);
+  }
+
+  private Wait laterRetry() {
+    return new Wait.Retry(context.ticker.read() + BROKEN_NANOS);
+  }
+
+  @Override
+  public void wake() {
+    isWoken.set(true);
+    source.reload();
+    signal.raise();
+  }
+
+  @Override
+  public boolean isRunning() {
+    return threads.isRunning();
+  }
+
+  @Override
+  public void stopWatching() {
+    threads.stopWatching();
+  }
+}

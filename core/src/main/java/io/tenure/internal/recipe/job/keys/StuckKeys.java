@@ -1,0 +1,121 @@
+package io.tenure.internal.recipe.job.keys;
+
+import io.tenure.FencingToken;
+import io.tenure.SingletonTask;
+import io.tenure.internal.concurrent.Stages;
+import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.recipe.election.QueuedLatch;
+import io.tenure.internal.recipe.job.stored.JobId;
+import io.tenure.internal.recipe.task.IsolatedCalls;
+import io.tenure.spi.ClientLog;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/**
+ * The keys of a job whose calls are stuck in this replica, from any of its terms. Only the lane
+ * changes them, and any thread may read them.
+ */
+public final class StuckKeys implements IsolatedCalls {
+  private static final ClientLog log = ClientLog.of(SingletonTask.class);
+
+  /** Each stuck call may hold a connection, so only a few are replaced by further calls. */
+  private static final int LEAST_REPLACED = 4;
+
+  private record Call(FencingToken token, CompletableFuture<Void> forgotten) {}
+
+  /** The threads of the latest term. The lane calls these methods. */
+  interface Threads {
+    /** See {@link IsolatedCalls#abandonAll}. */
+    boolean abandonAll();
+
+    void stuckCallReturned();
+  }
+
+  private final QueuedLatch latch;
+  private final QueueContext context;
+  private final int parallel;
+  private final String problem = "stuck keys " + System.identityHashCode(this);
+  private final NavigableMap<String, Call> calls = new ConcurrentSkipListMap<>();
+  private volatile Optional<Threads> threads = Optional.empty();
+
+  public StuckKeys(QueuedLatch latch, int parallel) {
+    this.latch = latch;
+    this.context = latch.context();
+    this.parallel = parallel;
+  }
+
+  /** Sets the threads of a term for as long as it has any. The term's own thread calls this. */
+  void follow(Optional<Threads> present) {
+    threads = present;
+  }
+
+  /** Returns how many attempts may be in progress beside the stuck calls. */
+  int slots() {
+    int occupied = Math.max(0, calls.size() - Math.max(LEAST_REPLACED, parallel));
+    return Math.max(0, parallel - occupied);
+  }
+
+  boolean contains(String key) {
+    return calls.containsKey(key);
+  }
+
+  Set<String> names() {
+    return Set.copyOf(calls.keySet());
+  }
+
+  /** Remembers a call until it has returned. Only the lane may call this method. */
+  void add(String key, FencingToken token, CompletableFuture<Void> returned) {
+    Call call = new Call(token, new CompletableFuture<>());
+    calls.put(key, call);
+    changed();
+    returned.thenRun(() -> context.lane.execute(() -> forget(key, call)));
+  }
+
+  private void forget(String key, Call call) {
+    calls.remove(key);
+    log.info("{}: its stuck call has returned", JobId.of(latch.name(), key));
+    changed();
+    threads.ifPresent(Threads::stuckCallReturned);
+    call.forgotten().complete(null);
+  }
+
+  private void changed() {
+    boolean isFull = slots() == 0;
+    String sentence =
+        "job '%s': %d of its keys are stuck (%s), because their work ignores its interrupt, so this replica %s; give the work's queries and network calls timeouts"
+            .formatted(
+                latch.name(),
+                calls.size(),
+                KeySummary.firstNames(calls.keySet()),
+                isFull
+                    ? "does not lead the job until one of those calls returns"
+                    : "does not start them until their calls return");
+    if (calls.isEmpty()) {
+      context.problems.clear(problem);
+    } else {
+      context.problems.report(problem, sentence);
+    }
+    if (isFull) {
+      log.error("{}", sentence);
+    }
+    latch.stayOut(isFull ? Optional.of(sentence) : Optional.empty());
+  }
+
+  @Override
+  public boolean abandonAll() {
+    return threads.map(Threads::abandonAll).orElse(false);
+  }
+
+  @Override
+  public boolean hasStuck(FencingToken token) {
+    return calls.values().stream().anyMatch(call -> call.token().equals(token));
+  }
+
+  @Override
+  public CompletableFuture<?> returned() {
+    return Stages.all(calls.values().stream().map(Call::forgotten).toList());
+  }
+}

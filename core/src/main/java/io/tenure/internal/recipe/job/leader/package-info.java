@@ -1,0 +1,14 @@
+/**
+ * Has what the leaders of jobs with and without keys share.
+ *
+ * <p>A {@link JobLeader} lasts for one term, and a {@link LocalJob} outlives the terms. If the
+ * schedules come from a function, a {@link ScheduleSource} calls it, and wakes the leader with a
+ * {@link Signal}. Until the first answer, a {@link StandstillNotice} tells operators why nothing
+ * runs.
+ *
+ * <p>This package is internal to Tenure and may change with every release.
+ */
+@NullMarked
+package io.tenure.internal.recipe.job.leader;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,15 @@
+package io.tenure.internal.recipe.job.rules;
+
+import java.time.Instant;
+
+/** What the job waits for. A command or a changed schedule ends any wait. */
+public sealed interface Wait {
+  /** An attempt can start at this time of the wall clock, which may have passed. */
+  record Until(Instant due) implements Wait {}
+
+  /** A run can be retried when the ticker shows this time. */
+  record Retry(long atNanos) implements Wait {}
+
+  /** The job cannot run, because its progress lies in the future by this host's clock. */
+  record ClockBehind(String sentence) implements Wait {}
+}

@@ -1,0 +1,296 @@
+package io.tenure.internal.recipe.job.run;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.tenure.JobRun;
+import io.tenure.Lease;
+import io.tenure.LossReason;
+import io.tenure.internal.concurrent.Backoff;
+import io.tenure.internal.execution.Durations;
+import io.tenure.internal.queue.AttemptLease;
+import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.recipe.job.rules.RunPolicy;
+import io.tenure.internal.recipe.job.stored.CellKind;
+import io.tenure.internal.recipe.job.stored.JobCommands;
+import io.tenure.internal.recipe.job.stored.JobId;
+import io.tenure.internal.recipe.job.stored.OpenRun;
+import io.tenure.internal.recipe.task.TaskTerm;
+import io.tenure.spi.Scheduler;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/**
+ * Calls a job's work once, and ends the call early at its time limit or at a cancel. The job's
+ * thread is blocked in the work, so the lane watches the attempt.
+ *
+ * <pre>
+ *   WORKING --limit or cancel: interrupt--&gt; STOPPING --drain time--&gt; OVER (abandoned)
+ *      +--the work returns--&gt; OVER &lt;--the work returns--+
+ * </pre>
+ */
+public final class Attempt {
+  /** Ends the steps of a thread that returns from a stuck call, because it has been replaced. */
+  public static final class AbandonedException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
+
+  private final QueueContext context;
+  private final TaskTerm term;
+  private final JobScope scope;
+  private final RunPolicy policy;
+  private final OpenRun run;
+  private final Consumer<JobCommands> onCommands;
+  private final JobId id;
+  private final Lease lease;
+  private final Thread thread = Thread.currentThread();
+  private final Instant started;
+  private final long startedNanos;
+  private final OverrunWatch overrun;
+
+  @GuardedBy("this")
+  private boolean isOver;
+
+  /** Why the work was interrupted. Its stack is that of the job's thread at that moment. */
+  @GuardedBy("this")
+  private Optional<Exception> stopped = Optional.empty();
+
+  private volatile boolean wasCalled;
+  private volatile boolean needsNewToken;
+
+  // Only the lane uses these timers.
+  private Scheduler.Cancellable deadline = () -> {};
+  private Scheduler.Cancellable nextRead = () -> {};
+
+  /**
+   * Prepares an attempt in the job's thread.
+   *
+   * @param run the run, whose starts include this attempt
+   * @param expected how long the attempt may take before it has overrun
+   * @param onCommands receives the commands that are read during the attempt, on the lane
+   */
+  Attempt(JobScope scope, OpenRun run, Duration expected, Consumer<JobCommands> onCommands) {
+    this.scope = scope;
+    this.context = scope.context();
+    this.term = scope.term();
+    this.policy = scope.policy();
+    this.run = run;
+    this.onCommands = onCommands;
+    this.id = scope.id();
+    this.lease = id.key().isPresent() ? new AttemptLease(term.lease, id.key().get()) : term.lease;
+    this.started = context.config.clock().instant();
+    this.startedNanos = context.ticker.read();
+
+    this.overrun = new OverrunWatch(context, id, run, thread, started, expected);
+  }
+
+  /** Calls the work, and throws {@link AbandonedException} if it was stuck before it returned. */
+  JobRun call() {
+    context.lane.execute(this::watch);
+    Optional<Throwable> thrown = Optional.empty();
+    try {
+      // The caller has published this attempt before this check. A graceful shutdown that began
+      // before the check prevents the run. A shutdown that begins later sees the attempt, and gives
+      // it time to finish instead of interrupting it at once.
+      if (term.isActive()) {
+        wasCalled = true;
+        term.runBegins();
+        scope.work().run(lease, run.due());
+      }
+    } catch (Throwable e) {
+      // An Error is caught like an exception, as it is for tasks without a schedule, because the
+      // next attempt may succeed.
+      thrown = Optional.of(e);
+    }
+    if (!end()) {
+      thrown.ifPresent(e -> term.logLateFailure(run.toString(), e));
+      throw new AbandonedException();
+    }
+    context.lane.execute(this::stopWatching);
+    return result(thrown);
+  }
+
+  private JobRun result(Optional<Throwable> thrown) {
+    Optional<Exception> reason = stopped();
+    if (reason.isPresent()) {
+      // The interrupt was meant for the work, and must not disturb the requests that follow.
+      Thread.interrupted();
+      thrown.ifPresent(reason.get()::addSuppressed);
+      return failure(reason.get());
+    }
+    if (thrown.isPresent() && term.isActive()) {
+      return failure(thrown.get());
+    }
+    if (thrown.isEmpty() && wasCalled) {
+      term.runSucceeded(id);
+      return term.wasInterrupted() ? cutShort() : endedAs(JobRun.Outcome.SUCCEEDED, thrown);
+    }
+    thrown.ifPresent(e -> term.logLateFailure(run.toString(), e));
+    return endedAs(JobRun.Outcome.INTERRUPTED, thrown);
+  }
+
+  /** Work that catches its interrupt may or may not have finished, so it must not be repeated. */
+  private JobRun cutShort() {
+    String line =
+        "%s: %s returned normally after the end of the term had interrupted it, so it counts as succeeded and is not repeated, although it may be unfinished. %sLet work that stops early throw an exception"
+            .formatted(
+                id,
+                run,
+                term.lease.lossReason().filter(why -> why != LossReason.CLIENT_CLOSED).isPresent()
+                    ? "The lease was lost. "
+                    : "Raise drainWithin to twice the length of a run. ");
+    scope.host().log().warn(id, KeyWarnings.Kind.INTERRUPTED, line);
+    return endedAs(JobRun.Outcome.SUCCEEDED, Optional.of(new InterruptedException()));
+  }
+
+  private JobRun failure(Throwable cause) {
+    if (!isCancelled()) {
+      scope.host().log().failed(id, cause);
+      needsNewToken = term.reportRun(id, cause);
+    }
+    return endedAs(JobRun.Outcome.FAILED, Optional.of(cause));
+  }
+
+  private JobRun endedAs(JobRun.Outcome outcome, Optional<Throwable> cause) {
+    return new JobRun(
+        run.due(),
+        started,
+        Duration.ofNanos(context.ticker.read() - startedNanos),
+        context.config.candidate(),
+        run.starts(),
+        run.manual(),
+        outcome,
+        cause.map(e -> e.getClass().getName()));
+  }
+
+  /** Returns false if the term ended before the work was called. */
+  boolean wasCalled() {
+    return wasCalled;
+  }
+
+  /** Returns whether a guard has refused the term's token, and the replica has to resign. */
+  boolean needsNewToken() {
+    return needsNewToken;
+  }
+
+  private boolean isCancelled() {
+    return stopped().filter(CancellationException.class::isInstance).isPresent();
+  }
+
+  private synchronized Optional<Exception> stopped() {
+    return stopped;
+  }
+
+  /** Decides who reports the attempt: returns true only for the first caller. */
+  private synchronized boolean end() {
+    boolean isFirst = !isOver;
+    isOver = true;
+    return isFirst;
+  }
+
+  /** Holds the monitor, so that the interrupt cannot hit what the thread does after the attempt. */
+  private synchronized boolean interrupt(Exception reason) {
+    if (isOver || stopped.isPresent()) {
+      return false;
+    }
+    reason.setStackTrace(thread.getStackTrace());
+    stopped = Optional.of(reason);
+    thread.interrupt();
+    return true;
+  }
+
+  private boolean isWatched() {
+    synchronized (this) {
+      if (isOver) {
+        return false;
+      }
+    }
+    return term.lease.isHeld();
+  }
+
+  private void watch() {
+    if (isWatched()) {
+      policy.timeLimit().ifPresentOrElse(this::watchLimit, overrun::begin);
+    }
+  }
+
+  private void watchLimit(Duration limit) {
+    long limitNanos = Durations.nanos(limit);
+    String sentence =
+        "%s has exceeded its time limit of %s".formatted(run, Durations.format(limit));
+    deadline =
+        context.atDeadline(
+            nowNanos -> limitNanos - (nowNanos - startedNanos),
+            () -> stop(new TimeoutException(sentence)));
+  }
+
+  /** Looks for a cancel. Only the lane may call this method. */
+  void readCommands() {
+    readCommands(context.backoff());
+  }
+
+  private void readCommands(Backoff backoff) {
+    nextRead.cancel();
+    if (isWatched()) {
+      context.calls.call(
+          () -> context.store.get(context.names.cell(id.cell(CellKind.COMMANDS))),
+          cell -> obey(JobCommands.in(cell)),
+          e -> {
+            if (isWatched()) {
+              String what = id + ": read of its commands";
+              nextRead.cancel();
+              nextRead = context.retry(what, backoff, e, () -> readCommands(backoff));
+            }
+          });
+    }
+  }
+
+  private void obey(JobCommands commands) {
+    if (isWatched()) {
+      onCommands.accept(commands);
+      if (commands.cancels(run)) {
+        stop(new CancellationException(run + " was cancelled by an operator"));
+      }
+    }
+  }
+
+  private void stop(Exception reason) {
+    if (isWatched() && interrupt(reason)) {
+      scope.host().log().stopped(id, reason);
+      deadline.cancel();
+      deadline = context.after(term.drainNanos(), this::drainEnded);
+    }
+  }
+
+  private void drainEnded() {
+    if (isWatched()) {
+      abandon();
+    }
+  }
+
+  /** Declares the attempt stuck, and returns false if it is over. Only the lane may call this. */
+  boolean abandon() {
+    if (!end()) {
+      return false;
+    }
+    if (lease instanceof AttemptLease view) {
+      view.markStuck();
+    }
+    stopWatching();
+    JobRun stuck =
+        stopped()
+            .map(this::failure)
+            .orElseGet(() -> endedAs(JobRun.Outcome.INTERRUPTED, Optional.empty()));
+    scope.host().abandon(stuck);
+    return true;
+  }
+
+  /** Only the lane may call this method. */
+  void stopWatching() {
+    deadline.cancel();
+    nextRead.cancel();
+    overrun.end();
+  }
+}

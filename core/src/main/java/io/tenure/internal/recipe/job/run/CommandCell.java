@@ -1,0 +1,61 @@
+package io.tenure.internal.recipe.job.run;
+
+import io.tenure.Versioned;
+import io.tenure.internal.recipe.job.stored.JobCommands;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * Reads and updates a job's {@link JobCommands}. The leader uses one instance for each term, and
+ * only from the job's thread, except where a method says so.
+ */
+public final class CommandCell {
+  private final JobCell cell;
+  private volatile JobCommands commands = JobCommands.NONE;
+
+  public CommandCell(JobCell cell) {
+    this.cell = cell;
+  }
+
+  /** Returns the commands as they were last read or written. Any thread may call this method. */
+  public JobCommands known() {
+    return commands;
+  }
+
+  /** A foreign cell has no commands, so the leader never overwrites it. */
+  public void read() {
+    commands = JobCommands.in(cell.read());
+  }
+
+  /**
+   * Writes the commands. If an operator has changed them in the meantime, this method adopts that
+   * change and returns false.
+   */
+  boolean write(JobCommands next) {
+    JobCommands before = commands;
+    while (!next.equals(before) && !cell.write(next, this::adopt)) {
+      // An operator also writes a command that changes nothing.
+      if (!commands.equals(before)) {
+        return false;
+      }
+    }
+    commands = next;
+    return true;
+  }
+
+  /** After a deletion, only a read lets the next write create the cell. */
+  private void adopt(Optional<Versioned> found) {
+    commands = JobCommands.in(found.or(cell::read));
+  }
+
+  /**
+   * Applies a change to the commands and stores the result. If an operator has changed the commands
+   * in the meantime, this method applies the change to the operator's commands.
+   */
+  public void update(UnaryOperator<JobCommands> change) {
+    boolean isWritten = false;
+    while (!isWritten) {
+      isWritten = write(change.apply(commands));
+    }
+  }
+}

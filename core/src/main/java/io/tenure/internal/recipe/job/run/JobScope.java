@@ -1,0 +1,71 @@
+package io.tenure.internal.recipe.job.run;
+
+import io.tenure.JobRun;
+import io.tenure.SingletonTask;
+import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.recipe.job.rules.RunPolicy;
+import io.tenure.internal.recipe.job.stored.CellKind;
+import io.tenure.internal.recipe.job.stored.JobCommands;
+import io.tenure.internal.recipe.job.stored.JobId;
+import io.tenure.internal.recipe.job.stored.JobProgress;
+import io.tenure.internal.recipe.job.stored.KeyPresence;
+import io.tenure.internal.recipe.task.TaskTerm;
+import java.time.Instant;
+import java.util.Optional;
+
+/** What the classes that run one job or one key share during a term. */
+public record JobScope(
+    QueueContext context,
+    TaskTerm term,
+    JobId id,
+    RunPolicy policy,
+    SingletonTask.DueWork work,
+    Host host) {
+  /** All that differs between a job and a key. Each overrides only what concerns it. */
+  public interface Host {
+
+    RunLog log();
+
+    /**
+     * Takes over from the thread of a stuck attempt, and records it. The lane calls this method.
+     */
+    void abandon(JobRun stuck);
+
+    /** Receives the latest progress, which a job restores after a loss of data. */
+    default void remember(JobProgress progress) {}
+
+    /** Receives the latest commands for the same purpose. The lane calls this method too. */
+    default void remember(JobCommands commands) {}
+
+    /** Tells operators since when the job is paused. Keys are shown together instead. */
+    default void showPause(Optional<Instant> since) {}
+
+    /** Returns whether missing progress may still be restored after a loss of data. */
+    default boolean expectsRecords() {
+      return false;
+    }
+
+    /** Returns the commands that concern all keys of the job. */
+    default JobCommands sharedCommands() {
+      return JobCommands.NONE;
+    }
+
+    /** Returns when the key was added, or returned from a long absence. */
+    default Optional<KeyPresence> presence() {
+      return Optional.empty();
+    }
+
+    /** Returns whether the key may start an attempt, which it may not after it has vanished. */
+    default boolean isWanted() {
+      return true;
+    }
+  }
+
+  JobCell cell(CellKind kind) {
+    return new JobCell(context, term, id.cell(kind));
+  }
+
+  public Instant now() {
+    return context.config.clock().instant();
+  }
+}

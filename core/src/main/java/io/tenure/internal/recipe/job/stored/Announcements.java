@@ -1,0 +1,27 @@
+package io.tenure.internal.recipe.job.stored;
+
+import io.tenure.internal.execution.Identity;
+import io.tenure.spi.Entry;
+
+/** Reads what a candidate of a job says about itself in its entry. */
+public final class Announcements {
+  private Announcements() {}
+
+  /** Returns which commands a candidate obeys, as a level of {@link Identity#COMMANDS}. */
+  public static long level(Entry candidate) {
+    return number(candidate, Identity.COMMANDS);
+  }
+
+  /** Returns whether a candidate's entry announces a feature. */
+  public static boolean says(Entry candidate, String line) {
+    return number(candidate, line) > 0;
+  }
+
+  private static long number(Entry candidate, String line) {
+    return candidate.payload().flatMap(payload -> Identity.number(payload, line)).orElse(0L);
+  }
+
+  public static String replica(Entry candidate) {
+    return Identity.decode(candidate.payload().orElse(new byte[0])).id();
+  }
+}

@@ -1,0 +1,56 @@
+package io.tenure.internal.recipe.job.stored;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * What the index of a job's keys says about a key.
+ *
+ * @param since no due time up to this time runs
+ * @param hasReturned whether the key then returned from a long absence, instead of being added
+ * @param absent since when the function has not returned the key
+ * @param isInvalid whether its last schedule was invalid
+ * @param disabled when the job was disabled, if that was the absence from which the key returned
+ */
+public record KeyPresence(
+    Instant since,
+    boolean hasReturned,
+    Optional<Instant> absent,
+    boolean isInvalid,
+    Optional<Instant> disabled) {
+  /** A table may give a wrong answer for a moment, so a shorter absence changes nothing. */
+  private static final Duration SHORT_ABSENCE = Duration.ofMinutes(10);
+
+  public KeyPresence seenAt(Instant now) {
+    // A time from a leader with a wrong clock would otherwise outlast a reset of the key.
+    Instant start = since.isAfter(now.plus(SHORT_ABSENCE)) ? now : since;
+    return absent.filter(time -> now.isAfter(time.plus(SHORT_ABSENCE))).isPresent()
+        ? new KeyPresence(now, true, Optional.empty(), isInvalid, Optional.empty())
+        : new KeyPresence(start, hasReturned, Optional.empty(), isInvalid, disabled);
+  }
+
+  public String note() {
+    return new Fields(hasReturned ? "returned" : "added")
+        .put("at", since)
+        .putIfPresent("absent", absent)
+        .putIfPresent("invalid", Optional.of(true).filter(any -> isInvalid))
+        .putIfPresent("disabled", disabled)
+        .toString();
+  }
+
+  /** A note that cannot be read gives empty, so the key counts as new but keeps its progress. */
+  public static Optional<KeyPresence> of(String note) {
+    boolean hasReturned = note.startsWith("returned ");
+    return Fields.decode(
+        note,
+        hasReturned ? "returned" : "added",
+        it ->
+            new KeyPresence(
+                Instant.parse(it.required("at")),
+                hasReturned,
+                it.time("absent"),
+                it.text("invalid").isPresent(),
+                it.time("disabled")));
+  }
+}

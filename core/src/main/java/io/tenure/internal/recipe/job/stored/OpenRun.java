@@ -1,0 +1,24 @@
+package io.tenure.internal.recipe.job.stored;
+
+import io.tenure.JobRun;
+import java.time.Instant;
+
+/**
+ * Identifies a scheduled or manual run that is open.
+ *
+ * @param starts how many of its attempts count so far
+ */
+public record OpenRun(Instant due, int starts, boolean manual) {
+  public OpenRun withStarts(int count) {
+    return new OpenRun(due, count, manual);
+  }
+
+  public boolean is(JobRun attempt) {
+    return attempt.due().equals(due) && attempt.manual() == manual;
+  }
+
+  @Override
+  public String toString() {
+    return (manual ? "the manual run for " : "the run for ") + due;
+  }
+}
