@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Each package of the core uses only those below it, and the API. */
 class LayersTest {
   private static final String INTERNAL = "io.tenure.internal.";
+  private static final String JOBS = INTERNAL + "recipe.job.";
 
   /** From the lowest one. */
   private static final List<String> LAYERS =
@@ -82,7 +83,10 @@ class LayersTest {
         .isEmpty();
   }
 
-  /** Classes that refer to each other in a cycle can only be understood together. */
+  /**
+   * Classes that refer to each other in a cycle can only be understood together. The classes of
+   * jobs form none.
+   */
   @Test
   void noCycleGrows() throws URISyntaxException {
     Map<String, Set<String>> reached = new HashMap<>();
@@ -103,7 +107,16 @@ class LayersTest {
         (type, others) ->
             assertThat(others)
                 .filteredOn(other -> reached.getOrDefault(other, Set.of()).contains(type))
-                .hasSizeLessThanOrEqualTo(LARGEST_CYCLE));
+                .hasSizeLessThanOrEqualTo(type.startsWith(JOBS) ? 1 : LARGEST_CYCLE));
+  }
+
+  @Test
+  void theRulesOfJobsCanReachNeitherTheStoreNorTheLog() throws URISyntaxException {
+    assertThat(REFERENCE.matcher(references()).results())
+        .filteredOn(it -> it.group(1).startsWith(JOBS + "rules."))
+        .extracting(it -> it.group(2))
+        .filteredOn(type -> !type.startsWith(JOBS + "rules.") && !type.startsWith(JOBS + "stored."))
+        .containsOnly("io.tenure.JobRun", "io.tenure.Schedule");
   }
 
   /** The number of a type's layer; -1 for the API. */

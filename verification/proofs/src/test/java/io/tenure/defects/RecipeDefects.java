@@ -111,7 +111,7 @@ final class RecipeDefects {
           CoreDefect.of(
                   "START_OF_A_RUN_NOT_RECORDED",
                   "internal/recipe/job/run/RunRecorder.java",
-                  "if (!progress.write(started)) { return; }",
+                  "if (!cells.progress().write(started)) { return false; }",
                   "")
               .inContract("ScheduledTasks.aRunThatThrowsIsStartedThreeTimesAndThenSkipped"),
           CoreDefect.of(
@@ -125,8 +125,8 @@ final class RecipeDefects {
           CoreDefect.of(
                   "COMMAND_STARTS_A_RETRY",
                   "internal/recipe/job/run/Runner.java",
-                  "} else if (retryInNanos > 0) {",
-                  "} else if (retryInNanos > 0 && !mayAttempt) {")
+                  "open.flatMap(retries::pending)",
+                  "open.flatMap(retries::pending).filter(retry -> !mayAttempt)")
               .inSchedules(
                   "JOB_INCIDENTS",
                   "MEMORY",
@@ -136,9 +136,9 @@ final class RecipeDefects {
                   "a cancelled run is not retried"),
           CoreDefect.of(
                   "SINGLE_ATTEMPT_IS_HANDED_OVER",
-                  "internal/recipe/job/run/RunRecorder.java",
-                  "(policy.attempts() > 1 || !attempt.wasCalled())",
-                  "(policy.attempts() > 0 || !attempt.wasCalled())")
+                  "internal/recipe/job/rules/Ending.java",
+                  "attempts > 1 || !wasCalled",
+                  "attempts > 0 || !wasCalled")
               .inSchedules(
                   "JOB_INCIDENTS",
                   "MEMORY",
@@ -163,9 +163,9 @@ final class RecipeDefects {
                   "a fixed delay counts from the end of a run"),
           CoreDefect.of(
                   "CHANGE_DROPS_A_COMMON_TIME",
-                  "internal/recipe/job/run/ScheduleCells.java",
-                  "owed.isPresent() ? new JobProgress(appeared, owed, 0) : record.skippedUpTo(appeared);",
-                  "record.skippedUpTo(appeared);")
+                  "internal/recipe/job/rules/ScheduleChange.java",
+                  "owed.isPresent() ? new JobProgress(appeared, owed, 0) : progress.skippedUpTo(appeared);",
+                  "progress.skippedUpTo(appeared);")
               .inSchedules("JOB_KEYS", "MEMORY", Set.of(), "no run of a key is lost"),
           CoreDefect.of(
                   "SHARDS_ARE_KEPT",

@@ -119,19 +119,19 @@ final class SingleLeader implements JobLeader, JobScope.Host {
 
   @Override
   public void wake() {
-    runner.ifPresent(it -> it.runs.wake());
+    runner.ifPresent(it -> it.slot().wake());
     source.ifPresent(ScheduleSource::reload);
     signal.raise();
   }
 
   @Override
   public boolean isRunning() {
-    return runner.filter(it -> it.runs.isRunning()).isPresent();
+    return runner.filter(it -> it.slot().isRunning()).isPresent();
   }
 
   @Override
   public void stopWatching() {
-    runner.ifPresent(it -> it.runs.stopWatching());
+    runner.ifPresent(it -> it.slot().stopWatching());
   }
 
   @Override

@@ -6,65 +6,48 @@
  * work for a run. A <i>manual run</i> is one that an operator has requested; its due time is the
  * time of the request, unless the operator has named one. A run is <i>open</i> from its first
  * attempt or its request until it succeeds or is given up. A <i>command</i> is an operator's order,
- * such as a pause. A cell is <i>foreign</i> if the application keeps its own data under that key.
- * Tenure leaves a foreign cell alone.
+ * such as a pause. The <i>progress</i> is the cell that says what is done and what has started. A
+ * job from {@code scheduleEach} has <i>keys</i>, each with its own schedule and progress.
+ *
+ * <h2>One run</h2>
+ *
+ * <p>An hourly job has the progress {@code done=11:00}.
+ *
+ * <ol>
+ *   <li>{@link ScheduledWork} enters the job's election in each replica. The winner runs a {@link
+ *       SingleLeader} in the thread of its term, which calls {@code Runner.advance} in a loop.
+ *   <li>The runner reads the cells. At the start of the term, {@code ScheduleChange} compares its
+ *       schedule with that of the previous leader.
+ *   <li>{@code Cleanup} finds nothing to give up or skip, and {@code NextStep} says to wait until
+ *       12:00. The leader sleeps without any request, unless an operator wakes it.
+ *   <li>At 12:00, the runner reads the progress and the commands again, and {@code NextStep} says
+ *       to start. {@code RunRecorder} stores {@code done=11:00 running=12:00 starts=1}.
+ *   <li>{@code Attempt} calls the work, while the lane watches for the time limit and a cancel.
+ *   <li>The work returns, so the {@code Ending} is that the run has finished. The recorder stores
+ *       {@code done=12:00}, and {@code RunJournal} tells operators. The loop goes on at step 3.
+ * </ol>
+ *
+ * <p>If the work throws or the process dies, the progress of step 4 stays. This leader or the next
+ * then starts the same run again, until {@code Cleanup} gives it up. The progress alone keeps a
+ * finished run from being repeated. Both writes are guarded by the lease, so a former leader can
+ * neither start nor finish a run. A manual run is counted in the commands in the same way.
+ *
+ * <p>If several due times have passed at step 4, only the latest runs, and the others are
+ * <i>dropped</i>. {@code Dropped.Reason} lists all cases in which that happens.
+ *
+ * <h2>The packages</h2>
+ *
+ * <p>Each package uses only those below it, and has its own overview.
  *
  * <pre>
- *   in each replica:  ScheduledWork --&gt; SingleLeader or KeysLeader: waits, in each term
- *                        |                +--&gt; Runner: decides what comes next
- *                        |                       +--&gt; RunRecorder: records starts and ends
- *                        |                              +--&gt; Attempt: calls the work, and stops it
- *                        +--&gt; Recovery: outlives the terms, and restores lost cells
- *   in any client:    StoreJobs     --&gt; StoredJob: reads all that is stored about a job
+ *   (this)    the entrances, the leader of a job without keys, and Recovery after a loss of data
+ *   keys      the leader of a job with keys, which has a runner for each key
+ *   leader    what both leaders share, such as the calls of a function for schedules
+ *   run       the runner, which reads cells, performs actions and calls the work
+ *   rules     the decisions, as pure functions
+ *   control   the operator's side, which StoreJobs offers as the API
+ *   stored    the names and formats of the cells
  * </pre>
- *
- * <h2>The cells</h2>
- *
- * <p>The replicas share nothing but the job's election and these cells:
- *
- * <pre>
- *   key              content          written by          answers
- *   schedule:NAME    JobProgress      leader              What is done, and what has started?
- *   commands:NAME    JobCommands      operators, leader   What have operators ordered?
- *   planned:NAME     ScheduleHistory leader              Has the schedule changed?
- *   upcoming:NAME    UpcomingTimes    leader              Was a missed time ever planned?
- *   runs:NAME        RunRecord        leader              What do operators see?
- *   tenure:jobs      JobIndex         all leaders         Which jobs exist?
- * </pre>
- *
- * <p>The cell {@code schedule:} holds the job's <i>progress</i>, which alone keeps a finished run
- * from being repeated. The leader counts an attempt there before it calls the work, and marks the
- * run as done after the work has returned. Both writes are guarded by its lease, so a former leader
- * can neither start nor finish a run. A manual run is counted in {@code commands:} in the same way,
- * and leaves the progress alone.
- *
- * <p>A new leader catches up on the latest due time that was missed. It first compares its schedule
- * with {@code planned:} and {@code upcoming:}, keeps the latest missed time that both schedules
- * name, and moves the progress past all others. These facts have their own cells because earlier
- * versions of Tenure, which take turns as leader with this version, reject a progress with further
- * fields.
- *
- * <p>An operator writes a command to {@code commands:}, and then <i>wakes</i> the leader by
- * changing the payload of the leader's entry, which the leader watches. The leader also reads the
- * commands when its term begins and before every attempt, so an idle job needs no polling.
- *
- * <p>The last two cells are only for operators. If they cannot be written, the job still runs.
- *
- * <h2>Keys</h2>
- *
- * <p>A job from {@code scheduleEach} has <i>keys</i>. Each key has the first five cells under its
- * own {@code JobId}, and its own {@code Runner}, so all rules of a job hold for a key. The job
- * itself has no progress. Its {@code commands:} pause all keys, and its {@code runs:} sum them up.
- *
- * <pre>
- *   ScheduleSource --answers--&gt; KeyRoster: which keys exist, stored in the KeyIndex
- *                               KeyAgenda: which key needs steps, and which is due
- *                               KeyThreads: a thread for each attempt in progress
- *                               KeySummary: what operators see of all keys
- *   StuckKeys, FunctionWatch: the calls of the work and of the function that outlive a term
- * </pre>
- *
- * <p>An operator adds a key to the {@code ChangedKeys} between the command and the wake.
  *
  * <h2>The states</h2>
  *
@@ -79,13 +62,8 @@
  * <ol>
  *   <li>The retry keeps its time. If it belongs to a manual run, the command changes nothing.
  *   <li>A scheduled run stays open. A manual run is given up, so that it blocks no new request.
- *   <li>The due times that have passed are dropped. An open run is given up if one has passed.
+ *   <li>The due times that have passed are skipped. An open run is given up if one has passed.
  * </ol>
- *
- * <p>An attempt that is stuck after its time limit or a cancel is <i>abandoned</i>: the lane
- * records its failure and ends the term. A key's attempt is also abandoned if it is stuck after the
- * end of its term, and it ends only its own view of the lease. The thread of the term then takes
- * the key back and records the failure, and the stuck thread takes no further step.
  *
  * <p>This package is internal to Tenure and may change with every release.
  */

@@ -3,6 +3,7 @@ package io.tenure.internal.recipe.job.keys;
 import io.tenure.JobRun;
 import io.tenure.SingletonTask;
 import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.recipe.job.rules.Pauses;
 import io.tenure.internal.recipe.job.run.CommandCell;
 import io.tenure.internal.recipe.job.run.JobCell;
 import io.tenure.internal.recipe.job.run.Runner;
@@ -49,7 +50,7 @@ final class JobPause {
     Instant now = context.config.clock().instant();
     Instant stillPaused = before.paused().isPresent() ? Runner.stillPausedAt(context) : Instant.MIN;
     return told.lastPause()
-        .map(pause -> told.after(pause.until(Runner.endOfPause(pause.end(), stillPaused, now))))
+        .map(pause -> told.after(pause.until(Pauses.correctedEnd(pause.end(), stillPaused, now))))
         .orElse(told);
   }
 

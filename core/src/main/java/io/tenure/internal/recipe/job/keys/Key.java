@@ -8,7 +8,6 @@ import io.tenure.internal.recipe.job.rules.Wait;
 import io.tenure.internal.recipe.job.run.Attempt;
 import io.tenure.internal.recipe.job.run.JobScope;
 import io.tenure.internal.recipe.job.run.RunLog;
-import io.tenure.internal.recipe.job.run.RunRecorder;
 import io.tenure.internal.recipe.job.run.Runner;
 import io.tenure.internal.recipe.job.run.ScheduleVersions;
 import io.tenure.internal.recipe.job.stored.JobCommands;
@@ -86,12 +85,8 @@ final class Key implements JobScope.Host {
     this.runner = new Runner(scope, versions);
   }
 
-  RunRecorder runs() {
-    return runner.runs;
-  }
-
-  boolean wasPaused() {
-    return runner.wasPaused();
+  Runner runner() {
+    return runner;
   }
 
   Result advance(boolean withAttempt) {
@@ -100,11 +95,7 @@ final class Key implements JobScope.Host {
 
   /** Goes on where the thread of a stuck attempt has left off. */
   Result advanceAfter(JobRun stuck) {
-    return takeSteps(
-        () -> {
-          runner.runs.recordStuck(stuck);
-          return runner.advance(false);
-        });
+    return takeSteps(() -> runner.advanceAfter(stuck));
   }
 
   /** The user's schedule may throw anything, which must not stop other keys. */

@@ -163,8 +163,7 @@ final class KeySummary {
       if (failure.filter(run -> run.outcome() == JobRun.Outcome.GIVEN_UP).isPresent()) {
         givenUp.add(key.name);
       }
-      if (key.runs().commands.known().paused().isPresent()
-          || isUnreadAndWas(KeyCensus::paused, key)) {
+      if (key.runner().commands().paused().isPresent() || isUnreadAndWas(KeyCensus::paused, key)) {
         paused.add(key.name);
       }
       if ((isPaused || !key.isPaused) && key.due.isBefore(next)) {

@@ -85,7 +85,7 @@ final class KeyThreads implements StuckKeys.Threads {
   }
 
   void stopWatching() {
-    workers.values().forEach(worker -> worker.key().runs().stopWatching());
+    workers.values().forEach(worker -> worker.key().runner().slot().stopWatching());
   }
 
   /** Leaves a key's thread to itself, because it is stuck. Only the lane may call this method. */
@@ -104,7 +104,7 @@ final class KeyThreads implements StuckKeys.Threads {
   public boolean abandonAll() {
     boolean isAnyStuck = false;
     for (Worker worker : workers.values()) {
-      isAnyStuck |= worker.key().runs().abandon();
+      isAnyStuck |= worker.key().runner().slot().abandon();
     }
     return isAnyStuck;
   }

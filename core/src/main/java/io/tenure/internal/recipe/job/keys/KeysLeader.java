@@ -185,8 +185,8 @@ public final class KeysLeader implements JobLeader {
     Instant now = context.config.clock().instant();
     for (Key key : roster.keys()) {
       if (isCommanded.test(key.name)) {
-        key.runs().expectCommands();
-        context.lane.execute(() -> key.runs().wake());
+        key.runner().slot().expectCommands();
+        context.lane.execute(() -> key.runner().slot().wake());
         // Overdue keys come first, so that a stream of commands cannot hold them up.
         agenda.revisit(key, key.due.isBefore(now) ? key.due : now);
       }
@@ -224,10 +224,10 @@ public final class KeysLeader implements JobLeader {
       return;
     }
     if (result.failure().isEmpty()) {
-      key.record = Optional.of(key.runs().journal.record());
+      key.record = Optional.of(key.runner().record());
       key.record.ifPresent(summary::include);
       key.due = key.record.flatMap(RunRecord::nextDue).orElse(Instant.MAX);
-      key.isPaused = key.wasPaused();
+      key.isPaused = key.runner().wasPaused();
     }
     Wait wait = result.next().orElseGet(this::laterRetry);
     if (wait instanceof Wait.ClockBehind behind) {
@@ -240,7 +240,7 @@ public final class KeysLeader implements JobLeader {
           .ifPresentOrElse(e -> summary.broken(key.name, e), () -> summary.clearProblem(key.name));
     }
     // The job may have been resumed after the key's thread had seen the pause.
-    key.isStale |= result.failure().isEmpty() && key.isPaused && key.runs().pausedSince().isEmpty();
+    key.isStale |= result.failure().isEmpty() && key.isPaused && !key.runner().isPaused();
     agenda.takeBack(key, wait);
     roster.dropIfUnwanted(key);
   }

@@ -11,14 +11,27 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The periods whose due times are skipped on purpose, and so need no report. It does no I/O. */
+/** The periods whose due times are skipped on purpose, and so need no report. */
 public record Pauses(List<Pause> periods) {
   public static Pauses of(JobCommands... commands) {
     return new Pauses(Stream.of(commands).flatMap(told -> told.pauses().stream()).toList());
   }
 
+  /** Corrects the operator's time of a resumption if the leader knows that it is wrong. */
+  public static Instant correctedEnd(Instant resumed, Instant stillPaused, Instant now) {
+    return resumed.isAfter(now) ? now : JobProgress.later(resumed, stillPaused);
+  }
+
+  /** Returns when the latest of the pauses began that have not ended. */
+  public Optional<Instant> lastingSince() {
+    return periods.stream()
+        .filter(pause -> pause.end().equals(Instant.MAX))
+        .flatMap(pause -> pause.start().stream())
+        .max(Instant::compareTo);
+  }
+
   /** Returns the end of the latest pause, which is {@code now} while a pause lasts. */
-  public Instant skipsUpTo(Instant now) {
+  Instant skipsUpTo(Instant now) {
     Instant end = periods.stream().map(Pause::end).reduce(Instant.MIN, JobProgress::later);
     return end.equals(Instant.MAX) ? now : end;
   }
@@ -27,7 +40,7 @@ public record Pauses(List<Pause> periods) {
    * Returns the end of the latest pause in which a time after {@code done} was due. A key may have
    * waited for a slot since before a pause, and that time does not count.
    */
-  public Optional<Instant> endOfLatestWithDueTime(Schedule schedule, Instant done) {
+  Optional<Instant> endOfLatestWithDueTime(Schedule schedule, Instant done) {
     return periods.stream()
         .filter(pause -> pause.end().isAfter(done) && hasDueTime(pause, schedule, done))
         .map(Pause::end)
@@ -41,7 +54,7 @@ public record Pauses(List<Pause> periods) {
         && !start.map(it -> JobProgress.next(schedule, it)).orElse(first).isAfter(pause.end());
   }
 
-  public boolean cover(Instant time) {
+  boolean cover(Instant time) {
     return endOfPauseAt(time).isPresent();
   }
 
@@ -49,7 +62,7 @@ public record Pauses(List<Pause> periods) {
    * Returns the due times that a record has not reached, up to and including {@code end}, that lie
    * in no pause. The list has at most {@link JobProgress#MAX_MISSED} times.
    */
-  public List<Instant> timesOutside(Schedule schedule, JobProgress record, Instant end) {
+  List<Instant> timesOutside(Schedule schedule, JobProgress record, Instant end) {
     if (schedule instanceof FixedDelay) {
       // A fixed delay has only one due time until that run has ended.
       Instant due = record.first(schedule);

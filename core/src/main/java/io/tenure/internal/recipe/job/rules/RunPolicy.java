@@ -26,7 +26,7 @@ public record RunPolicy(
   }
 
   /** Returns whether it is too late to start an attempt of a scheduled run. */
-  public boolean isLate(Instant due, Instant now) {
+  boolean isLate(Instant due, Instant now) {
     return startWithin.filter(it -> Duration.between(due, now).compareTo(it) > 0).isPresent();
   }
 }

@@ -4,6 +4,11 @@ import java.time.Instant;
 
 /** What the job waits for. A command or a changed schedule ends any wait. */
 public sealed interface Wait {
+  /** Only a command or a changed schedule ends this wait. */
+  static Wait forever() {
+    return new Until(Instant.MAX);
+  }
+
   /** An attempt can start at this time of the wall clock, which may have passed. */
   record Until(Instant due) implements Wait {}
 

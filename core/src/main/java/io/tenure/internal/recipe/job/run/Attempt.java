@@ -20,7 +20,6 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 
 /**
  * Calls a job's work once, and ends the call early at its time limit or at a cancel. The job's
@@ -42,7 +41,6 @@ public final class Attempt {
   private final JobScope scope;
   private final RunPolicy policy;
   private final OpenRun run;
-  private final Consumer<JobCommands> onCommands;
   private final JobId id;
   private final Lease lease;
   private final Thread thread = Thread.currentThread();
@@ -69,15 +67,13 @@ public final class Attempt {
    *
    * @param run the run, whose starts include this attempt
    * @param expected how long the attempt may take before it has overrun
-   * @param onCommands receives the commands that are read during the attempt, on the lane
    */
-  Attempt(JobScope scope, OpenRun run, Duration expected, Consumer<JobCommands> onCommands) {
+  Attempt(JobScope scope, OpenRun run, Duration expected) {
     this.scope = scope;
     this.context = scope.context();
     this.term = scope.term();
     this.policy = scope.policy();
     this.run = run;
-    this.onCommands = onCommands;
     this.id = scope.id();
     this.lease = id.key().isPresent() ? new AttemptLease(term.lease, id.key().get()) : term.lease;
     this.started = context.config.clock().instant();
@@ -249,7 +245,7 @@ public final class Attempt {
 
   private void obey(JobCommands commands) {
     if (isWatched()) {
-      onCommands.accept(commands);
+      scope.host().remember(commands);
       if (commands.cancels(run)) {
         stop(new CancellationException(run + " was cancelled by an operator"));
       }

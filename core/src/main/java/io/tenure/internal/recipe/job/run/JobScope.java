@@ -23,7 +23,6 @@ public record JobScope(
     Host host) {
   /** All that differs between a job and a key. Each overrides only what concerns it. */
   public interface Host {
-
     RunLog log();
 
     /**

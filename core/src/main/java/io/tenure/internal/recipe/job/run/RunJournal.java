@@ -87,7 +87,7 @@ public final class RunJournal {
   }
 
   /** Returns the record as this leader has last tried to store it. */
-  public RunRecord record() {
+  RunRecord record() {
     return record;
   }
 

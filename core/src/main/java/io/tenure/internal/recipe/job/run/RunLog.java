@@ -8,6 +8,8 @@ import io.tenure.internal.concurrent.Throttle;
 import io.tenure.internal.execution.Durations;
 import io.tenure.internal.execution.EventLog;
 import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.recipe.job.rules.Dropped;
+import io.tenure.internal.recipe.job.rules.ScheduleChange;
 import io.tenure.internal.recipe.job.run.KeyWarnings.Kind;
 import io.tenure.internal.recipe.job.stored.JobId;
 import io.tenure.internal.recipe.job.stored.OpenRun;
@@ -28,8 +30,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  * number of warnings. Thread-safe.
  */
 public final class RunLog {
-
-  static final String DISABLED = "the job was disabled before they had run";
 
   private static final ClientLog log = ClientLog.of(SingletonTask.class);
   private static final ClientLog scheduleLog = ClientLog.of("io.tenure.ScheduledWork");
@@ -93,26 +93,49 @@ public final class RunLog {
     };
   }
 
-  /** {@code RunsMissed} has no room for a key, so a key reports the times as dropped too. */
-  void missed(JobId id, List<Instant> missed, Instant due) {
-    if (!missed.isEmpty()) {
-      emit(
-          id,
-          new CoordinationEvent.RunsMissed(name, missed, due),
-          () ->
-              dropped(
-                  id, missed, "they were missed, and only the run for " + due + " is caught up"));
+  /** Reports due times that will never run. No other method does that. */
+  void dropped(JobId id, Dropped dropped) {
+    if (dropped.times().isEmpty()) {
+      return;
+    }
+    if (dropped.caughtUp().isPresent()) {
+      // This event has no room for a key, so a key reports the times as dropped too.
+      var missed =
+          new CoordinationEvent.RunsMissed(name, dropped.times(), dropped.caughtUp().get());
+      emit(id, missed, () -> announceDropped(id, dropped));
+    } else {
+      announceDropped(id, dropped);
     }
   }
 
-  void dropped(JobId id, List<Instant> dropped, String reason) {
-    if (!dropped.isEmpty()) {
-      context.events.emit(new JobEvent.RunsDropped(name, id.key(), dropped));
-      warn(
-          id,
-          Kind.DROPPED,
-          "%s: %d due times since %s are dropped, because %s"
-              .formatted(id, dropped.size(), dropped.get(0), reason));
+  private void announceDropped(JobId id, Dropped dropped) {
+    List<Instant> times = dropped.times();
+    context.events.emit(new JobEvent.RunsDropped(name, id.key(), times));
+    warn(
+        id,
+        Kind.DROPPED,
+        "%s: %d due times since %s are dropped, because %s"
+            .formatted(id, times.size(), times.get(0), reason(dropped)));
+  }
+
+  private static String reason(Dropped dropped) {
+    return switch (dropped.reason()) {
+      case MISSED ->
+          "they were missed, and only the run for %s is caught up"
+              .formatted(dropped.caughtUp().orElseThrow());
+      case LATE -> "they are later than startWithin allows";
+      case WAITING_AT_PAUSE -> "they were still waiting when a pause began";
+      case SCHEDULE_CHANGED -> "its schedule has changed";
+      case DISABLED -> "the job was disabled before they had run";
+      case ABSENT -> "the function did not return the key for more than ten minutes";
+    };
+  }
+
+  void adopted(JobId id, ScheduleChange.Kind kind) {
+    if (kind == ScheduleChange.Kind.SWITCHED_ON) {
+      scheduleLog.info("{} was switched on, so earlier times are not caught up", id);
+    } else if (kind == ScheduleChange.Kind.CHANGED) {
+      scheduleLog.info("{} has a new schedule", id);
     }
   }
 

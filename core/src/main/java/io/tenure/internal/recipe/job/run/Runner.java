@@ -1,39 +1,43 @@
 package io.tenure.internal.recipe.job.run;
 
-import io.tenure.Schedule;
+import io.tenure.JobRun;
 import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.recipe.job.rules.Action;
+import io.tenure.internal.recipe.job.rules.Cleanup;
+import io.tenure.internal.recipe.job.rules.Facts;
+import io.tenure.internal.recipe.job.rules.NextStep;
 import io.tenure.internal.recipe.job.rules.Pauses;
+import io.tenure.internal.recipe.job.rules.ScheduleChange;
+import io.tenure.internal.recipe.job.rules.Step;
 import io.tenure.internal.recipe.job.rules.Wait;
 import io.tenure.internal.recipe.job.stored.CellKind;
 import io.tenure.internal.recipe.job.stored.JobCommands;
-import io.tenure.internal.recipe.job.stored.JobCommands.Pause;
 import io.tenure.internal.recipe.job.stored.JobId;
 import io.tenure.internal.recipe.job.stored.JobProgress;
 import io.tenure.internal.recipe.job.stored.KeyPresence;
 import io.tenure.internal.recipe.job.stored.OpenRun;
-import io.tenure.internal.recipe.task.TaskTerm;
+import io.tenure.internal.recipe.job.stored.RunRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Decides what a job or one of its keys does next, during one term. {@link #step} implements the
- * table of states in the package's overview. It returns instead of waiting, so an idle key needs no
- * thread. One thread at a time, which is called the job's thread, uses this class.
+ * Runs a job or one of its keys during one term: it reads the cells, asks the rules, and performs
+ * their actions. It returns instead of waiting, so an idle key needs no thread. One thread at a
+ * time, which is called the job's thread, uses this class, except where a method says otherwise.
  */
 public final class Runner {
-
-  private static final Wait NEVER = new Wait.Until(Instant.MAX);
-
-  public final RunRecorder runs;
-
   private final JobScope scope;
-  private final QueueContext context;
-  private final TaskTerm term;
   private final JobScope.Host host;
+  private final RunnerCells cells;
+  private final AttemptSlot slot;
+  private final Retries retries;
+  private final RunRecorder recorder;
 
+  /** The progress as it was last read. */
   private Optional<JobProgress> known = Optional.empty();
+
   private boolean mayAttempt;
   private boolean wasPaused;
   private boolean idlesInPause;
@@ -43,10 +47,11 @@ public final class Runner {
 
   public Runner(JobScope scope, ScheduleVersions versions) {
     this.scope = scope;
-    this.context = scope.context();
-    this.term = scope.term();
     this.host = scope.host();
-    this.runs = new RunRecorder(scope, versions);
+    this.cells = RunnerCells.of(scope, versions);
+    this.slot = new AttemptSlot(scope.context());
+    this.retries = new Retries(scope.context().ticker);
+    this.recorder = new RunRecorder(scope, cells, slot, retries);
   }
 
   /**
@@ -56,15 +61,159 @@ public final class Runner {
    */
   public Wait advance(boolean withAttempt) {
     mayAttempt = withAttempt;
-    stillPaused = idlesInPause ? stillPausedAt(context) : Instant.MIN;
+    stillPaused = idlesInPause ? stillPausedAt(scope.context()) : Instant.MIN;
     idlesInPause = false;
     Optional<Wait> wait = Optional.empty();
-    while (wait.isEmpty() && term.isActive()) {
-      known = runs.progress.read().map(JobProgress::decode);
+    while (wait.isEmpty() && scope.term().isActive()) {
+      known = cells.progress().read().map(JobProgress::decode);
       known.ifPresent(host::remember);
-      wait = prepare(scope.now());
+      if (known.isPresent()) {
+        wait = takeStep(known.get(), scope.now());
+      } else {
+        createProgress(scope.now());
+      }
     }
-    return wait.orElse(NEVER);
+    return wait.orElseGet(Wait::forever);
+  }
+
+  /** Goes on where the thread of a stuck attempt has left off, without a further attempt. */
+  public Wait advanceAfter(JobRun stuck) {
+    recorder.recordStuck(stuck);
+    return advance(false);
+  }
+
+  private void createProgress(Instant now) {
+    if (host.expectsRecords()) {
+      scope.term().pause(scope.context().config.renewEveryNanos(), new CompletableFuture<Void>());
+    } else {
+      cells.progress().write(cells.schedules().firstProgress(now));
+    }
+  }
+
+  /** Does the first thing that is needed. Returns empty if another step can follow at once. */
+  private Optional<Wait> takeStep(JobProgress progress, Instant now) {
+    if (isAheadOf(now)) {
+      return Optional.of(clockBehind(progress, now));
+    }
+    Optional<KeyPresence> returned =
+        host.presence().filter(it -> Cleanup.hasAbsenceToSkip(progress, it));
+    if (returned.isPresent()) {
+      performAll(
+          Cleanup.afterAbsence(
+              progress, returned.get(), readPauses(), cells.schedules().readPlanned()));
+      return Optional.empty();
+    }
+    cells.schedules().followChange();
+    if (!cells.schedules().isRecorded()) {
+      adoptSchedule(progress, now);
+      return Optional.empty();
+    }
+    cells.schedules().refreshUpcoming(progress);
+    Facts facts = readFacts(progress, now);
+    List<Action> cleanup = Cleanup.next(facts, stillPaused);
+    if (!cleanup.isEmpty()) {
+      performAll(cleanup);
+      return Optional.empty();
+    }
+    return attemptOrWait(facts);
+  }
+
+  private void adoptSchedule(JobProgress progress, Instant now) {
+    ScheduleChange.Decision decision = cells.schedules().compare(progress, readPauses(), now);
+    host.log().adopted(scope.id(), decision.kind());
+    if (performAll(decision.actionsFrom(progress))) {
+      cells.schedules().record(decision);
+    }
+  }
+
+  private Optional<Wait> attemptOrWait(Facts facts) {
+    Optional<OpenRun> open = facts.openRun();
+    wasPaused = facts.pausedSince().isPresent();
+    idlesInPause = facts.commands().paused().isPresent() && facts.commands().request().isEmpty();
+    host.showPause(facts.pausedSince());
+    cells.journal().plan(facts.firstDue(), wasPaused, open, open.flatMap(retries::shownTime));
+
+    Step step = NextStep.of(facts, open.flatMap(retries::pending), mayAttempt && host.isWanted());
+    performAll(step.actions());
+    return step.waitsFor();
+  }
+
+  /** Stops and returns false if a write finds that an operator has changed its cell. */
+  private boolean performAll(List<Action> actions) {
+    for (Action action : actions) {
+      if (!perform(action)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean perform(Action action) {
+    if (action instanceof Action.StoreProgress store) {
+      return cells.progress().write(store.progress());
+    }
+    if (action instanceof Action.StoreCommands store) {
+      return cells.commands().write(store.commands());
+    }
+    if (action instanceof Action.GiveUp giveUp) {
+      return recorder.giveUp(giveUp);
+    }
+    if (action instanceof Action.Start start) {
+      mayAttempt = false;
+      return recorder.count(start)
+          && performAll(NextStep.afterStart(start, scope.policy(), scope.now()));
+    }
+    if (action instanceof Action.Call call) {
+      recorder.call(call.start());
+      return true;
+    }
+    host.log().dropped(scope.id(), ((Action.Report) action).dropped());
+    return true;
+  }
+
+  /** Reads the commands before every attempt too, because an operator's wake may have failed. */
+  private Facts readFacts(JobProgress progress, Instant now) {
+    boolean mayStart = facts(progress, now).isRunWaiting() && mayAttempt;
+    if (mayStart || slot.isWoken()) {
+      readCommands();
+    }
+    return facts(progress, now);
+  }
+
+  private Facts facts(JobProgress progress, Instant now) {
+    boolean isKey = scope.id().key().isPresent();
+    return new Facts(
+        scope.policy(), cells.schedule(), progress, commands(), host.sharedCommands(), isKey, now);
+  }
+
+  private Pauses readPauses() {
+    if (slot.isWoken()) {
+      readCommands();
+    }
+    return pauses();
+  }
+
+  private Pauses pauses() {
+    return Pauses.of(commands(), host.sharedCommands());
+  }
+
+  private void readCommands() {
+    slot.clearWake();
+    cells.commands().read();
+    host.remember(commands());
+  }
+
+  private Wait clockBehind(JobProgress progress, Instant now) {
+    JobId id = scope.id();
+    return new Wait.ClockBehind(
+        ("the schedule of %s has run up to %s, but this host's clock is at %s, so one of the"
+                + " clocks is wrong; if it was that of an earlier leader, run 'tenure job reset',"
+                + " or delete the cell '%s'")
+            .formatted(
+                id.key().isEmpty() ? "'" + id.name() + "'" : id,
+                progress.latest(),
+                now,
+                id.cell(CellKind.PROGRESS)));
   }
 
   /** An idle leader learns of a command within a renewal interval, and so well within a TTL. */
@@ -72,9 +221,24 @@ public final class Runner {
     return context.config.clock().instant().minusNanos(context.config.ttlNanos());
   }
 
-  /** Corrects the operator's time of a resumption if the leader knows that it is wrong. */
-  public static Instant endOfPause(Instant resumed, Instant stillPaused, Instant now) {
-    return resumed.isAfter(now) ? now : JobProgress.later(resumed, stillPaused);
+  /** Returns the way to wake this runner, or stop its attempt. Any thread may call this method. */
+  public AttemptSlot slot() {
+    return slot;
+  }
+
+  /** Returns the commands as they were last read or written. Any thread may call this method. */
+  public JobCommands commands() {
+    return cells.commands().known();
+  }
+
+  /** Returns what this runner has last tried to store for operators. */
+  public RunRecord record() {
+    return cells.journal().record();
+  }
+
+  /** Returns whether the known commands pause the job. A key is also paused while its job is. */
+  public boolean isPaused() {
+    return pauses().lastingSince().isPresent();
   }
 
   /** Returns whether the job was paused at its last step. */
@@ -84,156 +248,6 @@ public final class Runner {
 
   /** Returns whether the progress that was last read lies too far in the future. */
   public boolean isAheadOf(Instant now) {
-    return known.filter(record -> record.isAheadOf(now, runs.planned.schedule())).isPresent();
-  }
-
-  /** Brings the records into line with the schedule, or takes a {@link #step} if they are. */
-  private Optional<Wait> prepare(Instant now) {
-    Optional<KeyPresence> returned = host.presence().filter(KeyPresence::hasReturned);
-    if (known.isEmpty() && host.expectsRecords()) {
-      term.pause(context.config.renewEveryNanos(), new CompletableFuture<Void>());
-    } else if (known.isEmpty()) {
-      runs.progress.write(runs.planned.firstProgress(now));
-    } else if (isAheadOf(now)) {
-      return Optional.of(clockBehind(known.get(), now));
-    } else if (returned
-        .map(KeyPresence::since)
-        .filter(known.get().latest()::isBefore)
-        .isPresent()) {
-      dropAbsence(known.get(), returned.get());
-    } else if (!runs.planned.hasBegun()) {
-      runs.planned.begin(runs.progress, known.get(), now, readPauses());
-    } else {
-      return step(known.get(), now);
-    }
-    return Optional.empty();
-  }
-
-  /** Drops the due times of a key's long absence, and a run that has been open since before. */
-  private void dropAbsence(JobProgress record, KeyPresence returned) {
-    Instant end = returned.disabled().orElse(returned.since());
-    List<Instant> dropped = readPauses().timesOutside(runs.planned.readPlanned(), record, end);
-    JobProgress next = record.skippedUpTo(returned.since());
-    Optional<OpenRun> open = record.openRun();
-    if (open.isPresent() ? runs.giveUp(next, open.get()) : runs.progress.write(next)) {
-      String reason =
-          returned.disabled().isPresent()
-              ? RunLog.DISABLED
-              : "the function did not return the key for more than ten minutes";
-      host.log().dropped(scope.id(), dropped, reason);
-    }
-  }
-
-  private Pauses readPauses() {
-    if (runs.isWoken()) {
-      runs.readCommands();
-    }
-    return Pauses.of(runs.commands.known(), host.sharedCommands());
-  }
-
-  /** Takes the next step, which is to give a run up, obey a command, or make an attempt. */
-  private Optional<Wait> step(JobProgress record, Instant now) {
-    runs.planned.refreshUpcoming(record);
-    Optional<Instant> due = record.due(runs.planned.schedule(), now);
-    boolean isWaiting = due.isPresent() || runs.commands.known().request().isPresent();
-    if (runs.isWoken() || (isWaiting && mayAttempt)) {
-      runs.readCommands();
-    }
-    JobCommands told = runs.commands.known();
-    Optional<OpenRun> over =
-        record.openRun().filter(runs::isOver).or(() -> told.manualRun().filter(runs::isOver));
-    // The end of the whole job's pause stays stored, because each key comes to it in its own time.
-    Optional<Instant> shared = skipsKeyUpTo(record, host.sharedCommands());
-    if (over.isPresent()) {
-      runs.giveUp(record, over.get());
-    } else if (told.cancelled().isPresent()) {
-      runs.commands.write(told.withoutCancel());
-    } else if (told.lastPause().isPresent()) {
-      Pause stored = told.lastPause().get();
-      Pause pause = stored.until(endOfPause(stored.end(), stillPaused, now));
-      JobCommands corrected = told.after(pause);
-      Optional<Instant> end =
-          scope.id().key().isPresent() ? skipsKeyUpTo(record, corrected) : corrected.resumed();
-      if (end.isEmpty() || resume(record, end.get(), corrected)) {
-        runs.commands.write(runs.commands.known().withoutResumption());
-      }
-    } else if (shared.isPresent()) {
-      resume(record, shared.get(), told);
-    } else {
-      return attempt(record, due, now);
-    }
-    return Optional.empty();
-  }
-
-  private Optional<Wait> attempt(JobProgress record, Optional<Instant> due, Instant now) {
-    showPause(runs.pausedSince());
-    Optional<JobCommands.Request> request = runs.commands.known().request();
-    Optional<OpenRun> manual = request.map(JobCommands.Request::run);
-    Optional<OpenRun> open = manual.or(record::openRun);
-    Instant first = record.first(runs.planned.schedule());
-    runs.journal.plan(first, wasPaused, open, open.flatMap(runs::retryAt));
-    long retryInNanos = open.map(runs::retryInNanos).orElse(0L);
-    if (manual.isEmpty() && (wasPaused || due.isEmpty())) {
-      idlesInPause = runs.commands.known().paused().isPresent();
-      return Optional.of(wasPaused ? NEVER : new Wait.Until(first));
-    } else if (retryInNanos > 0) {
-      return Optional.of(new Wait.Retry(context.ticker.read() + retryInNanos));
-    } else if (manual.isEmpty() && scope.policy().isLate(due.orElseThrow(), now)) {
-      runs.giveUpLate(record, due.orElseThrow());
-    } else if (!mayAttempt || !host.isWanted()) {
-      // A request's time comes from the operator's clock, which must not delay the run.
-      Instant since = request.map(it -> it.at().isAfter(now) ? now : it.at()).orElse(first);
-      return Optional.of(new Wait.Until(since));
-    } else {
-      mayAttempt = false;
-      manual.ifPresentOrElse(
-          run -> runs.runManually(record, run), () -> runs.runScheduled(record, due.orElseThrow()));
-    }
-    return Optional.empty();
-  }
-
-  /** Returns the time up to which a key skips its due times, once it is resumed. */
-  private Optional<Instant> skipsKeyUpTo(JobProgress record, JobCommands told) {
-    return told.paused().isPresent()
-        ? Optional.empty()
-        : Pauses.of(told).endOfLatestWithDueTime(runs.planned.schedule(), record.latest());
-  }
-
-  /**
-   * Drops the due times up to the end of a pause, and an open run that one of them has superseded.
-   * Returns true once all of that is stored.
-   */
-  private boolean resume(JobProgress record, Instant end, JobCommands told) {
-    Schedule schedule = runs.planned.schedule();
-    List<Instant> dropped =
-        Pauses.of(told, host.sharedCommands()).timesOutside(schedule, record, end);
-    Optional<OpenRun> superseded =
-        record.openRun().filter(run -> !JobProgress.next(schedule, run.due()).isAfter(end));
-    boolean isStored =
-        superseded.isPresent()
-            ? runs.giveUp(record.skippedUpTo(end), superseded.get())
-            : runs.progress.write(record.resumed(end, schedule));
-    if (isStored) {
-      host.log().dropped(scope.id(), dropped, "they were still waiting when a pause began");
-    }
-    return isStored && superseded.isEmpty();
-  }
-
-  private void showPause(Optional<Instant> since) {
-    host.showPause(since);
-    wasPaused = since.isPresent();
-  }
-
-  private Wait clockBehind(JobProgress record, Instant now) {
-    JobId id = scope.id();
-    return new Wait.ClockBehind(
-        ("the schedule of %s has run up to %s, but this host's clock is at %s, so one of the"
-                + " clocks is wrong; if it was that of an earlier leader, run 'tenure job reset',"
-                + " or delete the cell '%s'")
-            .formatted(
-                id.key().isEmpty() ? "'" + id.name() + "'" : id,
-                record.latest(),
-                now,
-                id.cell(CellKind.PROGRESS)));
+    return known.filter(progress -> progress.isAheadOf(now, cells.schedule())).isPresent();
   }
 }

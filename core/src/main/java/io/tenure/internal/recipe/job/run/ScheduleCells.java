@@ -3,25 +3,21 @@ package io.tenure.internal.recipe.job.run;
 import io.tenure.Schedule;
 import io.tenure.Versioned;
 import io.tenure.internal.recipe.job.rules.Pauses;
+import io.tenure.internal.recipe.job.rules.ScheduleChange;
 import io.tenure.internal.recipe.job.stored.CellKind;
 import io.tenure.internal.recipe.job.stored.FixedDelay;
 import io.tenure.internal.recipe.job.stored.JobProgress;
 import io.tenure.internal.recipe.job.stored.KeyPresence;
 import io.tenure.internal.recipe.job.stored.ScheduleHistory;
 import io.tenure.internal.recipe.job.stored.UpcomingTimes;
-import io.tenure.spi.ClientLog;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 
 /**
- * Keeps the cells {@code planned:} and {@code upcoming:} up to date during one term, and decides
- * what a change of the schedule does to missed times. Only the job's thread uses this class.
+ * Keeps the cells {@code planned:} and {@code upcoming:} up to date during one term. Only the job's
+ * thread uses this class.
  */
 final class ScheduleCells {
-  private static final ClientLog log = ClientLog.of("io.tenure.ScheduledWork");
 
   private final JobScope scope;
   private final ScheduleVersions versions;
@@ -30,6 +26,9 @@ final class ScheduleCells {
 
   /** The schedules as they were stored, or empty until this leader has added the one in force. */
   private Optional<ScheduleHistory> known = Optional.empty();
+
+  /** The history as it was last read. */
+  private Optional<ScheduleHistory> found = Optional.empty();
 
   /** The schedule that the one in force has replaced during this term. */
   private Optional<Schedule> former = Optional.empty();
@@ -45,32 +44,6 @@ final class ScheduleCells {
     return upcoming.restrict(versions.schedule());
   }
 
-  /**
-   * Reads which due times were planned before the schedule in force appeared. Where the stored list
-   * ends, that schedule continues it.
-   */
-  Schedule readPlanned() {
-    Schedule schedule = versions.schedule();
-    List<Instant> listed = upcoming.read().map(UpcomingTimes::times).orElse(List.of());
-    return schedule instanceof FixedDelay
-        ? schedule
-        : after ->
-            listed.stream()
-                .filter(after::isBefore)
-                .findFirst()
-                .orElseGet(() -> schedule.next(after));
-  }
-
-  /** Returns whether the schedule is recorded. If it is, any following change is put into force. */
-  boolean hasBegun() {
-    Schedule before = schedule();
-    if (known.isPresent() && versions.advance()) {
-      former = Optional.of(before).filter(it -> !(it instanceof FixedDelay));
-      known = Optional.empty();
-    }
-    return known.isPresent();
-  }
-
   /** Returns the progress of a job or key that has none, because it is new or was reset. */
   JobProgress firstProgress(Instant now) {
     Optional<Instant> seen = scope.host().presence().map(KeyPresence::since).or(versions::appeared);
@@ -78,123 +51,49 @@ final class ScheduleCells {
     return JobProgress.begun(isNew ? seen.get() : now, versions.schedule());
   }
 
-  /**
-   * Records the schedule in the store. If an operator changes one of the job's cells in the
-   * meantime, the write fails and {@link #hasBegun} stays false, so the caller tries again.
-   */
-  void begin(JobCell progress, JobProgress record, Instant now, Pauses pauses) {
-    Schedule schedule = versions.schedule();
-    Instant appeared = versions.appeared().orElse(now);
-    String id = ScheduleHistory.id(schedule);
+  /** Reads which due times were planned before the schedule in force appeared. */
+  Schedule readPlanned() {
+    return ScheduleChange.planned(upcoming.read(), versions.schedule());
+  }
+
+  /** Puts the function's next schedule into force, once the present one is recorded. */
+  void followChange() {
+    Schedule before = schedule();
+    if (isRecorded() && versions.advance()) {
+      former = Optional.of(before).filter(it -> !(it instanceof FixedDelay));
+      known = Optional.empty();
+    }
+  }
+
+  boolean isRecorded() {
+    return known.isPresent();
+  }
+
+  /** Reads the cells, and compares them with the schedule in force. */
+  ScheduleChange.Decision compare(JobProgress progress, Pauses pauses, Instant now) {
     Optional<UpcomingTimes> listed = upcoming.read();
     Optional<Versioned> stored = cell.read();
-    Optional<ScheduleHistory> before = stored.flatMap(ScheduleHistory::decode);
-    ScheduleHistory next =
-        before
-            .map(it -> versions.appeared().isEmpty() ? it.ledBy(id, now) : it.changedTo(id, now))
-            .orElseGet(() -> ScheduleHistory.first(id, now));
-    Instant done = JobProgress.later(record.latest(), pauses.skipsUpTo(now));
-    List<Instant> missed = listed.map(it -> it.between(done, appeared)).orElse(List.of());
-    // The id is computed from samples, so only the list may show a change.
-    BooleanSupplier isChange =
-        () ->
-            former.isPresent()
-                || before.map(next::isChangeOf).orElseGet(() -> isOfOtherSchedule(record))
-                || (before.map(it -> it.latest().equals(id)).orElse(true)
-                    && listed
-                        .filter(it -> it.contradicts(schedule, record.latest(), appeared))
-                        .isPresent());
-    Change change;
-    String reason = "its schedule has changed";
-    if (stored.filter(it -> ScheduleHistory.wasOff(it, now)).isPresent()) {
-      // The job was switched off, so missed times and any unfinished run are dropped.
-      log.info("{} was switched on, so earlier times are not caught up", scope.id());
-      change =
-          switchOn(record, stored.flatMap(ScheduleHistory::offSince).orElseThrow(), now, pauses);
-      reason = RunLog.DISABLED;
-    } else if (schedule instanceof FixedDelay) {
-      // A fixed delay counts from the end of the last run, whichever schedule that run had.
-      change = new Change(record, missed);
-    } else if (isChange.getAsBoolean()) {
-      log.info("{} has a new schedule", scope.id());
-      boolean isWhole = listed.filter(it -> it.last().isAfter(appeared)).isPresent();
-      List<Instant> beforePause =
-          listed.stream()
-              .flatMap(it -> it.between(record.latest(), done).stream())
-              .filter(time -> !time.isAfter(appeared) && !pauses.cover(time))
-              .toList();
-      change = change(record, missed, isWhole, done, appeared).alsoDropping(beforePause);
-    } else {
-      change = new Change(record, missed.stream().filter(time -> !names(schedule, time)).toList());
-    }
-    if (!change.progress().equals(record) && !progress.write(change.progress())) {
-      return;
-    }
-    // The times are gone with that write, even if the following ones fail.
-    scope.host().log().dropped(scope.id(), change.dropped(), reason);
-    if (change.plan().map(upcoming::write).orElse(true)
-        && (before.equals(Optional.of(next)) || cell.write(next))) {
-      known = Optional.of(next);
+    found = stored.flatMap(ScheduleHistory::decode);
+    Optional<Instant> disabled =
+        stored.filter(it -> ScheduleHistory.wasOff(it, now)).flatMap(ScheduleHistory::offSince);
+    boolean mayPredateHistory = scope.id().key().isEmpty();
+    return ScheduleChange.decide(
+        new ScheduleChange.Recorded(progress, listed, found, disabled),
+        new ScheduleChange.Adopted(
+            versions.schedule(), versions.appeared(), former, mayPredateHistory),
+        pauses,
+        now);
+  }
+
+  /** Stores a decision. If an operator has changed a cell, {@link #isRecorded} stays false. */
+  void record(ScheduleChange.Decision decision) {
+    Optional<ScheduleHistory> next = Optional.of(decision.history());
+    if (decision.upcoming().map(upcoming::write).orElse(true)
+        && (found.equals(next) || cell.write(decision.history()))) {
+      known = next;
       former = Optional.empty();
-      refreshUpcoming(change.progress());
+      refreshUpcoming(decision.progress());
     }
-  }
-
-  /** Only a job can have progress from a version of Tenure that recorded no schedules. */
-  private boolean isOfOtherSchedule(JobProgress record) {
-    return scope.id().key().isEmpty() && !record.isOf(versions.schedule());
-  }
-
-  /** What a new schedule does to the job's cells, and which due times it drops. */
-  private record Change(JobProgress progress, Optional<UpcomingTimes> plan, List<Instant> dropped) {
-    Change(JobProgress progress, List<Instant> dropped) {
-      this(progress, Optional.empty(), dropped);
-    }
-
-    Change alsoDropping(List<Instant> earlier) {
-      return new Change(progress, plan, Stream.concat(earlier.stream(), dropped.stream()).toList());
-    }
-  }
-
-  private Change switchOn(JobProgress record, Instant disabled, Instant now, Pauses pauses) {
-    List<Instant> missed = pauses.timesOutside(readPlanned(), record, disabled);
-    return new Change(JobProgress.begun(record.skippedUpTo(now).done()), missed)
-        .alsoDropping(record.running().stream().toList());
-  }
-
-  /**
-   * Keeps the latest missed time that both schedules name, and drops all other past times.
-   *
-   * @param isWhole whether {@code missed} reaches the present. If not, its last common time may be
-   *     long superseded
-   */
-  private Change change(
-      JobProgress record, List<Instant> missed, boolean isWhole, Instant done, Instant appeared) {
-    Schedule schedule = versions.schedule();
-    // The list may have run out, but a leader that had the former schedule can still ask that.
-    Optional<Instant> owed =
-        former
-            .flatMap(
-                it -> JobProgress.begun(done).due(schedule, appeared).filter(t -> names(it, t)))
-            .or(
-                () ->
-                    missed.stream()
-                        .filter(t -> names(schedule, t))
-                        .max(Instant::compareTo)
-                        .filter(t -> isWhole || JobProgress.next(schedule, t).isAfter(appeared)));
-    List<Instant> dropped = missed.stream().filter(it -> !owed.equals(Optional.of(it))).toList();
-    if (owed.isPresent() && record.running().isPresent()) {
-      // The progress has room for one open run, so the list keeps the missed time.
-      UpcomingTimes plan = UpcomingTimes.owing(owed.get(), appeared, schedule);
-      return new Change(record.skippedUpTo(plan.after()), Optional.of(plan), dropped);
-    }
-    JobProgress next =
-        owed.isPresent() ? new JobProgress(appeared, owed, 0) : record.skippedUpTo(appeared);
-    return new Change(next, Optional.of(UpcomingTimes.of(schedule, next.done())), dropped);
-  }
-
-  private static boolean names(Schedule schedule, Instant time) {
-    return JobProgress.next(schedule, time.minusNanos(1)).equals(time);
   }
 
   void refreshUpcoming(JobProgress record) {

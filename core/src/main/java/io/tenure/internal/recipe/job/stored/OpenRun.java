@@ -9,8 +9,9 @@ import java.time.Instant;
  * @param starts how many of its attempts count so far
  */
 public record OpenRun(Instant due, int starts, boolean manual) {
-  public OpenRun withStarts(int count) {
-    return new OpenRun(due, count, manual);
+  /** Returns this run with one more attempt. */
+  public OpenRun started() {
+    return new OpenRun(due, starts + 1, manual);
   }
 
   public boolean is(JobRun attempt) {

@@ -1,0 +1,21 @@
+package io.tenure.internal.recipe.job.run;
+
+import io.tenure.Schedule;
+import io.tenure.internal.recipe.job.stored.CellKind;
+
+/** The cells of one job or key, as its leader uses them during one term. */
+record RunnerCells(
+    JobCell progress, CommandCell commands, ScheduleCells schedules, RunJournal journal) {
+  static RunnerCells of(JobScope scope, ScheduleVersions versions) {
+    return new RunnerCells(
+        scope.cell(CellKind.PROGRESS),
+        new CommandCell(scope.cell(CellKind.COMMANDS)),
+        new ScheduleCells(scope, versions),
+        new RunJournal(scope.context(), scope.term().lease, scope.id(), scope.host().log()));
+  }
+
+  /** Returns the schedule in force. */
+  Schedule schedule() {
+    return schedules.schedule();
+  }
+}
