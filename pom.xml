@@ -1164,6 +1164,8 @@
         <!-- This timeout is longer than the tests' own timeouts, so that it ends only mutants that never finish. -->
         <timeoutConstant>30000</timeoutConstant>
         <targetTests>io.tenure.*</targetTests>
+        <!-- PIT splits this list at blanks, so it cannot read the expression of the quick suite. -->
+        <tests.excluded>full,release</tests.excluded>
         <!--
           Lincheck's tests are excluded because Lincheck rewrites the same classes as PIT. Some database tests are
           excluded because the remaining databases cover the same code.
