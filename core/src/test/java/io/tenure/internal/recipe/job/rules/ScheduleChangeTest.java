@@ -124,7 +124,10 @@ class ScheduleChangeTest {
     Adopted adopted =
         new Adopted(schedule(schedule), Optional.empty(), Optional.empty(), mayPredate);
 
-    assertThat(decide(recorded, adopted, now).kind()).isEqualTo(expected);
+    Decision decision = decide(recorded, adopted, now);
+
+    assertThat(decision.kind()).isEqualTo(expected);
+    assertThat(decision.history().latest()).isEqualTo(ScheduleHistory.id(adopted.schedule()));
   }
 
   @Test
