@@ -119,6 +119,26 @@ public interface JobBuilder {
   }
 
   /**
+   * Lets the job settle on a random replica. By default, the replica that has waited longest leads,
+   * so all jobs tend to run in the same one. The split of several jobs is not even, and the keys of
+   * one job stay together.
+   *
+   * <p>The job moves only between runs: while no run is unfinished or requested, and none is due
+   * within about two TTLs. A more frequent job therefore stays where it is. Once the job has
+   * settled, it moves only if the replicas change.
+   *
+   * <p>A replica attracts the job once it has been a candidate for three TTLs. If it gives the job
+   * up for another reason, such as a stuck run, {@link LeaderLatch#resign} or a revocation, it does
+   * not attract the job again. A leader without this setting keeps the job.
+   *
+   * @return a builder with this setting
+   */
+  @CheckReturnValue
+  default JobBuilder spread() {
+    throw new UnsupportedOperationException(getClass().getName() + " cannot spread jobs");
+  }
+
+  /**
    * Starts the job in this replica, as {@link SingletonTask#schedule} describes. Does not block.
    *
    * @param schedule when the work is due

@@ -60,6 +60,9 @@ public record Identity(String id, String host, long pid, Map<String, String> met
   /** The key of a line that announces a job with keys. */
   public static final String KEYS = "keys";
 
+  /** The key of a line with the replica's rank for a job that is spread. */
+  public static final String RANK = "rank";
+
   /**
    * Copies metadata, and rejects control characters and line breaks, which could forge log lines.
    */

@@ -47,7 +47,11 @@ final class Candidacy implements Contender.Listener {
   private String commandsLine = "";
 
   private Runnable onWake = () -> {};
+  private Announcer announcer = Announcer.NONE;
   private @Nullable Contender contender;
+
+  /** Whether the store has shown the current contender's latest entry behind others. */
+  private boolean isQueued;
 
   /** Why the store refused the current contender, or null. */
   private @Nullable CoordinationException refusal;
@@ -98,9 +102,36 @@ final class Candidacy implements Contender.Listener {
     onWake = wake;
   }
 
+  void announce(Announcer source) {
+    announcer = source;
+    update(payload);
+  }
+
   @Override
   public void woken() {
     onWake.run();
+    announcer.entryStored();
+  }
+
+  @Override
+  public boolean blocked() {
+    if (!isQueued) {
+      isQueued = true;
+      announcer.entryStored();
+    }
+    return true;
+  }
+
+  @Override
+  public void asking() {
+    if (isQueued) {
+      isQueued = false;
+      String before = announcer.lines();
+      announcer.entryLost();
+      if (!announcer.lines().equals(before)) {
+        update(payload);
+      }
+    }
   }
 
   void begin() {
@@ -121,6 +152,7 @@ final class Candidacy implements Contender.Listener {
     if (!waitsUntilFit && !ended) {
       Contender next = new Contender(context, terms, this);
       contender = next;
+      isQueued = false;
       update(payload);
       context.events.emit(new CoordinationEvent.Standby(latch.name()));
       next.enter();
@@ -157,7 +189,7 @@ final class Candidacy implements Contender.Listener {
   void update(byte[] description) {
     payload = description;
     if (contender != null) {
-      contender.update(Identity.append(payload, commandsLine + fitnessLines));
+      contender.update(Identity.append(payload, commandsLine + fitnessLines + announcer.lines()));
     }
   }
 

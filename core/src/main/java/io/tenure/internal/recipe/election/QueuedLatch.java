@@ -134,6 +134,11 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
     context.lane.execute(() -> candidacy.acceptCommands(lines, wake));
   }
 
+  /** Adds an announcer's lines to the present entry and to all later ones. */
+  public void announce(Announcer announcer) {
+    context.lane.execute(() -> candidacy.announce(announcer));
+  }
+
   /**
    * Sets the action that runs on the lane each time that the fitness function takes this candidate
    * out of the election.

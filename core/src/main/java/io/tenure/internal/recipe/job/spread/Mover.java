@@ -1,0 +1,103 @@
+package io.tenure.internal.recipe.job.spread;
+
+import io.tenure.SingletonTask;
+import io.tenure.internal.execution.Identity;
+import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.recipe.task.TaskTerm;
+import io.tenure.spi.ClientLog;
+import io.tenure.spi.Detail;
+import io.tenure.spi.Entry;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Ends one term if a replica with a higher rank waits. The thread that starts the job's attempts
+ * also decides on the move, so no attempt can start in between.
+ */
+public final class Mover {
+  private static final ClientLog log = ClientLog.of(SingletonTask.class);
+
+  private final QueueContext context;
+  private final TaskTerm term;
+  private final Rank rank;
+  private final AtomicBoolean isOutdated = new AtomicBoolean(true);
+
+  /** The next due time when the queue was last read. Each scheduled run changes it. */
+  private Instant knownDue = Instant.MIN;
+
+  public Mover(QueueContext context, TaskTerm term, Rank rank) {
+    this.context = context;
+    this.term = term;
+    this.rank = rank;
+  }
+
+  /** Reports that the queue may have changed. Call it before you wake the job's thread. */
+  public void wake() {
+    isOutdated.set(true);
+  }
+
+  /**
+   * Resigns if the job should move. The job's thread calls this before each pause. Only the first
+   * call after the election, a run, a wake or a failed read sends a request.
+   *
+   * @param due the job's next due time
+   * @param isAtRest whether the job waits for nothing but that time
+   * @param woken completes when the job's thread has something else to do
+   */
+  public void moveIfOutranked(Instant due, BooleanSupplier isAtRest, CompletableFuture<?> woken) {
+    BooleanSupplier mayMove =
+        () -> hasTime(due) && isAtRest.getAsBoolean() && !woken.isDone() && term.isActive();
+    if ((!isOutdated.get() && due.equals(knownDue)) || !mayMove.getAsBoolean()) {
+      return;
+    }
+    isOutdated.set(false);
+    knownDue = due;
+    Optional<List<Entry>> queue = readQueue(woken);
+    if (queue.isPresent() && mayMove.getAsBoolean()) {
+      MoveRule.destination(rank.ofLeader(), queue.get(), until(due), context.traits)
+          .ifPresent(this::moveTo);
+    } else {
+      isOutdated.set(true);
+    }
+  }
+
+  private boolean hasTime(Instant due) {
+    Duration ttl = Duration.ofNanos(context.config.ttlNanos());
+    return MoveRule.hasTime(until(due), ttl, context.traits);
+  }
+
+  private Duration until(Instant due) {
+    return Duration.between(context.config.clock().instant(), due);
+  }
+
+  /** Waits at most one TTL, and not beyond a wake, so that a slow answer delays no run. */
+  private Optional<List<Entry>> readQueue(CompletableFuture<?> woken) {
+    String name = term.lease.name();
+    CompletableFuture<Optional<List<Entry>>> answer = new CompletableFuture<>();
+    context.lane.execute(
+        () ->
+            context.calls.call(
+                () -> context.store.read(context.names.election(name), Detail.PAYLOADS),
+                queue -> answer.complete(Optional.of(queue.entries())),
+                e -> {
+                  log.debug("job '{}': the ranks of its standbys cannot be read yet", name, e);
+                  answer.complete(Optional.empty());
+                }));
+    term.pause(context.config.ttlNanos(), CompletableFuture.anyOf(answer, woken));
+    return answer.getNow(Optional.empty());
+  }
+
+  private void moveTo(Entry destination) {
+    log.info(
+        "job '{}' is spread over the replicas, and moves towards {}",
+        term.lease.name(),
+        Identity.decode(destination.payload().orElseThrow()).id());
+    rank.moves();
+    term.resign();
+  }
+}

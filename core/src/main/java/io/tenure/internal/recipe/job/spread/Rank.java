@@ -1,0 +1,153 @@
+package io.tenure.internal.recipe.job.spread;
+
+import io.tenure.LossReason;
+import io.tenure.internal.execution.Identity;
+import io.tenure.internal.queue.HeldLease;
+import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.recipe.election.Announcer;
+import io.tenure.internal.recipe.election.QueuedLatch;
+import io.tenure.internal.recipe.election.TermListeners.TermListener;
+import io.tenure.spi.Scheduler;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/**
+ * This replica's rank for one job. Only the lane may use this class, except where a method says
+ * otherwise.
+ *
+ * <p>The replica announces the lowest rank during a <i>probation</i>, which follows its start and
+ * each loss of its entry. A process that keeps crashing or freezing would otherwise attract jobs
+ * again and again, and use up their attempts.
+ */
+public final class Rank implements Announcer, TermListener {
+  /** An entry has little room beside the user's metadata, and a tie does no harm. */
+  private static final int HIGHEST = 99_999;
+
+  private static final int PROBATION_TTLS = 3;
+
+  private enum Phase {
+    WITHOUT_ENTRY,
+    ON_PROBATION,
+    ANNOUNCED,
+    GIVEN_UP
+  }
+
+  private final QueuedLatch latch;
+  private final QueueContext context;
+  private final BooleanSupplier isWorking;
+  private final LeaderCall call;
+  private final long drawn;
+  private volatile Phase phase = Phase.WITHOUT_ENTRY;
+  private volatile boolean isMoving;
+  private Scheduler.Cancellable probation = () -> {};
+
+  private Rank(QueuedLatch latch, BooleanSupplier isWorking) {
+    this.latch = latch;
+    this.context = latch.context();
+    this.isWorking = isWorking;
+    this.call = new LeaderCall(latch);
+    this.drawn = 1 + (long) (context.scheduler.random() * HIGHEST);
+  }
+
+  /**
+   * Draws the rank for a latch that has not started. Any thread may call this method.
+   *
+   * @param isWorking whether a thread of any of the job's terms is still alive
+   */
+  public static Rank draw(QueuedLatch latch, BooleanSupplier isWorking) {
+    Rank rank = new Rank(latch, isWorking);
+    latch.announce(rank);
+    latch.add(rank);
+    return rank;
+  }
+
+  /** Returns the rank with which a leader keeps its job. The job's thread calls this method. */
+  long ofLeader() {
+    return phase == Phase.GIVEN_UP ? MoveRule.LOWEST : drawn;
+  }
+
+  /** Notes that the next resignation is a move. The job's thread calls this method. */
+  void moves() {
+    isMoving = true;
+  }
+
+  @Override
+  public String lines() {
+    return Identity.number(Identity.RANK, phase == Phase.ANNOUNCED ? drawn : MoveRule.LOWEST);
+  }
+
+  @Override
+  public void entryStored() {
+    if (phase == Phase.WITHOUT_ENTRY) {
+      beginProbation();
+    } else if (phase == Phase.ANNOUNCED) {
+      call.begin();
+    }
+  }
+
+  private void beginProbation() {
+    enter(Phase.ON_PROBATION);
+    probation = context.after(PROBATION_TTLS * context.config.ttlNanos(), this::endProbation);
+  }
+
+  private void endProbation() {
+    if (phase != Phase.ON_PROBATION) {
+      return;
+    }
+    if (!latch.isLeader() && isWorking.getAsBoolean()) {
+      // The work of a lost term has not stopped, so the job could not run here.
+      beginProbation();
+    } else {
+      enter(Phase.ANNOUNCED);
+      latch.announce(this);
+    }
+  }
+
+  @Override
+  public void entryLost() {
+    if (phase != Phase.GIVEN_UP) {
+      enter(Phase.WITHOUT_ENTRY);
+    }
+  }
+
+  private void enter(Phase next) {
+    phase = next;
+    probation.cancel();
+    call.cancel();
+  }
+
+  @Override
+  public void elected(HeldLease lease) {
+    isMoving = false;
+    entryStored();
+  }
+
+  /** Any other resignation means that the job cannot run here, or that somebody wants it gone. */
+  @Override
+  public CompletableFuture<Void> resigning(HeldLease lease) {
+    if (!isMoving) {
+      enter(Phase.GIVEN_UP);
+    }
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public void ended(HeldLease lease, Optional<LossReason> loss) {
+    if (loss.equals(Optional.of(LossReason.REVOKED))) {
+      enter(Phase.GIVEN_UP);
+    } else if (loss.isPresent()) {
+      entryLost();
+    }
+  }
+
+  @Override
+  public CompletableFuture<Void> flushed() {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public void removed() {
+    enter(Phase.GIVEN_UP);
+  }
+}
