@@ -142,6 +142,14 @@ public @interface LeaderScheduled {
   String drainWithin() default "";
 
   /**
+   * Whether the job settles on a random replica, as {@link io.tenure.JobBuilder#spread} describes.
+   * The property {@code tenure.jobs.spread=true} spreads all jobs, whatever this attribute says.
+   *
+   * @return false by default
+   */
+  boolean spread() default false;
+
+  /**
    * Whether each run is one transaction of the application's database, which cannot commit after a
    * run of a newer leader has begun. Any exception rolls the transaction back, in spite of {@code
    * noRollbackFor}. The method must return {@code void}. Other transactions, threads and services

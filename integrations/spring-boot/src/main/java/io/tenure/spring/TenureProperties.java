@@ -79,8 +79,9 @@ record TenureProperties(
    * The properties of jobs. Their post-processor exists before this record, and reads them itself.
    *
    * @param enabled whether this replica runs jobs and leader-only beans
+   * @param spread whether all methods with {@link LeaderScheduled} are spread over the replicas
    */
-  record Jobs(@DefaultValue("true") boolean enabled) {}
+  record Jobs(@DefaultValue("true") boolean enabled, @DefaultValue("false") boolean spread) {}
 
   /**
    * The properties of the actuator endpoint.

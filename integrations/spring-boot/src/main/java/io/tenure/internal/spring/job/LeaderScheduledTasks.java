@@ -71,6 +71,7 @@ public final class LeaderScheduledTasks
   private final Duration maxStartDelay;
 
   private final boolean enabled;
+  private final boolean spreadsAll;
   private final JobRegistry jobs;
   private final CountDownLatch ready = new CountDownLatch(1);
   private final Set<String> withJobs = new ConcurrentSkipListSet<>();
@@ -93,10 +94,9 @@ public final class LeaderScheduledTasks
       Duration maxStartDelay) {
     this.fencing = fencing;
     this.context = context;
-    this.enabled =
-        Binder.get(context.getEnvironment())
-            .bind("tenure.jobs.enabled", Boolean.class)
-            .orElseGet(() -> true);
+    Binder properties = Binder.get(context.getEnvironment());
+    this.enabled = properties.bind("tenure.jobs.enabled", Boolean.class).orElseGet(() -> true);
+    this.spreadsAll = properties.bind("tenure.jobs.spread", Boolean.class).orElseGet(() -> false);
     this.maxStartDelay = maxStartDelay;
     this.jobs = new JobRegistry(() -> uniqueClient(client));
   }
@@ -165,6 +165,7 @@ public final class LeaderScheduledTasks
             beanName,
             method,
             annotation,
+            spreadsAll,
             placeholders,
             context.getBeanFactory(),
             fencing,

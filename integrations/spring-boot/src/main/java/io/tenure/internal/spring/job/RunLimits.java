@@ -16,13 +16,17 @@ import java.util.function.Function;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
-/** The attributes of {@link LeaderScheduled} that limit a run. The core validates their ranges. */
+/**
+ * The attributes of {@link LeaderScheduled} that limit and place a run. The core validates their
+ * ranges.
+ */
 record RunLimits(
     Optional<Duration> timeLimit,
     int attempts,
     Optional<Duration> drainWithin,
     Optional<Duration> startWithin,
-    int parallel) {
+    int parallel,
+    boolean spreads) {
   private static final int DEFAULT_ATTEMPTS = 3;
   private static final Duration DEFAULT_DRAIN = Duration.ofSeconds(10);
 
@@ -30,13 +34,17 @@ record RunLimits(
   private static final long HEAD_START_NANOS = Duration.ofMillis(50).toNanos();
 
   static RunLimits of(
-      LeaderScheduled annotation, Function<String, String> resolve, Consumer<String> warn) {
+      LeaderScheduled annotation,
+      boolean spreadsAll,
+      Function<String, String> resolve,
+      Consumer<String> warn) {
     return new RunLimits(
         duration("timeLimit", resolve.apply(annotation.timeLimit()), warn),
         annotation.attempts(),
         duration("drainWithin", resolve.apply(annotation.drainWithin()), warn),
         duration("startWithin", resolve.apply(annotation.startWithin()), warn),
-        annotation.parallel());
+        annotation.parallel(),
+        spreadsAll || annotation.spread());
   }
 
   private static Optional<Duration> duration(String name, String text, Consumer<String> warn) {
@@ -82,7 +90,7 @@ record RunLimits(
 
   SingletonTask schedule(
       CoordinationClient client, String name, Schedule schedule, SingletonTask.DueWork work) {
-    if (timeLimit.isEmpty() && attempts == DEFAULT_ATTEMPTS && startWithin.isEmpty()) {
+    if (timeLimit.isEmpty() && attempts == DEFAULT_ATTEMPTS && startWithin.isEmpty() && !spreads) {
       // The client may be a wrapper of the application that passes on latches, but not jobs().
       LeaderLatch latch = client.leaderLatch(name);
       return SingletonTask.schedule(
@@ -94,6 +102,7 @@ record RunLimits(
   JobBuilder builder(CoordinationClient client, String name) {
     JobBuilder job = client.jobs().named(name).attempts(attempts);
     job = parallel == 1 ? job : job.parallel(parallel);
+    job = spreads ? job.spread() : job;
     job = startWithin.map(job::startWithin).orElse(job);
     job = timeLimit.map(job::timeLimit).orElse(job);
     return drainWithin.map(job::drainWithin).orElse(job);

@@ -58,6 +58,7 @@ record ScheduledMethod(
       String beanName,
       Method declared,
       LeaderScheduled annotation,
+      boolean spreadsAll,
       StringValueResolver placeholders,
       ConfigurableListableBeanFactory beans,
       Fencing fencing,
@@ -84,7 +85,7 @@ record ScheduledMethod(
       Function<String, String> resolve =
           text -> SettingText.strip(String.valueOf(placeholders.resolveStringValue(text)));
       Consumer<String> warn = sentence -> warnings.add("the job '" + name + "': " + sentence);
-      RunLimits limits = RunLimits.of(annotation, resolve, warn);
+      RunLimits limits = RunLimits.of(annotation, spreadsAll, resolve, warn);
       Schedule schedule = schedule(annotation, resolve, warn);
       String schedules = resolve.apply(annotation.schedules());
       Optional<SchedulesFunction> function =
