@@ -44,6 +44,7 @@ class LayersTest {
           "recipe.job.control",
           "recipe.job.rules",
           "recipe.job.run",
+          "recipe.job.spread",
           "recipe.job.leader",
           "recipe.job.keys",
           "recipe.job",

@@ -17,6 +17,7 @@ import io.tenure.internal.recipe.job.leader.JobLeader;
 import io.tenure.internal.recipe.job.leader.LocalJob;
 import io.tenure.internal.recipe.job.leader.MixedKindsCheck;
 import io.tenure.internal.recipe.job.rules.RunPolicy;
+import io.tenure.internal.recipe.job.spread.Rank;
 import io.tenure.internal.recipe.job.stored.FixedDelay;
 import io.tenure.internal.recipe.job.stored.JobId;
 import io.tenure.internal.recipe.task.IsolatedCalls;
@@ -46,6 +47,10 @@ public final class ScheduledWork implements TaskTerm.Work {
   private final Recovery recovery;
   private final LocalJob local;
   private final Leaders leaders;
+
+  /** Is present if the job has keys. */
+  private final Optional<StuckKeys> stuckKeys;
+
   private volatile Optional<JobLeader> present = Optional.empty();
 
   /** A schedule that follows the local time of a zone. */
@@ -58,23 +63,36 @@ public final class ScheduledWork implements TaskTerm.Work {
     JobLeader create(LocalJob local, Recovery recovery, TaskTerm term);
   }
 
-  private ScheduledWork(QueuedLatch latch, RunPolicy policy, boolean hasKeys, Leaders leaders) {
+  private ScheduledWork(
+      QueuedLatch latch,
+      RunPolicy policy,
+      boolean spreads,
+      Optional<StuckKeys> stuckKeys,
+      Leaders leaders) {
     this.context = latch.context();
+    this.stuckKeys = stuckKeys;
     this.recovery = Recovery.start(latch);
     this.local =
         new LocalJob(
-            context, policy, new MixedKindsCheck(latch, hasKeys), new FunctionWatch(latch));
-
+            context,
+            policy,
+            new MixedKindsCheck(latch, stuckKeys.isPresent()),
+            new FunctionWatch(latch),
+            spreads ? Optional.of(Rank.draw(latch, this::isWorking)) : Optional.empty());
     this.leaders = leaders;
   }
 
   public static SingletonTask start(
       LeaderLatch latch, Schedule schedule, SingletonTask.DueWork work) {
-    return start(latch, RunPolicy.DEFAULT, schedule, work);
+    return start(latch, RunPolicy.DEFAULT, false, schedule, work);
   }
 
   static SingletonTask start(
-      LeaderLatch latch, RunPolicy policy, Schedule schedule, SingletonTask.DueWork work) {
+      LeaderLatch latch,
+      RunPolicy policy,
+      boolean spreads,
+      Schedule schedule,
+      SingletonTask.DueWork work) {
     requireNonNull(work, "work");
     QueuedLatch own = unstarted(latch);
     String name = own.name();
@@ -98,16 +116,18 @@ public final class ScheduledWork implements TaskTerm.Work {
     return new ScheduledWork(
             own,
             policy,
-            false,
+            spreads,
+            Optional.empty(),
             (local, recovery, term) ->
                 new SingleLeader(
                     local, recovery, term, Optional.of(schedule), Optional.empty(), work))
-        .enter(own, "", IsolatedCalls.NONE);
+        .enter(own, "");
   }
 
   static SingletonTask startFrom(
       LeaderLatch latch,
       RunPolicy policy,
+      boolean spreads,
       Callable<Schedule> function,
       SingletonTask.DueWork work) {
     requireNonNull(function, "schedule");
@@ -117,16 +137,18 @@ public final class ScheduledWork implements TaskTerm.Work {
     return new ScheduledWork(
             own,
             policy,
-            false,
+            spreads,
+            Optional.empty(),
             (local, recovery, term) ->
                 new SingleLeader(
                     local, recovery, term, Optional.empty(), Optional.of(function), work))
-        .enter(own, Identity.number(Identity.RELOADS, 1), IsolatedCalls.NONE);
+        .enter(own, Identity.number(Identity.RELOADS, 1));
   }
 
   static SingletonTask startEach(
       LeaderLatch latch,
       RunPolicy policy,
+      boolean spreads,
       int parallel,
       Callable<Map<String, Schedule>> function,
       JobBuilder.KeyWork work) {
@@ -144,11 +166,11 @@ public final class ScheduledWork implements TaskTerm.Work {
         new ScheduledWork(
             own,
             policy,
-            true,
+            spreads,
+            Optional.of(stuck),
             (local, recovery, term) -> new KeysLeader(local, term, stuck, function, work));
     SingletonTask task =
-        keyed.enter(
-            own, Identity.number(Identity.RELOADS, 1) + Identity.number(Identity.KEYS, 1), stuck);
+        keyed.enter(own, Identity.number(Identity.RELOADS, 1) + Identity.number(Identity.KEYS, 1));
     keyed.local.kinds().check();
     return task;
   }
@@ -166,12 +188,13 @@ public final class ScheduledWork implements TaskTerm.Work {
   }
 
   /** Enters the election, with lines that tell operators which kind of job this is. */
-  private SingletonTask enter(QueuedLatch own, String lines, IsolatedCalls calls) {
+  private SingletonTask enter(QueuedLatch own, String lines) {
     String name = own.name();
     context.jobs.add(name);
     own.closed().thenRun(() -> context.jobs.remove(name));
     warnAboutSettings(name);
     own.acceptCommands(lines, () -> present.ifPresent(JobLeader::wake));
+    IsolatedCalls calls = stuckKeys.isPresent() ? stuckKeys.get() : IsolatedCalls.NONE;
     return new ScheduledTask(
         LatchTask.run(own, SingletonTask.OnFailure.RETRY, this, calls), context, name);
   }
@@ -214,6 +237,11 @@ public final class ScheduledWork implements TaskTerm.Work {
     } finally {
       present = Optional.empty();
     }
+  }
+
+  /** Returns whether the thread of a term, or a stuck call of a key, has not ended. */
+  private boolean isWorking() {
+    return present.isPresent() || stuckKeys.filter(it -> !it.returned().isDone()).isPresent();
   }
 
   @Override

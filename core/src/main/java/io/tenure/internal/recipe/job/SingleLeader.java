@@ -16,6 +16,7 @@ import io.tenure.internal.recipe.job.run.RunJournal;
 import io.tenure.internal.recipe.job.run.RunLog;
 import io.tenure.internal.recipe.job.run.Runner;
 import io.tenure.internal.recipe.job.run.ScheduleVersions;
+import io.tenure.internal.recipe.job.spread.Mover;
 import io.tenure.internal.recipe.job.stored.JobCommands;
 import io.tenure.internal.recipe.job.stored.JobId;
 import io.tenure.internal.recipe.job.stored.JobProgress;
@@ -35,6 +36,7 @@ final class SingleLeader implements JobLeader, JobScope.Host {
   private final Recovery recovery;
   private final Recovery.Memory memory;
   private final RunLog log;
+  private final Optional<Mover> mover;
   private final Signal signal = new Signal();
   private final Optional<ScheduleSource<Schedule>> source;
 
@@ -59,6 +61,7 @@ final class SingleLeader implements JobLeader, JobScope.Host {
     this.versions = fixed.map(ScheduleVersions::fixed);
     this.scope =
         new JobScope(context, term, JobId.of(term.lease.name()), local.policy(), work, this);
+    this.mover = local.mover(term);
     this.source = function.map(it -> new ScheduleSource<>(local, term, signal, it, this::adopt));
   }
 
@@ -97,7 +100,7 @@ final class SingleLeader implements JobLeader, JobScope.Host {
     }
   }
 
-  /** Waits without sending requests to the store. Returns false if this replica cannot lead. */
+  /** Waits without polling the store. Returns false if this replica cannot lead. */
   private boolean await(Runner waiting, Wait wait, CompletableFuture<Void> woken) {
     if (wait instanceof Wait.ClockBehind behind) {
       log.clockBehind(behind.sentence());
@@ -110,15 +113,26 @@ final class SingleLeader implements JobLeader, JobScope.Host {
       while (now.isBefore(until.due())
           && !woken.isDone()
           && !waiting.isAheadOf(now)
-          && term.pause(JobLeader.pauseNanos(now, until.due()), woken)) {
+          && rest(waiting, until.due(), woken)) {
         now = scope.now();
       }
     }
     return true;
   }
 
+  /** Moves the job or pauses. Returns false if the term has ended. */
+  private boolean rest(Runner waiting, Instant due, CompletableFuture<Void> woken) {
+    mover.ifPresent(it -> it.moveIfOutranked(due, () -> isAtRest(waiting), woken));
+    return term.pause(JobLeader.pauseNanos(scope.now(), due), woken);
+  }
+
+  private boolean isAtRest(Runner waiting) {
+    return !waiting.wasPaused() && source.map(ScheduleSource::checkUpToDate).orElse(true);
+  }
+
   @Override
   public void wake() {
+    mover.ifPresent(Mover::wake);
     runner.ifPresent(it -> it.slot().wake());
     source.ifPresent(ScheduleSource::reload);
     signal.raise();

@@ -15,13 +15,17 @@ import java.util.function.Supplier;
 
 /** Implements the builder of a job. Each job gets its own latch, so a builder can be reused. */
 record StandardJobBuilder(
-    Supplier<LeaderLatch> latches, RunPolicy policy, int parallel, Optional<Duration> drainTime)
+    Supplier<LeaderLatch> latches,
+    RunPolicy policy,
+    int parallel,
+    Optional<Duration> drainTime,
+    boolean spreads)
     implements JobBuilder {
   private static final int MAX_ATTEMPTS = 1_000;
   private static final int MAX_PARALLEL = 1_000;
 
   static StandardJobBuilder of(Supplier<LeaderLatch> latches) {
-    return new StandardJobBuilder(latches, RunPolicy.DEFAULT, 1, Optional.empty());
+    return new StandardJobBuilder(latches, RunPolicy.DEFAULT, 1, Optional.empty(), false);
   }
 
   @Override
@@ -46,7 +50,7 @@ record StandardJobBuilder(
     if (requireNonNull(bound, "bound").isNegative()) {
       throw new IllegalArgumentException("a drain time must not be negative, but is " + bound);
     }
-    return new StandardJobBuilder(latches, policy, parallel, Optional.of(bound));
+    return new StandardJobBuilder(latches, policy, parallel, Optional.of(bound), spreads);
   }
 
   @Override
@@ -63,26 +67,31 @@ record StandardJobBuilder(
       throw new IllegalArgumentException(
           "a job must run 1 to " + MAX_PARALLEL + " keys in parallel, not " + runs);
     }
-    return new StandardJobBuilder(latches, policy, runs, drainTime);
+    return new StandardJobBuilder(latches, policy, runs, drainTime, spreads);
+  }
+
+  @Override
+  public JobBuilder spread() {
+    return new StandardJobBuilder(latches, policy, parallel, drainTime, true);
   }
 
   private JobBuilder with(RunPolicy changed) {
-    return new StandardJobBuilder(latches, changed, parallel, drainTime);
+    return new StandardJobBuilder(latches, changed, parallel, drainTime, spreads);
   }
 
   @Override
   public SingletonTask schedule(Schedule schedule, SingletonTask.DueWork work) {
-    return ScheduledWork.start(latch(), policy, schedule, work);
+    return ScheduledWork.start(latch(), policy, spreads, schedule, work);
   }
 
   @Override
   public SingletonTask scheduleFrom(Callable<Schedule> schedule, SingletonTask.DueWork work) {
-    return ScheduledWork.startFrom(latch(), policy, schedule, work);
+    return ScheduledWork.startFrom(latch(), policy, spreads, schedule, work);
   }
 
   @Override
   public SingletonTask scheduleEach(Callable<Map<String, Schedule>> schedules, KeyWork work) {
-    return ScheduledWork.startEach(latch(), policy, parallel, schedules, work);
+    return ScheduledWork.startEach(latch(), policy, spreads, parallel, schedules, work);
   }
 
   private LeaderLatch latch() {

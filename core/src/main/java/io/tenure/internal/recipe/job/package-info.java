@@ -43,6 +43,7 @@
  *   (this)    the entrances, the leader of a job without keys, and Recovery after a loss of data
  *   keys      the leader of a job with keys, which has a runner for each key
  *   leader    what both leaders share, such as the calls of a function for schedules
+ *   spread    the moves that let jobs settle on different replicas
  *   run       the runner, which reads cells, performs actions and calls the work
  *   rules     the decisions, as pure functions
  *   control   the operator's side, which StoreJobs offers as the API

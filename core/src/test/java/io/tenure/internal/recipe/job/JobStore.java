@@ -58,6 +58,12 @@ final class JobStore implements Backend, StoreConnection, DataLossReports {
   /** The number of reads and writes of cells. */
   int requests;
 
+  /** The number of reads and changes of the entries' payloads. */
+  int queueRequests;
+
+  /** Receives the delivery of each read of the entries' payloads, and may delay it. */
+  Executor answersOfQueue = Runnable::run;
+
   int maxKeys = StoreConnection.super.maxKeysOfJob();
 
   private final List<Entry> queue = new ArrayList<>();
@@ -75,6 +81,21 @@ final class JobStore implements Backend, StoreConnection, DataLossReports {
   void expireLeader() {
     long leader = queue.get(0).revision();
     List.copyOf(sessions).stream().filter(it -> it.own.contains(leader)).forEach(Session::close);
+  }
+
+  /** Ends the session of an entry, and tells its client before the entry is gone. */
+  void endSessionAt(int position) {
+    long entry = queue.get(position).revision();
+    Session owner = sessions.stream().filter(it -> it.own.contains(entry)).findAny().orElseThrow();
+    owner.ended.complete(new StoreException(StoreException.Outcome.SESSION_GONE, "it has expired"));
+    owner.close();
+  }
+
+  void revokeLeader() {
+    long leader = queue.get(0).revision();
+    List.copyOf(watches).stream()
+        .filter(watch -> watch.revision() == leader)
+        .forEach(watch -> watch.listener().revoked());
   }
 
   void wakeLeader() {
@@ -172,7 +193,13 @@ final class JobStore implements Backend, StoreConnection, DataLossReports {
 
   @Override
   public CompletionStage<QueueView> read(QueueName name, Detail detail) {
-    return completedFuture(view(name));
+    if (detail == Detail.NAMES) {
+      // Every standby checks the entries ahead of it in this way, about once a minute.
+      return completedFuture(view(name));
+    }
+    queueRequests++;
+    QueueView found = view(name);
+    return CompletableFuture.supplyAsync(() -> found, answersOfQueue);
   }
 
   @Override
@@ -182,6 +209,7 @@ final class JobStore implements Backend, StoreConnection, DataLossReports {
 
   @Override
   public CompletionStage<Boolean> change(Entry entry, Optional<byte[]> payload) {
+    queueRequests++;
     wakes++;
     List.copyOf(watches).stream()
         .filter(watch -> watch.revision() == entry.revision())
@@ -301,7 +329,18 @@ final class JobStore implements Backend, StoreConnection, DataLossReports {
 
     @Override
     public CompletionStage<Void> update(Entry entry, byte[] payload) {
-      throw new UnsupportedOperationException();
+      queueRequests++;
+      Entry updated =
+          new Entry(
+              entry.queue(),
+              entry.id(),
+              entry.kind(),
+              entry.order(),
+              entry.revision(),
+              "",
+              Optional.of(payload));
+      queue.replaceAll(it -> it.revision() == entry.revision() ? updated : it);
+      return completedFuture(null);
     }
 
     @Override

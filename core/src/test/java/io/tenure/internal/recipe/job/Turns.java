@@ -22,6 +22,9 @@ final class Turns implements Scheduler, ThreadFactory, Executor {
   final ManualTime time = new ManualTime();
   Runnable onNewThread = () -> {};
 
+  /** What the clients draw from now on. */
+  double random = time.random();
+
   private final List<Worker> workers = new ArrayList<>();
   private final Queue<Runnable> callbacks = new ArrayDeque<>();
   private final Semaphore testsTurn = new Semaphore(0);
@@ -150,7 +153,7 @@ final class Turns implements Scheduler, ThreadFactory, Executor {
 
   @Override
   public double random() {
-    return time.random();
+    return random;
   }
 
   @Override

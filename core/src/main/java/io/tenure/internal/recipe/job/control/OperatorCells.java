@@ -4,6 +4,7 @@ import io.tenure.OutcomeUnknownException;
 import io.tenure.Versioned;
 import io.tenure.internal.execution.Identity;
 import io.tenure.internal.execution.Names;
+import io.tenure.internal.recipe.election.WakeMarks;
 import io.tenure.internal.recipe.job.stored.Announcements;
 import io.tenure.internal.recipe.job.stored.CellKind;
 import io.tenure.internal.recipe.job.stored.ChangedKeys;
@@ -17,7 +18,6 @@ import io.tenure.internal.session.BlockingStore;
 import io.tenure.internal.session.GenerationCell;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Entry;
-import io.tenure.spi.EntrySpec;
 import io.tenure.spi.Mutation;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.WriteOutcome;
@@ -37,8 +37,6 @@ import java.util.function.UnaryOperator;
 public record OperatorCells(BlockingStore store, Names names) {
   /** The commands of all replicas, or for all keys, may meet in one cell at the same time. */
   private static final int ATTEMPTS = 100;
-
-  private static final long MARKS = 1_000_000_000_000L;
 
   CompletionStage<Optional<Versioned>> getAsync(String key) {
     return store.connection().get(names.cell(key));
@@ -122,14 +120,13 @@ public record OperatorCells(BlockingStore store, Names names) {
 
   /** Like {@link #wakeLeader(JobId)}, after commands for any number of a job's keys. */
   public void wakeLeader(String name, List<String> keys) throws InterruptedException {
-    long mark = 1 + (long) (store.scheduler().random() * MARKS);
     try {
       if (!keys.isEmpty()) {
         markChanged(name, keys.toArray(String[]::new));
       }
       Optional<Entry> leader = leader(name);
       if (leader.isPresent()) {
-        byte[] payload = EntrySpec.wake(leader.get().payload().orElse(new byte[0]), mark);
+        byte[] payload = WakeMarks.add(leader.get(), store.scheduler());
         store.await(() -> store.connection().change(leader.get(), Optional.of(payload)));
       }
     } catch (StoreException e) {

@@ -98,6 +98,19 @@ final class KeyAgenda {
     return next;
   }
 
+  Instant firstDue() {
+    return waiting.firstTime().orElse(Instant.MAX);
+  }
+
+  /** Returns whether all keys are waiting, and no call is stuck, not even of a vanished key. */
+  boolean isOnlyWaiting() {
+    return running.isEmpty()
+        && blocked.isEmpty()
+        && stuck.names().isEmpty()
+        && chores.firstTime().isEmpty()
+        && retries.firstTime().isEmpty();
+  }
+
   Set<Key> running() {
     return Collections.unmodifiableSet(running);
   }

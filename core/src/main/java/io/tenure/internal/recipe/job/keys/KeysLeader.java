@@ -12,6 +12,7 @@ import io.tenure.internal.recipe.job.leader.StandstillNotice;
 import io.tenure.internal.recipe.job.rules.Wait;
 import io.tenure.internal.recipe.job.run.RunLog;
 import io.tenure.internal.recipe.job.run.Runner;
+import io.tenure.internal.recipe.job.spread.Mover;
 import io.tenure.internal.recipe.job.stored.RunRecord;
 import io.tenure.internal.recipe.task.TaskTerm;
 import java.time.Duration;
@@ -45,6 +46,7 @@ public final class KeysLeader implements JobLeader {
   private final Key.Shared shared;
   private final StuckKeys stuck;
   private final MixedKindsCheck kinds;
+  private final Optional<Mover> mover;
   private final Signal signal = new Signal();
   private final ScheduleSource<Map<String, Schedule>> source;
 
@@ -84,6 +86,7 @@ public final class KeysLeader implements JobLeader {
     this.agenda = new KeyAgenda(context, stuck);
     this.adopting = new TimeShare(context.ticker, Duration.ofSeconds(30));
     this.obeying = new TimeShare(context.ticker, Duration.ofSeconds(1));
+    this.mover = local.mover(term);
     this.source = new ScheduleSource<>(local, term, signal, function, this::received);
   }
 
@@ -141,9 +144,22 @@ public final class KeysLeader implements JobLeader {
         publish(roster, summary);
         term.resign();
       } else if (!isBusy) {
+        mover.ifPresent(
+            it -> it.moveIfOutranked(agenda.firstDue(), () -> isAtRest(roster, summary), woken));
         term.pause(idleNanos(roster, summary), woken);
       }
     }
+  }
+
+  /** Returns whether everything is stored, and all keys wait for nothing but their due times. */
+  private boolean isAtRest(KeyRoster roster, KeySummary summary) {
+    return agenda.isOnlyWaiting()
+        && pause.known().paused().isEmpty()
+        && summary.dueInNanos() == Long.MAX_VALUE
+        && source.checkUpToDate()
+        && answer.get().isEmpty()
+        && !hasCommands(roster)
+        && roster.keys().stream().allMatch(key -> key.record.flatMap(RunRecord::phase).isEmpty());
   }
 
   private void publish(KeyRoster roster, KeySummary summary) {
@@ -251,6 +267,7 @@ public final class KeysLeader implements JobLeader {
 
   @Override
   public void wake() {
+    mover.ifPresent(Mover::wake);
     isWoken.set(true);
     source.reload();
     signal.raise();

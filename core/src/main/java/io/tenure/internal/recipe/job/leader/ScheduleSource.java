@@ -42,6 +42,8 @@ public final class ScheduleSource<T> implements AutoCloseable {
 
   private volatile Optional<Thread> caller = Optional.empty();
   private volatile Optional<String> standstill = Optional.empty();
+  private volatile boolean isUpToDate;
+  private volatile boolean isAwaited;
   private Scheduler.Cancellable slow = () -> {};
   private Scheduler.Cancellable timer = () -> {};
   private boolean isCalling;
@@ -89,6 +91,17 @@ public final class ScheduleSource<T> implements AutoCloseable {
     return standstill;
   }
 
+  /**
+   * Returns whether the last call has succeeded, and no other is in progress. If not, the signal is
+   * raised once that holds. Any thread may call this method.
+   */
+  public boolean checkUpToDate() {
+    if (!isUpToDate) {
+      isAwaited = true;
+    }
+    return isUpToDate;
+  }
+
   private void explain(String what) {
     if (!hasAnswered) {
       standstill = Optional.of("the function for its schedules " + what);
@@ -107,6 +120,7 @@ public final class ScheduleSource<T> implements AutoCloseable {
   }
 
   private void begin() {
+    isUpToDate = false;
     isRequested = isCalling;
     if (!isCalling && !isClosed && term.isActive()) {
       isCalling = true;
@@ -159,6 +173,11 @@ public final class ScheduleSource<T> implements AutoCloseable {
       watch.answered(term);
       backoff.reset();
       context.problems.clear(problem);
+    }
+    isUpToDate = failure.isEmpty() && !isRequested;
+    if (isUpToDate && isAwaited) {
+      isAwaited = false;
+      signal.raise();
     }
     // A call that fails may be the one after a reload, whose change must not wait for a minute.
     long pauseNanos = failure.isEmpty() ? EVERY_NANOS : backoff.nextNanos();

@@ -1,6 +1,7 @@
 package io.tenure.internal.recipe.job.spread;
 
 import io.tenure.internal.execution.Identity;
+import io.tenure.internal.recipe.job.stored.Announcements;
 import io.tenure.spi.Entry;
 import io.tenure.spi.Traits;
 import java.time.Duration;
@@ -25,7 +26,7 @@ final class MoveRule {
     List<Entry> way = way(leadersRank, queue);
     boolean hasTime =
         way.stream()
-            .flatMap(entry -> number(entry, Identity.TTL).stream())
+            .flatMap(entry -> Announcements.number(entry, Identity.TTL).stream())
             .allMatch(ttlMillis -> hasTime(idle, Duration.ofMillis(ttlMillis), store));
     return hasTime && !way.isEmpty() ? Optional.of(way.get(way.size() - 1)) : Optional.empty();
   }
@@ -38,7 +39,7 @@ final class MoveRule {
   /** Returns whether the leader spreads, and would move the job to or through a waiting entry. */
   static boolean isOnWay(long revision, List<Entry> queue) {
     Optional<Long> leadersRank =
-        queue.stream().findFirst().flatMap(leader -> number(leader, Identity.RANK));
+        queue.stream().findFirst().flatMap(leader -> Announcements.number(leader, Identity.RANK));
     return leadersRank.stream()
         .flatMap(rank -> way(rank, queue).stream())
         .anyMatch(entry -> entry.revision() == revision);
@@ -62,10 +63,6 @@ final class MoveRule {
   }
 
   private static long rank(Entry entry) {
-    return number(entry, Identity.RANK).orElse(LOWEST);
-  }
-
-  private static Optional<Long> number(Entry entry, String key) {
-    return entry.payload().flatMap(payload -> Identity.number(payload, key));
+    return Announcements.number(entry, Identity.RANK).orElse(LOWEST);
   }
 }

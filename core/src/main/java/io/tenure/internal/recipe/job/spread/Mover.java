@@ -1,8 +1,8 @@
 package io.tenure.internal.recipe.job.spread;
 
 import io.tenure.SingletonTask;
-import io.tenure.internal.execution.Identity;
 import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.recipe.job.stored.Announcements;
 import io.tenure.internal.recipe.task.TaskTerm;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.Detail;
@@ -96,7 +96,7 @@ public final class Mover {
     log.info(
         "job '{}' is spread over the replicas, and moves towards {}",
         term.lease.name(),
-        Identity.decode(destination.payload().orElseThrow()).id());
+        Announcements.replica(destination));
     rank.moves();
     term.resign();
   }

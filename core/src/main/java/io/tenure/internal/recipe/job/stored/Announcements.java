@@ -2,6 +2,7 @@ package io.tenure.internal.recipe.job.stored;
 
 import io.tenure.internal.execution.Identity;
 import io.tenure.spi.Entry;
+import java.util.Optional;
 
 /** Reads what a candidate of a job says about itself in its entry. */
 public final class Announcements {
@@ -9,16 +10,16 @@ public final class Announcements {
 
   /** Returns which commands a candidate obeys, as a level of {@link Identity#COMMANDS}. */
   public static long level(Entry candidate) {
-    return number(candidate, Identity.COMMANDS);
+    return number(candidate, Identity.COMMANDS).orElse(0L);
   }
 
   /** Returns whether a candidate's entry announces a feature. */
   public static boolean says(Entry candidate, String line) {
-    return number(candidate, line) > 0;
+    return number(candidate, line).orElse(0L) > 0;
   }
 
-  private static long number(Entry candidate, String line) {
-    return candidate.payload().flatMap(payload -> Identity.number(payload, line)).orElse(0L);
+  public static Optional<Long> number(Entry candidate, String line) {
+    return candidate.payload().flatMap(payload -> Identity.number(payload, line));
   }
 
   public static String replica(Entry candidate) {
