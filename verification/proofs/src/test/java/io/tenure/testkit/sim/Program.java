@@ -86,7 +86,8 @@ enum Program {
       "runs cancelled",
       "runs given up as late",
       "due times reported",
-      "due times in a pause");
+      "due times in a pause"),
+  SPREAD(1, SpreadProgram::new, "moves of reports", "moves of invoices");
 
   private static final int FEWEST = 200;
   private static final Duration SHORT = Duration.ofSeconds(20);
