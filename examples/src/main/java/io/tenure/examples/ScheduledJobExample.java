@@ -2,6 +2,7 @@ package io.tenure.examples;
 
 import io.tenure.CoordinationClient;
 import io.tenure.FencingToken;
+import io.tenure.JobBuilder;
 import io.tenure.Jobs;
 import io.tenure.Schedule;
 import io.tenure.SingletonTask;
@@ -10,6 +11,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -44,6 +46,11 @@ public final class ScheduledJobExample {
         .schedule(nightly(), job);
   }
 
+  /** Shows a job that settles on a random replica. */
+  static void spreadReports(Jobs jobs, SingletonTask.DueWork job) {
+    jobs.named("reports").spread().schedule(nightly(), job);
+  }
+
   /** A row of the application's table of tenants. */
   record Tenant(String id, String cron, String zone) {}
 
@@ -54,6 +61,12 @@ public final class ScheduledJobExample {
     default Map<String, Schedule> schedules() throws SQLException {
       return rows().stream().collect(Collectors.toMap(Tenant::id, ScheduledJobExample::schedule));
     }
+
+    default Map<String, Schedule> schedules(int shard, int shards) throws SQLException {
+      return rows().stream()
+          .filter(row -> Math.floorMod(row.id().hashCode(), shards) == shard)
+          .collect(Collectors.toMap(Tenant::id, ScheduledJobExample::schedule));
+    }
   }
 
   /** Shows a job with a schedule for each tenant. */
@@ -61,6 +74,19 @@ public final class ScheduledJobExample {
     jobs.named("invoices")
         .parallel(8)
         .scheduleEach(() -> tenants.schedules(), (lease, key, due) -> bill(key, due));
+  }
+
+  /** Shows tenants that are divided into four jobs, which the replicas share evenly. */
+  static void billInShards(CoordinationClient client, Tenants tenants, JobBuilder.KeyWork bill) {
+    SingletonTask.startShards(
+        client.leaderLatch("invoices"),
+        4,
+        (lease, shard) -> {
+          JobBuilder part = client.jobs().named("invoices-" + shard);
+          try (SingletonTask job = part.scheduleEach(() -> tenants.schedules(shard, 4), bill)) {
+            job.awaitCompletion(ChronoUnit.FOREVER.getDuration()); // Ends when the shard moves.
+          }
+        });
   }
 
   private static Schedule schedule(Tenant row) {
