@@ -4,10 +4,11 @@ import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.time.Duration;
 import java.util.List;
-import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.LinkedTransferQueue;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,11 @@ import org.jspecify.annotations.Nullable;
  * every request fails with {@code STORE_REGRESSED}. Thread-safe.
  */
 final class Primary implements AutoCloseable {
+  /** For this time after a further connection could not be opened, requests share the open ones. */
+  private static final Duration SHARING = Duration.ofMinutes(1);
+
+  private static final long RECHECK_MILLIS = 100;
+
   private final PrimaryFinder finder;
   private final Duration timeout;
   private final String identity;
@@ -22,9 +28,12 @@ final class Primary implements AutoCloseable {
 
   /**
    * The idle connections. They are reused in first-in, first-out order, so that none stays unused
-   * long enough for the server's idle timeout to close it.
+   * long enough for the server's idle timeout to close it. This kind of queue hands a connection
+   * directly to a waiting thread, so a busy thread cannot keep it from the heartbeats.
    */
-  private final Queue<ServerConnection> idle = new ConcurrentLinkedQueue<>();
+  private final BlockingQueue<ServerConnection> idle = new LinkedTransferQueue<>();
+
+  private volatile Deadline sharesUntil = Deadline.after(Duration.ZERO);
 
   private volatile @Nullable ServerConnection subscription;
   private volatile @Nullable String replacement;
@@ -67,8 +76,7 @@ final class Primary implements AutoCloseable {
   <T extends @Nullable Object> T send(Request<T> request) {
     requireUsable();
     Deadline deadline = Deadline.after(timeout);
-    ServerConnection reused = idle.poll();
-    ServerConnection connection = reused != null ? reused : connect(deadline);
+    ServerConnection connection = borrow(deadline);
     try {
       T answer = request.send(connection, deadline);
       idle.add(connection);
@@ -84,6 +92,49 @@ final class Primary implements AutoCloseable {
       }
       throw e;
     }
+  }
+
+  /**
+   * Returns an idle connection, or else a new one. A client may first need a further connection
+   * long after its start, when the password has changed, the server is at {@code maxclients}, or no
+   * Sentinel answers. The open connections still work then, so the request waits for one of them.
+   */
+  private ServerConnection borrow(Deadline deadline) {
+    ServerConnection reused = sharesUntil.hasPassed() ? idle.poll() : awaitIdle(deadline);
+    if (reused != null) {
+      return reused;
+    }
+    try {
+      return connect(deadline);
+    } catch (StoreException e) {
+      requireUsable();
+      ServerConnection shared = awaitIdle(deadline);
+      if (shared == null) {
+        throw e;
+      }
+      sharesUntil = Deadline.after(SHARING);
+      if (deadline.hasPassed()) {
+        idle.add(shared); // A request without time would fail, and close the working connections.
+        throw e;
+      }
+      return shared;
+    }
+  }
+
+  /** Returns null at the deadline, or once no connection for requests is open. */
+  private @Nullable ServerConnection awaitIdle(Deadline deadline) {
+    try {
+      while (open.stream().anyMatch(it -> it != subscription) && !deadline.hasPassed()) {
+        long millis = Math.min(RECHECK_MILLIS, deadline.remainingMillis());
+        ServerConnection returned = idle.poll(millis, TimeUnit.MILLISECONDS);
+        if (returned != null) {
+          return returned;
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return idle.poll();
   }
 
   /** Subscribes to a channel on a new connection, which replaces the previous subscription. */
