@@ -16,8 +16,8 @@ import java.util.function.Consumer;
  * <p>A key has at most 64 characters: lower-case ASCII letters, digits and slashes. A tag is a
  * positive random number that the backend draws for every write of a record.
  *
- * <p>The methods block. Two threads of the backend call them, possibly at the same time. A driver
- * must follow these rules:
+ * <p>The methods block. Two threads of the backend call them, possibly at the same time, unless the
+ * driver {@linkplain #allowsMoreThreads allows more}. A driver must follow these rules:
  *
  * <ul>
  *   <li>Give up shortly before {@link ClientSpec#requestTimeout()}. At that time the backend
@@ -114,10 +114,10 @@ public interface CasDriver extends AutoCloseable {
    * identity}, and closes the connection. After a switch in the DNS or in a proxy, this is the only
    * way to notice a replaced server that still answers on the open connections.
    *
-   * <p>The backend calls this method every five seconds, on a third thread. If the identity differs
-   * from that of {@link #server()}, the backend acts as after {@code STORE_REGRESSED}. If the
-   * method fails with another outcome, the client lists that in its health and keeps working, so a
-   * failure must leave the driver's other connections alone.
+   * <p>The backend calls this method every five seconds, on a further thread. If the identity
+   * differs from that of {@link #server()}, the backend acts as after {@code STORE_REGRESSED}. If
+   * the method fails with another outcome, the client lists that in its health and keeps working,
+   * so a failure must leave the driver's other connections alone.
    *
    * @return the identity; by default empty, and the backend then does not ask this driver again
    * @throws Exception if the request failed
@@ -138,6 +138,18 @@ public interface CasDriver extends AutoCloseable {
    * @throws Exception if the request failed
    */
   default boolean subscribe(String channel, Consumer<String> changedKeys) throws Exception {
+    return false;
+  }
+
+  /**
+   * Tells whether four threads may call this driver at the same time, instead of two. The backend
+   * then hands a lock over without waiting for the client's other requests. That pays off if the
+   * driver can {@link #subscribe}, and gives each running call a connection of its own. The backend
+   * asks once, when it has opened the driver.
+   *
+   * @return false by default
+   */
+  default boolean allowsMoreThreads() {
     return false;
   }
 

@@ -103,11 +103,44 @@ class HandoverTest {
     CompletableFuture<Lease> held = holder.acquire();
     CompletableFuture<Lease> next = new Replica().acquire();
     release(first);
-    new Replica().acquire();
+    enqueueUnnoticed();
 
     release(held);
 
     assertThat(holder.connection.requests).isEqualTo(2);
+    assertThat(next).isCompleted();
+  }
+
+  @Test
+  void afterOneConflictAReleaseThatLosesAgainstTheFirstWaiterNeedsNoRead() {
+    Replica holder = new Replica();
+    release(holder.acquire());
+    release(new Replica().acquire());
+    store.advance(Duration.ofSeconds(1));
+    CompletableFuture<Lease> held = holder.acquire();
+    enqueueUnnoticed();
+
+    release(held);
+
+    assertThat(holder.connection.requests).isEqualTo(2);
+  }
+
+  private void enqueueUnnoticed() {
+    store.notifies = false;
+    new Replica().acquire();
+    store.notifies = true;
+  }
+
+  @Test
+  void aHolderHearsOfNewWaitersSoThatItsReleaseLosesNoSwap() {
+    Replica holder = new Replica();
+    CompletableFuture<Lease> held = holder.acquire();
+    CompletableFuture<Lease> next = new Replica().acquire();
+    new Replica().acquire();
+
+    release(held);
+
+    assertThat(holder.connection.requests).isOne();
     assertThat(next).isCompleted();
   }
 

@@ -252,7 +252,7 @@ final class ManualStore {
       meanwhile.run();
       nowNanos += swapTime.toNanos();
       boolean swapped = records.swap(swaps);
-      for (Swap swap : swapped ? swaps : List.<Swap>of()) {
+      for (Swap swap : swapped && notifies ? swaps : List.<Swap>of()) {
         swap.channels()
             .forEach(channel -> subscribers.getOrDefault(channel, key -> {}).accept(swap.key()));
       }

@@ -183,6 +183,11 @@ final class RedisDriver implements CasDriver {
   }
 
   @Override
+  public boolean allowsMoreThreads() {
+    return true;
+  }
+
+  @Override
   public List<String> problems() {
     List<String> ofFiles = tls.map(RenewingContext::problemsOf).orElse(List.of());
     return Stream.concat(warnings.sentences().stream(), ofFiles.stream()).toList();

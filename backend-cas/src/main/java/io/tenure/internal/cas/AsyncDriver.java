@@ -15,6 +15,14 @@ public interface AsyncDriver {
    */
   <T> CompletableFuture<T> call(boolean urgent, Call<T> call);
 
+  /**
+   * Returns how many calls that are not urgent can run at the same time. If that is more than one,
+   * they may reach the store in any order, and be answered in any order.
+   */
+  default int maxBatches() {
+    return 1;
+  }
+
   /** Closes the present driver. Later calls go to a new driver. */
   void reopen();
 

@@ -24,9 +24,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This client's copies of the buckets, and the requests that read and swap them. Only {@link
- * Committer} sends these requests, one at a time, so a copy is never replaced by an older state
- * unless the store itself has lost writes.
+ * This client's copies of the buckets, and the requests that read and swap them. Only {@link Batch}
+ * sends these requests, one at a time for each bucket, so a copy is never replaced by an older
+ * state unless the store itself has lost writes.
  */
 final class BucketCache {
   /** A busy client reads at least this often, so that it sees pauses and turns. */
@@ -187,7 +187,7 @@ final class BucketCache {
               fresh.forEach(this::publish);
               return Stages.all(
                   others.stream()
-                      .map(it -> peers.observe(it, found.get(Keys.session(it)), number))
+                      .map(it -> peers.observe(it, found.get(Keys.session(it)), number, sentNanos))
                       .toList());
             });
   }

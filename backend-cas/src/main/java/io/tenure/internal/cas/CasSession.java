@@ -106,8 +106,7 @@ final class CasSession implements StoreSession {
     end(gone());
     // If the store has lost the record, the session's buckets have gone back too. Read them before
     // this client's next session can be granted a lock.
-    Stages.afterwards(
-        engine.committer.onBuckets(engine.cache.bucketsOf(id), change -> true), () -> {});
+    Stages.afterwards(engine.committer.readFirst(engine.cache.bucketsOf(id)), () -> {});
   }
 
   private StoreException gone() {

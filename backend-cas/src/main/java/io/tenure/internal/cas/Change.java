@@ -27,7 +27,7 @@ final class Change {
 
   /**
    * The sessions that own rows on which the results of this change depend, for example entries
-   * ahead in a queue. {@link Committer} checks whether they are still alive before it answers.
+   * ahead in a queue. {@link Batch} checks whether they are still alive before it answers.
    */
   private final Set<String> sessionsToCheck = new LinkedHashSet<>();
 
@@ -109,7 +109,7 @@ final class Change {
   }
 
   /**
-   * Asks {@link Committer} to read a session's record before it answers, to find out whether the
+   * Asks {@link Batch} to read a session's record before it answers, to find out whether the
    * session is still alive. The read is skipped if the record has been read recently.
    */
   void check(String session) {

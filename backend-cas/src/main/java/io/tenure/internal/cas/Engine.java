@@ -48,7 +48,7 @@ final class Engine {
     this.peers = new Peers(context, requests, layout);
     Turns turns = new Turns(context, requests);
     this.cache = new BucketCache(context, requests, layout, peers, turns, live);
-    this.committer = new Committer(context, layout, cache, peers, turns);
+    this.committer = new Committer(context, requests, layout, cache, peers, turns);
     this.watches = new Watches(context, layout, cache, peers, committer);
     this.followUps = new FollowUps(context, peers, committer);
     this.browser = new Browser(context, requests, layout);

@@ -48,6 +48,14 @@ final class OldCopies {
     return driverChecks && (missIsFree || !hasMissed);
   }
 
+  /**
+   * Tells whether a checked swap has failed and returned the present content. Other clients use the
+   * same buckets then, and may have changed even a copy that shows none of their entries.
+   */
+  boolean returnsContent() {
+    return driverChecks && missIsFree;
+  }
+
   void learn(Copy copy, boolean wasCurrent) {
     if (copy.bucket().hasRowsOf(context.channel)) {
       scoreWithOwnRows = next(scoreWithOwnRows, wasCurrent);

@@ -125,12 +125,16 @@ final class Peers {
    * Processes the result of reading another client's session record, and ends that session if it is
    * dead.
    */
-  CompletableFuture<Boolean> observe(String session, @Nullable Stored found, long readNumber) {
+  CompletableFuture<Boolean> observe(
+      String session, @Nullable Stored found, long readNumber, long sentNanos) {
     if (found == null) {
       markDead(session);
       return completedFuture(true);
     }
     SessionRecord stored = SessionRecord.decode(session, found.value());
+    if (dead.containsKey(session) || isOvertaken(session, stored, sentNanos)) {
+      return completedFuture(true);
+    }
     Verdict verdict = rule.observe(session, stored.sighting());
     followed.observe(session, verdict);
     long nowNanos = context.ticker.read();
@@ -148,6 +152,19 @@ final class Peers {
               }
               return true;
             });
+  }
+
+  /**
+   * Tells whether an overlapping read has already shown a later heartbeat. The earlier one would
+   * pass for a renewal, and delay the end of a dead session. Request numbers cannot tell, because
+   * requests may reach the store in any order. A read that was sent after the last answer always
+   * counts, because a store that has lost writes may really have fewer heartbeats.
+   */
+  private boolean isOvertaken(String session, SessionRecord stored, long sentNanos) {
+    Peer peer = living.get(session);
+    return peer != null
+        && sentNanos - peer.seenNanos() < 0
+        && stored.heartbeats() < peer.stored().heartbeats();
   }
 
   /**

@@ -37,8 +37,8 @@ final class Postponed {
     }
   }
 
-  boolean reserves(String key) {
-    return reserved.contains(key);
+  Set<String> reserved() {
+    return reserved;
   }
 
   /** Notes that a bucket's rest is over. */
@@ -46,14 +46,17 @@ final class Postponed {
     due = true;
   }
 
-  /** Puts the steps back at the front of the waiting steps, if a rest has ended. */
+  /** Tells whether a rest has ended since the steps were last resumed. */
+  boolean isDue() {
+    return due;
+  }
+
+  /** Puts the steps back at the front of the waiting steps. */
   void resume(Deque<Step<?>> waiting) {
-    if (due) {
-      due = false;
-      reserved.clear();
-      while (!steps.isEmpty()) {
-        waiting.addFirst(steps.remove(steps.size() - 1));
-      }
+    due = false;
+    reserved.clear();
+    while (!steps.isEmpty()) {
+      waiting.addFirst(steps.remove(steps.size() - 1));
     }
   }
 }

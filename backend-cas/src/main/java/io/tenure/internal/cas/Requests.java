@@ -61,6 +61,10 @@ final class Requests {
     return send(false, Outcome.NOT_DONE, CasDriver::server);
   }
 
+  int maxBatches() {
+    return driver.maxBatches();
+  }
+
   ChangingIdentity identities() {
     return driver.identities();
   }

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A step, with what {@link Committer} knows about its attempts. */
+/** A step, with what {@link Batch} knows about its attempts. */
 final class Step<T> {
   enum Kind {
     /** A caller's request. */
@@ -15,7 +15,9 @@ final class Step<T> {
     /** The release of a lock that other clients probably wait for. */
     HANDOVER,
     /** A waiter's poll, or a cleanup. */
-    BACKGROUND
+    BACKGROUND,
+    /** A read that all later steps wait for, whatever their buckets. */
+    BARRIER
   }
 
   final Collection<String> keys;
@@ -49,10 +51,12 @@ final class Step<T> {
     return kind != Kind.BACKGROUND;
   }
 
-  /**
-   * Tells whether this step should not wait for a larger batch, because a grant may wait for it.
-   */
-  boolean endsLingering() {
+  boolean isBarrier() {
+    return kind == Kind.BARRIER;
+  }
+
+  /** Tells whether a grant may wait for this step, so that it should not wait for other steps. */
+  boolean isPressing() {
     return kind != Kind.REQUEST;
   }
 

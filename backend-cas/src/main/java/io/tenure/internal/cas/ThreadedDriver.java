@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.tenure.cas.CasBackend;
 import io.tenure.cas.CasDriver;
+import io.tenure.internal.concurrent.Stages;
 import io.tenure.internal.warning.Causes;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.ClientSpec;
-import io.tenure.spi.DaemonThread;
 import io.tenure.spi.Scheduler;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
@@ -16,30 +16,34 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls a blocking driver on two threads: one thread for sessions, and the other for buckets. No
- * call reaches a driver whose {@link AddressCheck} has found another server.
+ * Calls a blocking driver on one thread for sessions and one for buckets, and on two further
+ * threads for buckets if the driver {@linkplain CasDriver#allowsMoreThreads allows that}. No call
+ * reaches a driver whose {@link AddressCheck} has found another server.
  */
 final class ThreadedDriver implements AsyncDriver {
   private static final ClientLog log = ClientLog.of(CasBackend.class);
+  private static final int FURTHER_THREADS = 2;
 
   private final String store;
   private final ClientSpec spec;
   private final CasDriver.Factory factory;
   private final Scheduler timer;
   private final Executor checks;
-  private final ExecutorService buckets = startThread("tenure-cas-buckets", bucketQueue());
-  private final ExecutorService sessions =
-      startThread("tenure-cas-sessions", new LinkedBlockingQueue<>());
+  private final DriverThread buckets = new DriverThread("tenure-cas-buckets", bucketQueue());
+  private final DriverThread sessions =
+      new DriverThread("tenure-cas-sessions", new LinkedBlockingQueue<>());
+  private final List<DriverThread> express =
+      Stream.generate(() -> new DriverThread("tenure-cas-express", new LinkedBlockingQueue<>()))
+          .limit(FURTHER_THREADS)
+          .toList();
   private volatile Handle handle = new Handle();
   private volatile Runnable onAnotherServer = () -> {};
 
@@ -52,6 +56,8 @@ final class ThreadedDriver implements AsyncDriver {
     this.factory = factory;
     this.timer = timer;
     this.checks = checks;
+    buckets.start();
+    sessions.start();
   }
 
   /** On a single processor, spinning would only delay the thread that submits the next call. */
@@ -61,46 +67,53 @@ final class ThreadedDriver implements AsyncDriver {
         : new LinkedBlockingQueue<>();
   }
 
-  private static ExecutorService startThread(String name, BlockingQueue<Runnable> queue) {
-    ThreadPoolExecutor thread =
-        new ThreadPoolExecutor(
-            1, 1, 0, TimeUnit.SECONDS, queue, task -> DaemonThread.of(name, task));
-    thread.prestartCoreThread();
-    return thread;
-  }
-
   @Override
   public <T> CompletableFuture<T> call(boolean urgent, Call<T> call) {
     // Choose the driver now, not when the call runs. If the driver is replaced in the meantime
     // because the server has changed, this call was prepared for the old server and must not reach
     // the new server.
     Handle present = handle;
-    CompletableFuture<T> answer = new CompletableFuture<>();
     try {
-      (urgent ? sessions : buckets).execute(() -> run(present, call, answer));
+      return (urgent ? sessions : leastLoaded(present)).submit(() -> run(present, call));
     } catch (RejectedExecutionException e) {
-      answer.completeExceptionally(closed());
-    }
-    return answer;
-  }
-
-  private static <T> void run(Handle present, Call<T> call, CompletableFuture<T> answer) {
-    try {
-      Opened opened = present.open();
-      opened.address().requireSameServer();
-      answer.complete(call.on(opened.driver()));
-    } catch (Exception | Error e) {
-      answer.completeExceptionally(e);
+      return CompletableFuture.failedFuture(closed());
     }
   }
 
+  private DriverThread leastLoaded(Handle present) {
+    DriverThread best = buckets;
+    for (DriverThread thread : present.furtherThreads) {
+      if (thread.load() < best.load()) {
+        best = thread;
+      }
+    }
+    return best;
+  }
+
+  private static <T> T run(Handle present, Call<T> call) throws Exception {
+    Opened opened = present.open();
+    opened.address().requireSameServer();
+    return call.on(opened.driver());
+  }
+
+  @Override
+  public int maxBatches() {
+    return 1 + handle.furtherThreads.size();
+  }
+
+  /**
+   * Calls on other threads may still be running when the former driver is closed. They can reach
+   * only the former server, and {@link Requests} rejects their answers.
+   */
   @Override
   public void reopen() {
     Handle former = handle;
     handle = new Handle();
     try {
-      buckets.execute(former::close);
+      Stages.afterwards(
+          leastLoaded(former).submit(Executors.callable(former::close, true)), () -> {});
     } catch (RejectedExecutionException e) {
+      former.close();
       handle.close();
     }
   }
@@ -136,8 +149,9 @@ final class ThreadedDriver implements AsyncDriver {
    */
   @Override
   public void close() {
-    buckets.shutdown();
-    sessions.shutdown();
+    buckets.shutDown();
+    sessions.shutDown();
+    express.forEach(DriverThread::shutDown);
     handle.close();
   }
 
@@ -148,6 +162,7 @@ final class ThreadedDriver implements AsyncDriver {
   /** Holds one driver, which is opened lazily by the first call that needs it. */
   private final class Handle {
     private final AtomicReference<@Nullable Opened> opened = new AtomicReference<>();
+    private volatile List<DriverThread> furtherThreads = List.of();
     private volatile boolean closed;
 
     synchronized Opened open() {
@@ -173,7 +188,12 @@ final class ThreadedDriver implements AsyncDriver {
         driver = requireNonNull(factory.open(spec), "the factory returned no driver");
         AddressCheck address =
             new AddressCheck(store, driver, identities(), timer, checks, onAnotherServer);
-        address.start(driver.server().id());
+        String server = driver.server().id();
+        if (driver.allowsMoreThreads()) {
+          express.forEach(DriverThread::start);
+          furtherThreads = express;
+        }
+        address.start(server);
         return new Opened(driver, address);
       } catch (Exception e) {
         closeQuietly(driver);

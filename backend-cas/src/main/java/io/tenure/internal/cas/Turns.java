@@ -3,7 +3,6 @@ package io.tenure.internal.cas;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.tenure.cas.CasDriver.Stored;
-import io.tenure.internal.concurrent.Stages;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Map;
@@ -11,6 +10,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +35,9 @@ final class Turns {
   private @Nullable Turn present;
   private long ownTag;
   private Set<String> ownBuckets = Set.of();
-  private boolean sending;
+
+  /** The latest write of the record. */
+  private CompletableFuture<Boolean> write = CompletableFuture.completedFuture(true);
 
   private record Turn(long tag, Set<String> buckets, long roundTripNanos, long endNanos) {}
 
@@ -50,8 +52,8 @@ final class Turns {
       present = null;
     } else if (present == null || present.tag() != found.tag()) {
       present = decode(found);
-    } else if (isOver(present) && !sending) {
-      send(requests.delete(false, Keys.TURN, found.tag()));
+    } else if (isOver(present) && write.isDone()) {
+      send(() -> requests.delete(false, Keys.TURN, found.tag()));
     }
   }
 
@@ -91,9 +93,9 @@ final class Turns {
         : OptionalLong.empty();
   }
 
-  /** Claims the turn, unless a client is known to have it. The next read shows the result. */
+  /** Claims the turn, unless a client is known to have it. A later read shows the result. */
   void claim(Set<String> buckets, long roundTripNanos) {
-    if (present != null || sending) {
+    if (present != null || !write.isDone()) {
       return;
     }
     String text =
@@ -103,20 +105,23 @@ final class Turns {
     Stored claim = context.tagged(text.getBytes(UTF_8));
     ownTag = claim.tag();
     ownBuckets = Set.copyOf(buckets);
-    send(requests.create(false, Map.of(Keys.TURN, claim)));
+    send(() -> requests.create(false, Map.of(Keys.TURN, claim)));
   }
 
   /** Ends this client's turn if it was claimed for one of these buckets. */
   void won(Set<String> buckets) {
     if (!ownBuckets.isEmpty() && !Collections.disjoint(ownBuckets, buckets)) {
       ownBuckets = Set.of();
-      send(requests.delete(false, Keys.TURN, ownTag));
+      long tag = ownTag;
+      send(() -> requests.delete(false, Keys.TURN, tag));
     }
   }
 
-  /** A failure needs no retry, because a claim is repeated, and a turn ends by itself. */
-  private void send(CompletableFuture<Boolean> request) {
-    sending = true;
-    Stages.afterwards(request, () -> sending = false);
+  /**
+   * Sends a write after the previous one, so that the end of a turn cannot overtake its claim. A
+   * failure needs no retry, because a claim is repeated, and a turn ends by itself.
+   */
+  private void send(Supplier<CompletableFuture<Boolean>> request) {
+    write = write.exceptionally(failure -> false).thenCompose(previous -> request.get());
   }
 }

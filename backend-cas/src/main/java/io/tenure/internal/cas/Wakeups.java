@@ -22,8 +22,9 @@ final class Wakeups {
 
   /**
    * Returns the notification channels of the clients to wake after a bucket has changed: the owners
-   * of changed or removed entries, and the waiters that may be watching such an entry. A waiter
-   * that is not notified still finds the change by polling.
+   * of changed or removed entries, the waiters that may be watching such an entry, and the first
+   * holder of a queue that has grown. A waiter that is not notified still finds the change by
+   * polling.
    */
   static Set<String> channels(Bucket before, Bucket after, String ownChannel) {
     if (before.rows().stream().allMatch(row -> row.session().startsWith(ownChannel))) {
@@ -38,8 +39,22 @@ final class Wakeups {
         addWaitersBehind(row, after, channels);
       }
     }
+    addHoldersAheadOfNewEntries(before, after, channels);
     channels.remove(ownChannel);
     return channels;
+  }
+
+  /**
+   * A new entry outdates the holder's copy. If the holder reads the bucket while it still works,
+   * its release does not lose a swap, for which all waiters would have to wait.
+   */
+  private static void addHoldersAheadOfNewEntries(
+      Bucket before, Bucket after, Set<String> channels) {
+    for (Row row : after.rows()) {
+      if (row.number() > before.number() && row.name().startsWith(Row.QUEUE)) {
+        channels.add(channelOf(after.rows(row.name()).get(0).session()));
+      }
+    }
   }
 
   private static void addWaitersBehind(Row removed, Bucket after, Set<String> channels) {

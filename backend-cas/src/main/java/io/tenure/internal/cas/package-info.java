@@ -16,7 +16,8 @@
  *       lost writes. A <i>pause</i> is one such period, as the layout records it. Its <i>stamp</i>
  *       is a number that is greater than the stamps of the pauses before it.
  *   <li>A <i>step</i> is a function that reads and changes buckets on behalf of one request, and a
- *       <i>batch</i> is the steps that share one swap.
+ *       <i>batch</i> is the steps that share one swap. Batches of different buckets may overlap, so
+ *       reads of the layout, the turn and sessions may be answered out of order.
  *   <li>A <i>request number</i> orders this client's reads and swaps of buckets. Only a request
  *       that was sent after a step was submitted can prove that a copy is current for that step.
  *   <li>A <i>turn</i> is a record with which a client that keeps losing its swaps asks the others
@@ -29,9 +30,10 @@
  *
  * <ol>
  *   <li>{@code CasConnection} or {@code CasSession} turns the request into a step.
- *   <li>{@code Committer} applies all waiting steps to the copies in {@code BucketCache}, and swaps
- *       the changed buckets in one request. After a conflict it reads them and applies the steps
- *       again, when {@code Contention} allows it.
+ *   <li>{@code Committer} starts a {@code Batch} with the steps that {@code Backlog} lets go. The
+ *       batch applies them to the copies in {@code BucketCache}, and swaps the changed buckets in
+ *       one request. After a conflict it reads them and applies the steps again, when {@code
+ *       Contention} allows it.
  *   <li>If an answer depends on another client's row, {@code Peers} reads that client's session,
  *       and ends the session if it is dead.
  *   <li>{@code Watches} shows each new copy to the waiters and observers, and polls for them.

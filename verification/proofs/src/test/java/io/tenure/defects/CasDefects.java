@@ -28,10 +28,12 @@ final class CasDefects {
               .inSchedules("LOCK", "CAS", Set.of(), "no wake-up is lost", "one holder"),
           defect(
                   "A_COPY_ANSWERS_WITHOUT_A_READ",
-                  "Committer",
+                  "Batch",
                   "copy.requestNumber() > step.afterRequest",
                   "copy.requestNumber() > 0")
               .inSchedules("LOCK", "CAS", Set.of(), "no wake-up is lost"),
+          defect("BATCHES_SHARE_A_BUCKET", "Backlog", "taken.addAll(next.keys);", "")
+              .inSchedules("LOCK", "CAS", Set.of(), "no bucket is in two batches"),
           defect(
                   "THE_QUARANTINE_LASTS_HALF_A_TTL",
                   "Quarantine",

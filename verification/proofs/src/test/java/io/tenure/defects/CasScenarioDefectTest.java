@@ -62,8 +62,8 @@ class CasScenarioDefectTest {
         new Defect(
             "A_STEP_THAT_HAS_TIMED_OUT_IS_APPLIED",
             engine(
-                "Committer",
-                "if (batch.stream().anyMatch(step -> step.answer.isDone()))",
+                "Batch",
+                "if (steps.stream().anyMatch(step -> step.answer.isDone()))",
                 "if (false)"),
             "CasContentionTest.aWriteThatIsReportedAsNotDoneStaysUndone"),
         new Defect(
@@ -109,7 +109,27 @@ class CasScenarioDefectTest {
         new Defect(
             "A_STAMP_REPLACES_THE_PAUSE_OF_THE_OLDEST_CLIENTS",
             engine("Switchover", "&& record.quarantine().isZero()", ""),
-            "CasHandoverTest.aClientWithoutAProofBeginsAPauseThatTheOldestClientsUnderstand"));
+            "CasHandoverTest.aClientWithoutAProofBeginsAPauseThatTheOldestClientsUnderstand"),
+        new Defect(
+            "A_HANDOVER_WAITS_FOR_OTHER_REQUESTS",
+            engine("Committer", "startExpressBatches();", ""),
+            "CasOverlapTest.aLockIsTakenOverAndHandedOnWhileOtherRequestsHang"),
+        new Defect(
+            "AN_OVERTAKEN_READ_COUNTS",
+            engine("Peers", "|| isOvertaken(session, stored, sentNanos)", ""),
+            "CasOverlapTest.aLateAnswerDoesNotPassForARenewal"),
+        new Defect(
+            "HEARTBEATS_NEVER_GO_BACK",
+            engine("Peers", "&& sentNanos - peer.seenNanos() < 0", ""),
+            "CasOverlapTest.aSessionThatHasReallyLostHeartbeatsStillEnds"),
+        new Defect(
+            "THE_NEXT_SESSION_OVERTAKES_THE_CHECK_FOR_A_LOSS",
+            engine("Committer", "Step.Kind.BARRIER", "Step.Kind.BACKGROUND"),
+            "CasOverlapTest.noSessionOpensBeforeTheBucketsOfAVanishedSessionAreChecked"),
+        new Defect(
+            "AN_ANSWER_FROM_BEFORE_A_LOSS_COUNTS",
+            engine("Requests", "if (sentTo == generation)", "if (true)"),
+            "CasOverlapTest.aLateSuccessDoesNotCountOnceAnotherBatchHasSeenAPause"));
   }
 
   private static SourceChange engine(String type, String find, String replacement) {

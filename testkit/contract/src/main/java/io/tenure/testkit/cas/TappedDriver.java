@@ -197,6 +197,11 @@ final class TappedDriver implements CasDriver {
   }
 
   @Override
+  public boolean allowsMoreThreads() {
+    return real.allowsMoreThreads();
+  }
+
+  @Override
   public List<String> problems() {
     return real.problems();
   }

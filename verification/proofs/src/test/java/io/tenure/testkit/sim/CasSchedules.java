@@ -115,11 +115,13 @@ final class CasSchedules {
             .eventLoop()
             .after(
                 ttl.toNanos() + random.nextLong(FAULTY_TIME.toNanos() / 2),
-                () -> store.failOver(lostWrites));
+                () -> store.atNextOverlap("failovers", () -> store.failOver(lostWrites)));
       }
       for (int i = 0; handsOver && i < 3; i++) {
         long delayNanos = ttl.toNanos() + random.nextLong(FAULTY_TIME.toNanos() / 2);
-        world.eventLoop().after(delayNanos, store::handOver);
+        world
+            .eventLoop()
+            .after(delayNanos, () -> store.atNextOverlap("handovers", store::handOver));
       }
     }
   }
@@ -128,17 +130,28 @@ final class CasSchedules {
     private final Replica replica;
     private final SimulatedRecords records;
     private final Successors successors;
+    private final BatchOverlaps overlaps;
     private CasDriver driver;
 
     Network(Replica replica, SimulatedRecords records, Successors successors) {
       this.successors = successors;
       this.replica = replica;
       this.records = records;
+      this.overlaps = new BatchOverlaps(replica.simulation().world(), records);
       reopen();
     }
 
     @Override
     public <T> CompletableFuture<T> call(boolean urgent, Call<T> call) {
+      return overlaps.follow(call, send(call));
+    }
+
+    @Override
+    public int maxBatches() {
+      return records.isLikeRedis ? 3 : 1;
+    }
+
+    private <T> CompletableFuture<T> send(Call<T> call) {
       CasDriver present = driver;
       return replica
           .link()

@@ -53,7 +53,7 @@ class CasSimulationTest {
   @EnumSource
   void everyPromiseHoldsInEverySchedule(Program program) {
     assertThat(run(CasSchedules.setup(FAULTS, false), program::begin))
-        .containsKeys("grants", "conflicts", "sessions ended by clients");
+        .containsKeys("grants", "conflicts", "overlapping batches", "sessions ended by clients");
   }
 
   @Test
@@ -78,6 +78,17 @@ class CasSimulationTest {
   void locksStayExclusiveWhenHandoversAndLossyFailoversAlternate(Program program) {
     assertThat(run(CasSchedules.withHandovers(FAULTS), program::begin))
         .containsKeys("grants", "failovers", "handovers without a pause");
+  }
+
+  @Test
+  void locksStayExclusiveWhenTheServerChangesWhileBatchesOverlap() {
+    assertThat(run(CasSchedules.withHandovers(FAULTS), BusyAccountsProgram::new))
+        .containsKeys(
+            "batches answered out of order",
+            "failovers while batches overlap",
+            "handovers while batches overlap",
+            "handovers without a pause",
+            "overlapping batches after a quarantine");
   }
 
   @Test

@@ -16,10 +16,13 @@ import io.tenure.spi.StoreConnection;
 import io.tenure.spi.Traits;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
 
 /** A process of a {@link CasFleet}, with the real core and the real engine. */
 final class FleetClient implements Backend {
@@ -27,13 +30,19 @@ final class FleetClient implements Backend {
   Duration roundTrip;
   boolean isCutOff;
   boolean ignoresStamps;
+  boolean overlapsBatches;
   long requests;
   int reopenings;
   StoreConnection connection;
   private final CasFleet fleet;
   private final Settings settings;
   private final Successors successors;
+  private final Queue<Delay> delays = new ArrayDeque<>();
   private boolean crashed;
+
+  private record Delay(Duration there, Duration back) {
+    static final Delay NONE = new Delay(Duration.ZERO, Duration.ZERO);
+  }
 
   FleetClient(CasFleet fleet, Duration roundTrip, Settings settings, Successors successors) {
     this.successors = successors;
@@ -85,6 +94,11 @@ final class FleetClient implements Backend {
         });
   }
 
+  /** Delays the next request that is not about the client's own session, and its answer. */
+  void delayNext(Duration there, Duration back) {
+    delays.add(new Delay(there, back));
+  }
+
   void crash() {
     crashed = true;
   }
@@ -104,26 +118,37 @@ final class FleetClient implements Backend {
     return connection;
   }
 
-  /** Sends one request at a time on each of two connections, as the real driver's threads do. */
+  /** Sends one request at a time on each connection, as the real driver's threads do. */
   private final class Link implements AsyncDriver {
-    private final long[] freeNanos = new long[2];
+    private final long[] freeNanos = new long[4];
     private CasFleet.Driver driver = fleet.new Driver();
 
     @Override
     public <T> CompletableFuture<T> call(boolean urgent, Call<T> call) {
       requests++;
-      int thread = urgent ? 1 : 0;
+      int thread = urgent ? 0 : firstFreeThread();
+      Delay delay = urgent || delays.isEmpty() ? Delay.NONE : delays.remove();
       long nowNanos = fleet.loop.nowNanos();
       long halfNanos = (long) (roundTrip.toNanos() * fleet.random.nextDouble(0.45, 0.55));
-      long arrivalNanos = Math.max(nowNanos, freeNanos[thread]) + halfNanos;
-      freeNanos[thread] = arrivalNanos + halfNanos;
+      long arrivalNanos =
+          Math.max(nowNanos, freeNanos[thread]) + halfNanos + delay.there().toNanos();
+      Duration back = delay.back().plusNanos(halfNanos);
+      freeNanos[thread] = arrivalNanos + back.toNanos();
       driver.ignoresStamps = ignoresStamps;
       CasDriver present = driver;
       CompletableFuture<T> answer = new CompletableFuture<>();
-      fleet.loop.after(
-          arrivalNanos - nowNanos,
-          () -> after(Duration.ofNanos(halfNanos), arrive(call, present, answer)));
+      fleet.loop.after(arrivalNanos - nowNanos, () -> after(back, arrive(call, present, answer)));
       return answer;
+    }
+
+    private int firstFreeThread() {
+      return IntStream.rangeClosed(1, maxBatches())
+          .reduce(1, (best, next) -> freeNanos[next] < freeNanos[best] ? next : best);
+    }
+
+    @Override
+    public int maxBatches() {
+      return overlapsBatches ? 3 : 1;
     }
 
     private <T> Runnable arrive(Call<T> call, CasDriver present, CompletableFuture<T> answer) {

@@ -19,12 +19,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /** A store of records in simulated time, which can fail over and lose its last writes. */
 final class SimulatedRecords {
   private static final long SWEEP_EVERY_NANOS = 1_000_000_000L;
+  private static final long WAIT_FOR_OVERLAP_NANOS = 3_000_000_000L;
 
   private final World world;
   private final RecordMirror mirror;
@@ -35,16 +37,50 @@ final class SimulatedRecords {
   /** For each write, the action that undoes it. */
   private final Deque<Runnable> history = new ArrayDeque<>();
 
-  private final boolean notifies;
+  /** Whether the store notifies, checks swaps, and lets the batches of a client overlap. */
+  final boolean isLikeRedis;
+
+  private final Deque<Runnable> awaitingOverlap = new ArrayDeque<>();
+  private boolean hasLostWrites;
+  private boolean hasRecovered;
   private int server;
 
   final Set<List<String>> proofs = new HashSet<>();
 
-  SimulatedRecords(World world, boolean notifies) {
+  SimulatedRecords(World world, boolean isLikeRedis) {
     this.world = world;
     this.mirror = new RecordMirror(world);
-    this.notifies = notifies;
+    this.isLikeRedis = isLikeRedis;
     endAbandonedSessions();
+  }
+
+  /**
+   * Changes the server as soon as a client has two batches in flight, which chance alone would
+   * rarely hit. If that does not happen soon, the server changes all the same.
+   */
+  void atNextOverlap(String what, Runnable change) {
+    Runnable counted =
+        () -> {
+          world.count(what + " while batches overlap");
+          change.run();
+        };
+    awaitingOverlap.add(counted);
+    world
+        .eventLoop()
+        .after(
+            isLikeRedis ? WAIT_FOR_OVERLAP_NANOS : 0,
+            () -> {
+              if (awaitingOverlap.remove(counted)) {
+                change.run();
+              }
+            });
+  }
+
+  void batchesOverlap() {
+    world.count(hasRecovered ? "overlapping batches after a quarantine" : "overlapping batches");
+    if (!awaitingOverlap.isEmpty()) {
+      awaitingOverlap.remove().run();
+    }
   }
 
   /** Replaces the server by a replica that lacks the last writes. */
@@ -56,6 +92,7 @@ final class SimulatedRecords {
     }
     server++;
     subscribers.clear();
+    hasLostWrites = true;
     mirror.failedOver();
   }
 
@@ -125,11 +162,11 @@ final class SimulatedRecords {
     @Override
     public boolean subscribe(String channel, Consumer<String> changedKeys) {
       requireSameServer();
-      if (notifies) {
+      if (isLikeRedis) {
         subscribers.put(
             channel, key -> replica.link().event(() -> changedKeys.accept(key), lost -> {}));
       }
-      return notifies;
+      return isLikeRedis;
     }
 
     @Override
@@ -162,6 +199,7 @@ final class SimulatedRecords {
           if (text(records.get(Keys.LAYOUT)).contains("pause=")
               && !text(swap.next()).contains("pause=")) {
             mirror.quarantineEnded(replica);
+            hasRecovered = hasLostWrites;
           }
           if (!text(records.get(Keys.LAYOUT)).contains("server-" + server + "\n")
               && !text(swap.next()).contains("pause=")) {
@@ -177,6 +215,27 @@ final class SimulatedRecords {
       write(next);
       mirror.swapped(before, after);
       return true;
+    }
+
+    @Override
+    public Optional<Checked> swapChecked(List<Swap> swaps, Map<String, Long> checks) {
+      if (!isLikeRedis) {
+        return Optional.empty();
+      }
+      requireSameServer();
+      if (!checks.entrySet().stream().allMatch(it -> passes(it.getKey(), it.getValue()))) {
+        return Optional.of(new Checked(false, Map.of()));
+      }
+      if (swap(swaps)) {
+        return Optional.of(new Checked(true, Map.of()));
+      }
+      Map<String, Long> wanted = new HashMap<>();
+      swaps.forEach(swap -> wanted.put(swap.key(), 0L));
+      return Optional.of(new Checked(false, read(wanted)));
+    }
+
+    private boolean passes(String key, long tag) {
+      return tag == 0 ? records.containsKey(key) : hasTag(key, tag);
     }
 
     private static String text(Stored stored) {

@@ -1,0 +1,67 @@
+package io.tenure.internal.cas;
+
+import io.tenure.spi.DaemonThread;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** A thread that makes blocking calls in the order of their submission. Thread-safe. */
+final class DriverThread {
+  private final ThreadPoolExecutor executor;
+  private final AtomicInteger load = new AtomicInteger();
+
+  DriverThread(String name, BlockingQueue<Runnable> queue) {
+    executor =
+        new ThreadPoolExecutor(
+            1, 1, 0, TimeUnit.SECONDS, queue, task -> DaemonThread.of(name, task));
+  }
+
+  /** Starts the thread, unless it runs already or has been shut down. */
+  void start() {
+    executor.prestartCoreThread();
+  }
+
+  /** Returns the number of calls that are running or waiting. */
+  int load() {
+    return load.get();
+  }
+
+  /**
+   * Makes a call later.
+   *
+   * @throws RejectedExecutionException after {@link #shutDown}
+   */
+  <T> CompletableFuture<T> submit(Callable<T> call) {
+    CompletableFuture<T> answer = new CompletableFuture<>();
+    load.incrementAndGet();
+    executor.execute(
+        () -> {
+          try {
+            answer.complete(run(call));
+          } catch (Exception | Error e) {
+            answer.completeExceptionally(e);
+          }
+        });
+    return answer;
+  }
+
+  /**
+   * The thread counts as free before it answers, so that a batch's next call wakes no other one.
+   */
+  private <T> T run(Callable<T> call) throws Exception {
+    try {
+      return call.call();
+    } finally {
+      load.decrementAndGet();
+    }
+  }
+
+  /** Ends the thread after the calls that have been submitted. */
+  void shutDown() {
+    executor.shutdown();
+  }
+}
