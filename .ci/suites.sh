@@ -49,12 +49,10 @@ list_suites() {
 
 # run_suite SUITE BUILD_START: runs in a subshell of its own. Two suites of one module may run at once.
 run_suite() {
-  local suite=$1 execution=${1#*@} start=$SECONDS result=FAILED niceness=5
-  # If MongoDB is short of processor time, the conflicts between its clients' writes pile up until sessions expire.
-  [[ $suite != tenure-backend-mongodb@* ]] || niceness=0
+  local suite=$1 execution=${1#*@} start=$SECONDS result=FAILED
   # The servers that are written in Go have small heaps, and would collect them all the time.
   export GOGC=400
-  if nice -n "$niceness" mvn -B -ntp -Pfull -pl ":${suite%@*}" "surefire:test@$execution" -Dtenure.build.start="$2" \
+  if mvn -B -ntp -Pfull -pl ":${suite%@*}" "surefire:test@$execution" -Dtenure.build.start="$2" \
     -Dsurefire.reportNameSuffix="$execution" -DtempDir="surefire-$execution" >"$suite_logs/$suite.log" 2>&1; then
     result=passed
     touch "$suite_logs/$suite.passed"
