@@ -84,10 +84,10 @@ public interface JobBuilder {
   JobBuilder drainWithin(Duration bound);
 
   /**
-   * Gives up a scheduled run instead of starting an attempt later than this after its due time, by
-   * the leader's clock. That includes retries, and restarts after a failover. {@link
-   * CoordinationEvent.RunSkipped} reports the run. Manual runs are exempt, and a {@linkplain
-   * Schedule#fixedDelay fixed delay} is refused. By default there is no deadline.
+   * Sets how long after its due time an attempt may still start, by the leader's clock. After that,
+   * the scheduled run is given up. The deadline also applies to retries, and restarts after a
+   * failover. {@link CoordinationEvent.RunSkipped} reports the run. Manual runs are exempt, and a
+   * {@linkplain Schedule#fixedDelay fixed delay} is refused. By default there is no deadline.
    *
    * <p>A failover takes up to about two TTLs, so a shorter deadline loses runs, and causes a
    * warning.
@@ -105,9 +105,9 @@ public interface JobBuilder {
    * Sets how many {@linkplain #scheduleEach keys} may run at once, each in its own thread of the
    * leader. The default is 1. The runs of one key, and those of a job without keys, never overlap.
    *
-   * <p>Four {@linkplain JobEvent.KeyStuck stuck} calls, or {@code runs} if that is more, do not
-   * count. If further stuck calls leave no room for a run, the replica stays out of the election
-   * until one returns.
+   * <p>Up to {@code max(4, runs)} {@linkplain JobEvent.KeyStuck stuck} calls do not count towards
+   * this limit. If further stuck calls leave no room for a run, the replica stays out of the
+   * election until one returns.
    *
    * @param runs 1 to 1,000
    * @return a builder with this setting
@@ -184,10 +184,11 @@ public interface JobBuilder {
    * key has its own runs, attempts, limits, catch-up and {@linkplain Jobs#forKey commands}. The
    * leader calls the function as {@link #scheduleFrom} describes.
    *
-   * <p>A new key counts from the moment at which the leader sees it. A key that vanishes finishes
-   * its attempt, and keeps its records for seven days. If it returns after more than ten minutes,
-   * it catches up on nothing. A key with a bad name or a {@linkplain Schedule#orInvalid bad
-   * schedule}, or beyond the store's limit on keys, is reported and does not run.
+   * <p>A new key's schedule starts when the leader first sees the key. A key that the function
+   * stops returning finishes its attempt, and keeps its records for seven days. If it returns after
+   * more than ten minutes, it catches up on nothing. A key with a bad name or a {@linkplain
+   * Schedule#orInvalid bad schedule}, or beyond the store's limit on keys, is reported and does not
+   * run.
    *
    * @param schedules returns all keys with their schedules. A key and the job's name may have 230
    *     bytes of UTF-8 together

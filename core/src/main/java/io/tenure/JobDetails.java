@@ -45,7 +45,8 @@ public interface JobDetails {
   /**
    * Returns when the attempt in progress began, by the leader's clock and to within a second.
    *
-   * @return empty unless the state is {@link State#RUNNING}, and for all keys of a job together
+   * @return empty unless the state is {@link State#RUNNING}. It is always empty if these details
+   *     summarize a job with keys
    */
   Optional<Instant> runningSince();
 
@@ -70,8 +71,8 @@ public interface JobDetails {
   /**
    * Returns the next three due times of the schedule that the latest leader had.
    *
-   * @return fewer times if the schedule ends or has a fixed delay, for all keys of a job together,
-   *     and if the job has been paused or without a leader for many due times
+   * @return fewer than three if the schedule ends or has a fixed delay, if these details summarize
+   *     a job with keys, or if the job has been paused or without a leader for many due times
    */
   default List<Instant> upcoming() {
     return status().nextDue().stream().toList();
@@ -120,7 +121,7 @@ public interface JobDetails {
    * Returns whether a key cannot run, or the last attempt of a job or key has failed. A cancelled
    * run does not count.
    *
-   * @return for all keys of a job together, whether any of them is failing
+   * @return for a job with keys, whether any key is failing
    */
   default boolean isFailing() {
     return keys().filter(keys -> keys.failing() > 0).isPresent();
@@ -129,7 +130,7 @@ public interface JobDetails {
   /**
    * Returns whether a key is among the names of its job's {@link #stuckKeys}.
    *
-   * @return for all keys of a job together, whether any is stuck; false for a job without keys
+   * @return for a job with keys, whether any key is stuck; false for a job without keys
    */
   default boolean isStuck() {
     return stuckKeys().count() > 0;

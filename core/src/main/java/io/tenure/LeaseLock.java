@@ -55,10 +55,10 @@ public interface LeaseLock extends Lock {
    * Takes the lock if it is free. This method waits for the store's answer, even if the thread is
    * interrupted, but never for a holder or for its TTL.
    *
-   * <p>If a dead holder refuses the call, its lock is free for this client two TTLs and 20 seconds
-   * later at most, provided that this client stays open. <b>A program that exits sooner should use
-   * {@link DistributedLock#tryAcquire()}</b>, because on some stores only a running client can end
-   * a dead holder's session.
+   * <p>If the call returns false because of a dead holder, the lock becomes free for this client
+   * within two TTLs plus 20 seconds, provided that this client stays open. <b>A program that exits
+   * sooner should use {@link DistributedLock#tryAcquire()}</b>, because on some stores only a
+   * running client can end a dead holder's session.
    *
    * @return false only if another thread of this client is ahead, or the store has said that
    *     another holder or waiter is. A holder that has lost its lease counts until its entry is
@@ -71,7 +71,7 @@ public interface LeaseLock extends Lock {
 
   /**
    * Takes the lock like {@link #tryLock()}, but waits for other holders for a limited time. The
-   * call takes longer than that time if the store's first answer does.
+   * call waits for the store's first answer even if that takes longer.
    *
    * @param time how long to wait for other holders; zero or less means not to wait for them
    * @param unit the unit of {@code time}

@@ -22,7 +22,7 @@ import java.util.function.UnaryOperator;
  * }</pre>
  *
  * <p>A schedule must be thread-safe, deterministic and the same in all replicas, because replicas
- * do not exchange due times. A changed schedule takes effect when a leader first has it. Of the
+ * do not exchange due times. A changed schedule takes effect when a leader first sees it. Of the
  * times that were missed before that moment, the task runs the latest one that both schedules name,
  * and reports the other times of the old schedule as {@link JobEvent.RunsDropped}. An unfinished
  * run keeps its due time and its attempts. {@link #inZone} turns any cron library into a schedule.

@@ -215,8 +215,8 @@ final class Failures {
     return servers.stream().map(ServerDescription::getAddress).anyMatch(seeds::contains)
         ? Optional.empty()
         : Optional.of(
-            "The replica set calls its members by other names than the address does, and clients"
-                + " must reach them under those. For a single member, as in a container, add"
+            "The replica set knows its members by names that are not in the address, and clients"
+                + " must reach them by those names. For a single member, as in a container, add"
                 + " directConnection=true to the address");
   }
 }

@@ -31,7 +31,7 @@ import org.bson.BsonString;
  * concern to it. So no setting of an address or of a borrowed client can weaken a lock.
  */
 final class MongoDriver implements CasDriver {
-  /** Asked for a majority, a standalone server answers before its journal is on the disk. */
+  /** With {@code w: majority}, a standalone server answers before it has flushed its journal. */
   private static final BsonDocument JOURNAL = BsonDocument.parse("{w: 1, j: true}");
 
   private final ClientSource source;
@@ -68,7 +68,8 @@ final class MongoDriver implements CasDriver {
   /**
    * Chooses between two reads that are equally safe. Linearizable reads do not compete for the
    * document, but the primary does not flush its journal for them. They therefore take up to 100 ms
-   * unless the secondaries alone can confirm them. A router hides its shards, which usually can.
+   * unless the secondaries alone can confirm them. Behind a router, the members are not visible, so
+   * this method assumes that they can.
    */
   private boolean secondariesAreAMajority() {
     ClusterDescription cluster = client.getClusterDescription();

@@ -28,13 +28,19 @@ record OwnClients(MongoAddress address, Optional<SSLContext> tls) implements Cli
   /** The engine calls its driver on two threads. */
   private static final int CONNECTIONS = 2;
 
-  /** The command <code>{ping: 1, $db: "admin"}</code>, and a line break for servers of text. */
+  /**
+   * The command <code>{ping: 1, $db: "admin"}</code>, followed by line breaks so that a server with
+   * a text protocol, such as HTTP, answers too.
+   */
   private static final String PING =
       "330000000100000000000000dd0700000000000000"
           + "1e0000001070696e67000100000002246462000600000061646d696e0000"
           + "0d0a0d0a";
 
-  /** An answer has the operation 2013 after its length and two ids. */
+  /**
+   * Matches the header of a MongoDB reply: 12 bytes for the length, the request id and the id that
+   * it responds to, and then the opcode OP_MSG (2013) in little-endian order.
+   */
   private static final Pattern ANSWER = Pattern.compile("(?s).{12}\\xdd\\x07");
 
   private static final ServerProbe.Protocol PROTOCOL =

@@ -57,8 +57,8 @@ record StoreDocument(String root) {
   }
 
   /**
-   * Reads by counting the read in the document. Once a majority has journaled that write, the
-   * server was still the primary, and no rollback or crash can undo what it has returned.
+   * Reads with a write that increments a counter. If a majority journals that write, the server was
+   * still the primary, and no rollback or crash can undo what it returned.
    */
   BsonDocument readByWriting(Collection<String> keys) {
     BsonDocument count = new BsonDocument("$inc", new BsonDocument(READS, new BsonInt64(1)));
@@ -76,7 +76,10 @@ record StoreDocument(String root) {
     return command(id(), nothing, keys);
   }
 
-  /** Replaces records, if they and the checked ones have their tags. A tag of 0 matches any. */
+  /**
+   * Replaces records, if they and the records in {@code checks} have the expected tags. An expected
+   * tag of 0 matches any tag.
+   */
   BsonDocument swap(List<Swap> swaps, Map<String, Long> checks) {
     BsonDocument filter = id();
     checks.forEach((key, tag) -> requireTag(filter, key, tag));

@@ -123,7 +123,7 @@ final class Handovers {
 
   private static Optional<String> compare(String history, ServerInfo demoted, ServerInfo next) {
     if (!demoted.history().equals(next.history())) {
-      return Optional.of("replicates from another server than the new primary");
+      return Optional.of("replicates from a server other than the new primary");
     }
     return demoted.formerHistory().equals(history)
             && demoted.endOfFormerHistory().equals(next.endOfFormerHistory())

@@ -29,7 +29,7 @@ record Capacity(Settings settings, LongSupplier storedBytes) {
         : Optional.of(describe(isFull() ? "full" : "filling up"));
   }
 
-  /** The text has no present size, so that a log does not repeat it with each change. */
+  /** The text omits the current size, or it would be logged again whenever the size changes. */
   private String describe(String state) {
     return ("Tenure's store in %s is %s: it accepts no new locks or cells beyond %d KiB. Delete"
             + " cells, release locks, or make the values and the metadata smaller")

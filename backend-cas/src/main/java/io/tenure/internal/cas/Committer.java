@@ -1,6 +1,5 @@
 package io.tenure.internal.cas;
 
-
 import io.tenure.spi.Scheduler;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -106,7 +105,7 @@ final class Committer {
   }
 
   /**
-   * Keeps the next batch from starting until some code has submitted its steps. Any thread may call
+   * Keeps the next batch from starting until {@code submitSteps} has returned. Any thread may call
    * this method.
    */
   void together(Runnable submitSteps) {

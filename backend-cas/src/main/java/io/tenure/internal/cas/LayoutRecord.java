@@ -51,7 +51,7 @@ record LayoutRecord(
   /**
    * A server that has taken over, and for which neither a handover nor a pause is recorded yet.
    *
-   * @param age how much time has at least passed since it took over
+   * @param age a lower bound for the time since it took over
    */
   record Successor(String server, Duration age) {}
 

@@ -69,7 +69,7 @@ final class OldCopies {
   }
 
   /**
-   * Learns from a checked swap with these old copies, whose result is empty if the driver cannot
+   * Learns from a checked swap with these old copies. The result is empty if the driver cannot
    * check.
    */
   void learn(Collection<Copy> copies, Optional<Checked> result) {

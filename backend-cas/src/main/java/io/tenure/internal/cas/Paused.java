@@ -41,7 +41,10 @@ final class Paused extends StoreException {
     return new Paused(Kind.UNDECIDED, message, left);
   }
 
-  /** Describes a pause to a client that only reads, by the layout and not by its own settings. */
+  /**
+   * Describes a pause to a client that only reads. The length comes from the stored layout, not
+   * from the client's settings.
+   */
   static Paused seenIn(Settings settings, LayoutRecord layout, boolean isDue) {
     Duration length = layout.pause().map(Pause::length).orElse(layout.quarantine());
     Duration left =

@@ -128,7 +128,7 @@ final class Switchover {
 
   private CompletableFuture<Boolean> giveUp(String id, String reason) {
     log.warn(
-        "{} has changed its server from {} to {}, and this client takes that for a loss of data,"
+        "{} has changed its server from {} to {}, and this client treats that as a loss of data,"
             + " because {}",
         engine.context.settings.store(),
         former,

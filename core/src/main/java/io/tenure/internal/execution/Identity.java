@@ -50,7 +50,7 @@ public record Identity(String id, String host, long pid, Map<String, String> met
 
   /**
    * The lowest value of {@link #COMMANDS} with which a closing leader records the end of a manual
-   * run although an operator has written the commands during that run.
+   * run even if an operator has rewritten the commands during that run.
    */
   public static final int SURVIVES_REWRITES = 3;
 

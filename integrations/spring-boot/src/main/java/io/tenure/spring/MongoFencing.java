@@ -140,7 +140,9 @@ final class MongoFencing implements Fencing {
     return Libraries.HAS_JDBC && PresentTransaction.exists(beans);
   }
 
-  /** A wrong answer costs no guard, because it only decides when the SQL guards are prepared. */
+  /**
+   * A wrong answer never skips a guard, because it only decides when the SQL guards are prepared.
+   */
   private boolean findsSql() {
     if (!Libraries.HAS_JDBC || !has(MongoDatabaseFactory.class)) {
       return Libraries.HAS_JDBC;
@@ -160,8 +162,8 @@ final class MongoFencing implements Fencing {
   }
 
   /**
-   * A note about a database or template that is not guarded. It is no warning, because Tenure
-   * cannot know whether the work writes there, and so no correct program could end it.
+   * A note about a database or template that is not guarded. It is not a warning, because Tenure
+   * cannot know whether the work writes there, so even a correct program could not silence it.
    */
   private final class Caveat {
     private final Class<?> unguarded;

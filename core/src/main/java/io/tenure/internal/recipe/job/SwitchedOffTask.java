@@ -95,7 +95,7 @@ final class SwitchedOffTask implements SingletonTask, ClientResource {
     }
   }
 
-  /** A job with keys has their index instead of a progress. */
+  /** A job with keys stores no progress of its own, so its key index shows that it has run. */
   private CompletionStage<Optional<Versioned>> orKeys(Optional<Versioned> progress) {
     return progress.isPresent() || !JobId.hasRoomForKeys(name)
         ? CompletableFuture.completedFuture(progress)

@@ -94,7 +94,10 @@ public record JobFinder(
             : "there is no job '" + name + "'");
   }
 
-  /** Returns a job or key all of whose candidates have a level of {@link Identity#COMMANDS}. */
+  /**
+   * Returns a job or key if all its candidates have at least this level of {@link
+   * Identity#COMMANDS}.
+   */
   public StoredJob obeying(JobId id, int level, String ability) throws InterruptedException {
     StoredJob job = existing(id);
     List<String> outdated = job.replicasBelow(level);

@@ -35,7 +35,7 @@ import java.util.function.UnaryOperator;
  * StoreException}.
  */
 public record OperatorCells(BlockingStore store, Names names) {
-  /** The commands of all replicas, or for all keys, may meet in one cell at the same time. */
+  /** Conflicts can be frequent, because commands from all replicas or for all keys share a cell. */
   private static final int ATTEMPTS = 100;
 
   CompletionStage<Optional<Versioned>> getAsync(String key) {

@@ -41,7 +41,10 @@ final class KeyAgenda {
     this.begunNanos = context.ticker.read();
   }
 
-  /** Lets a key take steps, after any attempt in progress and the chores of earlier times. */
+  /**
+   * Adds a key to the chores, which are ordered by {@code urgency}. A running key is only marked as
+   * stale.
+   */
   void revisit(Key key, Instant urgency) {
     key.isStale = true;
     if (!running.contains(key)) {

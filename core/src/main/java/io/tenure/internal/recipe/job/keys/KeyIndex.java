@@ -108,7 +108,7 @@ final class KeyIndex {
     }
   }
 
-  /** Lets all keys count as returned, so that they catch up on nothing. */
+  /** Treats all keys as back from a long absence, so that they catch up on nothing. */
   void restart(Instant disabled, Instant now) {
     new LinkedHashMap<>(presences)
         .forEach(

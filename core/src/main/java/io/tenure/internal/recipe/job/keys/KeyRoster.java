@@ -63,7 +63,10 @@ final class KeyRoster {
     switchOn(new JobCell(context, shared.term(), JobId.of(name).cell(CellKind.PLANNED)));
   }
 
-  /** Drops the times for which the job was disabled. The mark goes last, in case of a crash. */
+  /**
+   * Drops the times for which the job was disabled. The "off" mark is removed last, so that the
+   * next leader repeats this after a crash.
+   */
   private void switchOn(JobCell planned) {
     Optional<Versioned> off = planned.read().filter(ScheduleHistory::isOff);
     if (off.isEmpty()) {

@@ -62,7 +62,7 @@ final class KeyThreads implements StuckKeys.Threads {
   }
 
   private void ended(Key.Result result) {
-    // The key leaves first, because its result lets it start again.
+    // Remove the worker first, because the key may start again as soon as its result is visible.
     leave(result.key());
     results.add(result);
     signal.raise();
@@ -88,7 +88,7 @@ final class KeyThreads implements StuckKeys.Threads {
     workers.values().forEach(worker -> worker.key().runner().slot().stopWatching());
   }
 
-  /** Leaves a key's thread to itself, because it is stuck. Only the lane may call this method. */
+  /** Stops waiting for a key's stuck thread. Only the lane may call this method. */
   void abandon(Key key, JobRun run) {
     Worker worker = workers.get(key.name);
     if (worker != null) {
@@ -116,7 +116,7 @@ final class KeyThreads implements StuckKeys.Threads {
 
   /**
    * Waits until all threads have ended or are stuck. The thread of the term outlives them, so that
-   * the drain is that of any task.
+   * the job drains like any other task.
    */
   void awaitEnd() {
     for (CompletableFuture<Void> ended = signal.arm(); isRunning(); ended = signal.arm()) {

@@ -35,7 +35,7 @@ import java.util.function.Predicate;
  */
 public final class KeysLeader implements JobLeader {
 
-  /** The pause before a key tries again whose steps have thrown. */
+  /** How long a key waits before it tries again after one of its steps has thrown. */
   private static final long BROKEN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final QueueContext context;
@@ -61,7 +61,7 @@ public final class KeysLeader implements JobLeader {
 
   private final KeyAgenda agenda;
 
-  /** The keys whose progress lies in the future by this host's clock, and the sentence for that. */
+  /** The keys whose progress lies in the future by this host's clock, each with its message. */
   private final Map<Key, String> ahead = new HashMap<>();
 
   /** What the function has returned, and when. */

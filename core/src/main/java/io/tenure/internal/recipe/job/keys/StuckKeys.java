@@ -21,7 +21,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 public final class StuckKeys implements IsolatedCalls {
   private static final ClientLog log = ClientLog.of(SingletonTask.class);
 
-  /** Each stuck call may hold a connection, so only a few are replaced by further calls. */
+  /**
+   * This many stuck calls, or {@code parallel} if that is more, occupy no slot. The number is
+   * limited because each of them may hold a connection.
+   */
   private static final int LEAST_REPLACED = 4;
 
   private record Call(FencingToken token, CompletableFuture<Void> forgotten) {}

@@ -26,7 +26,10 @@ public final class FunctionWatch {
   private final QueueContext context;
   private final String problem;
 
-  /** It doubles, because the function may be slow in all replicas, and one has to wait for it. */
+  /**
+   * How long a leader waits for the first answer. The time doubles whenever this replica gives way,
+   * because if the function is slow everywhere, some replica has to wait for it.
+   */
   private Duration patience = FIRST_PATIENCE;
 
   /** The term that waits for its first answer. */
@@ -67,7 +70,7 @@ public final class FunctionWatch {
 
   void answered(TaskTerm term) {
     if (isWaiting(term) && term.lease.heldFor().compareTo(FIRST_PATIENCE) < 0) {
-      // The function is not slow, so an outage that is over has raised the patience.
+      // The function is fast, so the earlier timeouts came from an outage that is now over.
       patience = FIRST_PATIENCE;
     }
     stopWaiting(term);

@@ -28,7 +28,7 @@ public final class ScheduleSource<T> implements AutoCloseable {
   private static final ClientLog log = ClientLog.of(SingletonTask.class);
   private static final long EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** Operators are told if the first answer takes longer than this. */
+  /** If the first answer takes longer than this, the job reports the delay to operators. */
   private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final QueueContext context;

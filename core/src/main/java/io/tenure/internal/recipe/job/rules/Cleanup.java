@@ -38,7 +38,8 @@ public final class Cleanup {
       Instant end = Pauses.correctedEnd(pause.end(), stillPaused, facts.now());
       return afterOwnPause(facts, told.after(pause.until(end)));
     }
-    // The end of the whole job's pause stays stored, because each key comes to it in its own time.
+    // The end of the whole job's pause stays stored, because each key processes it at a different
+    // time.
     return skipsKeyUpTo(facts, facts.shared())
         .map(end -> skipUpTo(end, facts, told))
         .orElse(List.of());
@@ -89,8 +90,8 @@ public final class Cleanup {
   }
 
   /**
-   * Skips the due times of a key's long absence, and gives up a run that has been open since
-   * before.
+   * Skips the due times of a key's long absence, and gives up a run that was already open when it
+   * began.
    *
    * @param planned the due times that were planned before the absence
    */

@@ -180,7 +180,7 @@ public final class ScheduleChange {
   }
 
   private Optional<Instant> latestCommonTime() {
-    // The list may have run out, but a leader that had the former schedule can still ask that.
+    // The list may have run out, but a leader that knows the former schedule can compute its times.
     return adopted.former().flatMap(this::latestTimeIfNamedBy).or(this::latestCommonListedTime);
   }
 

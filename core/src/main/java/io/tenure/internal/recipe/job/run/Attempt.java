@@ -31,7 +31,7 @@ import java.util.concurrent.TimeoutException;
  * </pre>
  */
 public final class Attempt {
-  /** Ends the steps of a thread that returns from a stuck call, because it has been replaced. */
+  /** Unwinds a thread whose stuck call returns after another thread has taken over. */
   public static final class AbandonedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }

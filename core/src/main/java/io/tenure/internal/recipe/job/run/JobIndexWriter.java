@@ -40,7 +40,7 @@ final class JobIndexWriter {
     if (!missing.contains(name)) {
       return true;
     }
-    // The winner of one cell goes on to the next, so some job adds the last names too.
+    // The job whose write succeeds continues with the next cell, so that all names get added.
     for (int number = 0; !missing.isEmpty(); number++) {
       JobIndex.Page page =
           number < pages.size()

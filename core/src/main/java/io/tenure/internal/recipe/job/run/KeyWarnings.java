@@ -73,7 +73,7 @@ final class KeyWarnings {
 
   private Period begin(Kind kind) {
     Period period = new Period();
-    // The client may close after the term, so only a flush ends a later period.
+    // After the term, the client may be closing, so set no timer. A flush then ends the period.
     if (lease.isHeld()) {
       period.end = context.after(PERIOD_NANOS, () -> end(kind));
     }

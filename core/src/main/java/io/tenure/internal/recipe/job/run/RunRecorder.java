@@ -111,7 +111,8 @@ final class RunRecorder {
     scope.host().remember(next);
     if (ending != Ending.COUNTED) {
       cells.progress().write(next);
-      // The next leader warns about each interruption, but work that was never called had none.
+      // The next leader warns about each interruption, but work that was never called was not
+      // interrupted.
       if (ended.outcome() == JobRun.Outcome.INTERRUPTED && attempt.wasCalled()) {
         cells.schedules().interrupted(ended.due());
       }

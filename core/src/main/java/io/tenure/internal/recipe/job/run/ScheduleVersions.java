@@ -77,7 +77,7 @@ public final class ScheduleVersions {
   public boolean offer(Schedule schedule, Instant now) {
     Version before = newest;
     if (isSame(before.schedule, schedule, now)) {
-      // The objects may still differ in the far future.
+      // Keep the new schedule anyway, because the two may differ in the far future.
       before.schedule = schedule;
       return false;
     }

@@ -28,7 +28,7 @@ public final class ChangedKeys {
     return stored.text().equals(ALL);
   }
 
-  /** Returns the cell's content with further keys. */
+  /** Returns the cell's content with the given keys added. */
   public static byte[] with(String job, Optional<Versioned> stored, String... keys) {
     if (stored.filter(ChangedKeys::isAll).isPresent()) {
       return ALL.getBytes(UTF_8);

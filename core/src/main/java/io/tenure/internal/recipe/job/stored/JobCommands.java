@@ -49,7 +49,10 @@ public record JobCommands(
    * @param at when it was made. That time identifies it, because a due time can be run again
    */
   public record Request(OpenRun run, Instant at, boolean isCancelled) {
-    /** A leader with an earlier version drops the time of the request, which makes it earlier. */
+    /**
+     * A leader with an earlier version drops {@code at}, which then falls back to the due time. The
+     * same request can therefore seem older, but never newer.
+     */
     boolean isAfter(Request other) {
       return at.isAfter(other.at);
     }
@@ -120,7 +123,8 @@ public record JobCommands(
   }
 
   public JobCommands after(Pause pause) {
-    // The leader corrects only the last end, so an operator's wrong clock must not outlast it.
+    // If an operator's clock is wrong, the leader corrects only the end of the last pause. So no
+    // earlier pause may end after that one.
     List<Pause> earlier = earlierPauses.stream().map(it -> it.endingBy(pause.end())).toList();
     return new JobCommands(
         Optional.empty(), earlier, Optional.of(pause), cancelled, request, finished);

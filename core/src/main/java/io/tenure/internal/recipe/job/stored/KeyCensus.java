@@ -13,7 +13,7 @@ public record KeyCensus(
     int count, KeyGroup failing, KeyGroup stuck, KeyGroup paused, KeyGroup running) {
   public static final KeyGroup NO_KEYS = new KeyGroup(0, List.of());
 
-  /** So many of the longest keys still fit into a cell. */
+  /** This many names fit into a cell, even if all have the maximum length. */
   private static final int STORED_NAMES = 50;
 
   /** Shares the room for names evenly, so that a large group does not hide a small one. */

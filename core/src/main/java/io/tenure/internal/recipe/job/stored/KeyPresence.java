@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * What the index of a job's keys says about a key.
  *
- * @param since no due time up to this time runs
+ * @param since the time after which the key's due times run
  * @param hasReturned whether the key then returned from a long absence, instead of being added
  * @param absent since when the function has not returned the key
  * @param isInvalid whether its last schedule was invalid
@@ -19,7 +19,7 @@ public record KeyPresence(
     Optional<Instant> absent,
     boolean isInvalid,
     Optional<Instant> disabled) {
-  /** A table may give a wrong answer for a moment, so a shorter absence changes nothing. */
+  /** A shorter absence is ignored, because the application's query may briefly miss a key. */
   private static final Duration SHORT_ABSENCE = Duration.ofMinutes(10);
 
   public KeyPresence seenAt(Instant now) {

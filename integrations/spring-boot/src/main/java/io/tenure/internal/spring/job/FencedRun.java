@@ -211,7 +211,7 @@ final class FencedRun {
         : this::runInMain;
   }
 
-  /** Only a lent transaction begins anew when advice calls the method again. */
+  /** A retry gets a new transaction only under {@link DeclaredTransaction#lend}. */
   private void warnIfRetryable() {
     if (isRetryable) {
       warnings.accept(
