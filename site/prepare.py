@@ -30,7 +30,9 @@ MOVED = {
 }
 
 # These pages mention every subject, so their sections would push the answers down in the results.
-NOT_SEARCHED = re.compile(r"(contents|changelog|contributing|internals/(?!design|your-own-store).*)\.md")
+NOT_SEARCHED = re.compile(
+    r"(contents|changelog|contributing|upgrading-from-older-commits|internals/(?!design|your-own-store).*)\.md"
+)
 
 LINK = re.compile(r"\[(?P<text>[^\[\]]*)\]\((?!https?:)(?P<path>[^)\s#]+)(?P<anchor>#[^)]*)?\)")
 CODE_BLOCK = re.compile(r"(?ms)(^ *```.*?^ *```)")
