@@ -78,22 +78,25 @@ final class Backlog {
 
   /** Like {@link #take()}, but only for the buckets of pressing steps. */
   List<Step<?>> takePressing() {
-    Set<String> barred = resumePostponed();
     Set<String> keys = new HashSet<>();
-    waiting.stream()
-        .limit(MAX_STEPS)
-        .filter(Step::isPressing)
-        .forEach(step -> keys.addAll(step.keys));
+    Set<String> barred = resumePostponed();
+    Iterator<Step<?>> rest = waiting.iterator();
+    for (int seen = 0; seen < MAX_STEPS && rest.hasNext(); seen++) {
+      Step<?> next = rest.next();
+      if (next.isPressing()) {
+        keys.addAll(next.keys);
+      }
+    }
     return keys.isEmpty() ? List.of() : take(barred, step -> keys.containsAll(step.keys));
   }
 
   /**
-   * Lets the postponed steps wait again if a rest has ended, and returns the buckets that the next
+   * Lets the postponed steps wait again if a rest has ended, and returns the further buckets that the next
    * batch must leave alone. A running batch may have a later write of a reserved bucket, which only
    * the reservation holds back. The postponed steps therefore stay until that batch has ended.
    */
   private Set<String> resumePostponed() {
-    Set<String> barred = new HashSet<>(taken);
+    Set<String> barred = new HashSet<>();
     if (postponed.isDue()) {
       if (Collections.disjoint(taken, postponed.reserved())) {
         postponed.resume(waiting);
@@ -113,7 +116,7 @@ final class Backlog {
     Iterator<Step<?>> rest = waiting.iterator();
     for (int seen = 0; seen < MAX_STEPS && rest.hasNext(); seen++) {
       Step<?> next = rest.next();
-      if (!isWanted.test(next) || !Collections.disjoint(barred, next.keys)) {
+      if (!isWanted.test(next) || !Collections.disjoint(taken, next.keys) || !Collections.disjoint(barred, next.keys)) {
         if (next.isBarrier()) {
           break;
         }
@@ -127,9 +130,9 @@ final class Backlog {
       }
       rest.remove();
       batch.add(next);
-      taken.addAll(next.keys);
       barrierRuns |= next.isBarrier();
     }
+    batch.forEach(step -> taken.addAll(step.keys));
     return batch;
   }
 
