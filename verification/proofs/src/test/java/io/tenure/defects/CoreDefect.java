@@ -43,6 +43,7 @@ record CoreDefect(
             ExpiryDefects.ALL,
             QueueDefects.ALL,
             RecipeDefects.ALL,
+            SpreadDefects.ALL,
             CasDefects.ALL)
         .flatMap(List::stream)
         .toList();

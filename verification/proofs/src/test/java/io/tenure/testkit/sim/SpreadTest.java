@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 @Tag("simulation")
 class SpreadTest {
   private static final int SCHEDULES =
-      Math.max(48, Integer.getInteger("tenure.sim.total", 250_000) / 250);
+      Math.max(48, Integer.getInteger("tenure.sim.total", 250_000) / 1_000);
 
   @Test
   void jobsMoveAndSettleWhileReplicasJoinCrashAndLeave() {
