@@ -91,9 +91,10 @@ final class Backlog {
   }
 
   /**
-   * Lets the postponed steps wait again if a rest has ended, and returns the further buckets that the next
-   * batch must leave alone. A running batch may have a later write of a reserved bucket, which only
-   * the reservation holds back. The postponed steps therefore stay until that batch has ended.
+   * Lets the postponed steps wait again if a rest has ended, and returns the further buckets that
+   * the next batch must leave alone. A running batch may have a later write of a reserved bucket,
+   * which only the reservation holds back. The postponed steps therefore stay until that batch has
+   * ended.
    */
   private Set<String> resumePostponed() {
     Set<String> barred = new HashSet<>();
@@ -116,7 +117,9 @@ final class Backlog {
     Iterator<Step<?>> rest = waiting.iterator();
     for (int seen = 0; seen < MAX_STEPS && rest.hasNext(); seen++) {
       Step<?> next = rest.next();
-      if (!isWanted.test(next) || !Collections.disjoint(taken, next.keys) || !Collections.disjoint(barred, next.keys)) {
+      if (!isWanted.test(next)
+          || !Collections.disjoint(taken, next.keys)
+          || !Collections.disjoint(barred, next.keys)) {
         if (next.isBarrier()) {
           break;
         }

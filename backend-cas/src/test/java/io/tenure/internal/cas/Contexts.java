@@ -1,6 +1,5 @@
 package io.tenure.internal.cas;
 
-
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.Scheduler;
 import java.time.Duration;

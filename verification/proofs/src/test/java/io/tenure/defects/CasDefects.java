@@ -32,7 +32,11 @@ final class CasDefects {
                   "copy.requestNumber() > step.afterRequest",
                   "copy.requestNumber() > 0")
               .inSchedules("LOCK", "CAS", Set.of(), "no wake-up is lost"),
-          defect("BATCHES_SHARE_A_BUCKET", "Backlog", "batch.forEach(step -> taken.addAll(step.keys));", "")
+          defect(
+                  "BATCHES_SHARE_A_BUCKET",
+                  "Backlog",
+                  "batch.forEach(step -> taken.addAll(step.keys));",
+                  "")
               .inSchedules("LOCK", "CAS", Set.of(), "no bucket is in two batches"),
           defect(
                   "THE_QUARANTINE_LASTS_HALF_A_TTL",
