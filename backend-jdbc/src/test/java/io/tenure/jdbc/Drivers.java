@@ -17,13 +17,14 @@ final class Drivers {
 
   static CasDriver.Factory factory(JdbcBackend backend) {
     List<CasDriver.Factory> factories = new ArrayList<>();
-    backend
-        .engine()
-        .withDrivers(
-            factory -> {
-              factories.add(factory);
-              return factory;
-            });
+    var unused =
+        backend
+            .engine()
+            .withDrivers(
+                factory -> {
+                  factories.add(factory);
+                  return factory;
+                });
     return factories.get(0);
   }
 }
