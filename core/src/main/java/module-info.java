@@ -94,7 +94,10 @@ module io.tenure.core {
       io.tenure.mongodb,
       io.tenure.postgres,
       io.tenure.redis,
-      io.tenure.spring;
+      io.tenure.spring,
+      io.tenure.testkit;
+  exports io.tenure.internal.recipe.job to
+      io.tenure.testkit.sim;
   exports io.tenure.internal.wrapper to
       io.tenure.micrometer,
       io.tenure.testkit.sim;

@@ -31,7 +31,7 @@ final class PackageCyclesTest {
   void noInternalPackageDependsOnItself() throws IOException {
     Map<String, Set<String>> uses = new TreeMap<>();
     REFERENCE
-        .matcher(references())
+        .matcher(references(PublishedArtifactsTest.modules(true)))
         .results()
         .forEach(it -> uses.computeIfAbsent(it.group(1), from -> new TreeSet<>()).add(it.group(2)));
 
@@ -54,9 +54,9 @@ final class PackageCyclesTest {
   }
 
   /** Returns a line for each pair of packages of which the first refers to the second. */
-  private static String references() throws IOException {
+  static String references(List<String> modules) {
     List<String> arguments = new ArrayList<>(List.of("-verbose:package"));
-    for (String module : PublishedArtifactsTest.modules(true)) {
+    for (String module : modules) {
       // Not the root of the classes, whose module-info would ask for the modules that it requires.
       Path classes = PublishedArtifactsTest.ROOT.resolve(module).resolve("target/classes/io");
       assertThat(classes).as("the compiled classes of %s", module).isDirectory();
