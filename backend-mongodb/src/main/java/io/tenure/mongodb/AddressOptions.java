@@ -65,7 +65,7 @@ final class AddressOptions {
           "the parameter root has no effect after a semicolon: remove it, or stop all clients and"
               + " separate the parameters with &");
     }
-    return Stream.of(text.split(";(?=\\w+=)"));
+    return Stream.of(text.split(";+(?=\\w+=|$)"));
   }
 
   /** The driver accepts {@code ssl=true&tls=true}. */

@@ -76,6 +76,16 @@ class MongoAddressTest {
     assertThat(parsed(MongoBackend.connect("mongodb://a/shop?" + query)).getSslEnabled()).isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"w=1;replicaSet=rs;", "w=1;replicaSet=rs;&j=true", "replicaSet=rs;;w=1"})
+  void aSpareSemicolonIsNotPartOfAValue(String query) {
+    String address = "mongodb://a/shop?" + query;
+
+    assertThat(parsed(MongoBackend.connect(address)).getRequiredReplicaSetName())
+        .isEqualTo(new ConnectionString(address).getRequiredReplicaSetName())
+        .isEqualTo("rs");
+  }
+
   @Test
   void aPasswordThatResemblesAnOptionIsLeftAlone() {
     ConnectionString address = parsed(MongoBackend.connect("mongodb://app:a;w=1&ssl=b@a/shop"));
