@@ -30,8 +30,9 @@ build_suites() {
   local class_path
   mkdir -p "$suite_logs"
   class_path=$(maven_with_linters) || return
-  # Only this variable overrides the class path that the script mvn sets.
-  _JAVA_OPTIONS="'-Djava.class.path=$class_path'" MAVEN_OPTS="-Xms1g -XX:ReservedCodeCacheSize=256m $MAVEN_OPTS" \
+  # Only this variable overrides the class path that the script mvn sets. Without env.class.path, the compiler would also use it for
+  # the modules that have only a module path.
+  _JAVA_OPTIONS="'-Djava.class.path=$class_path' -Denv.class.path=$suite_logs" MAVEN_OPTS="-Xms1g -XX:ReservedCodeCacheSize=256m $MAVEN_OPTS" \
     "${test_command[@]}" install:install -Pfull -DskipTests -Dmaven.install.skip=false | tee "$suite_logs/build.log"
 }
 
