@@ -9,6 +9,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.Lease;
+import io.tenure.internal.cas.CasConnection;
 import io.tenure.internal.cas.Keys;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Enqueued;
@@ -74,6 +75,32 @@ class CasOverlapTest {
     soon(client.lock("x").acquireAsync());
 
     assertThat(slow).isNotDone();
+  }
+
+  @Test
+  void endlessExpressBatchesDoNotStarveAFreeLock() {
+    client.acquire("warm-up");
+    List.of("a", "b", "c").forEach(this::keepCleaningUp);
+
+    assertThat(soon(client.lock("x").acquireAsync()).isHeld()).isTrue();
+  }
+
+  private void keepCleaningUp(String lock) {
+    ((CasConnection) client.connection)
+        .visit(CasFleet.bucketOf(lock))
+        .thenRun(() -> keepCleaningUp(lock));
+  }
+
+  @Test
+  void batchesDoNotOverlapUnlessTheDriverAllowsIt() {
+    client.overlapsBatches = false;
+    soon(read("a"));
+    long before = client.requests;
+
+    read("a");
+    read("b");
+
+    assertThat(client.requests).isEqualTo(before + 1);
   }
 
   /** Afterwards, each read of these locks also reads their holder's session. */
