@@ -13,10 +13,12 @@ import io.tenure.spi.StoreException.Outcome;
 import io.tenure.testkit.Eventually;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.StoreServer;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -74,6 +76,25 @@ class ConnectionsTest {
       run(server, "CLIENT", "KILL", "USER", "app");
       assertFails(Outcome.UNKNOWN, () -> ping(primary));
       assertFails(Outcome.REFUSED, () -> ping(primary));
+    }
+  }
+
+  @Test
+  void aRequestThatHasMetAnotherServerDoesNotFallBackOnAnOpenConnection() throws IOException {
+    try (StoreServer next = volatileServer().start();
+        Imitation address = new Imitation(server, UnaryOperator.identity())) {
+      Settings settings = RedisBackend.connect(address.url()).settings();
+      try (Primary primary =
+          new Primary(new PrimaryFinder(settings), Eventually.BOUND.multipliedBy(2))) {
+        address.moveTo(next);
+
+        primary.send(
+            (onlyConnection, deadline) ->
+                assertThat(
+                        onNewThread(
+                            () -> assertFails(Outcome.STORE_REGRESSED, () -> ping(primary))))
+                    .succeedsWithin(Eventually.BOUND));
+      }
     }
   }
 
