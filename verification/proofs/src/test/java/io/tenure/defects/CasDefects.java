@@ -44,6 +44,7 @@ final class CasDefects {
                   "return rule.silence(PAUSE);",
                   "return rule.silence(PAUSE).multipliedBy(2);")
               .inSchedules("LOCK", "CAS_FAILOVER", Set.of("PARTITION"), UNSAFE),
+          // The check "one holder" knows a lease by its token, so a repeated token can fail it too.
           defect(
                   "TOKENS_IGNORE_THE_CLOCK_OF_THE_STORE",
                   "Change",
@@ -53,6 +54,7 @@ final class CasDefects {
                   "LOCK",
                   "CAS_FAILOVER",
                   Set.of(),
+                  "one holder",
                   "tokens grow",
                   "tokens are unique",
                   "grants come in order"));
