@@ -33,7 +33,8 @@
  * neither start nor finish a run. A manual run is counted in the commands in the same way.
  *
  * <p>If several due times have passed at step 4, only the latest runs, and the others are
- * <i>dropped</i>. {@code Dropped.Reason} lists all cases in which that happens.
+ * <i>dropped</i>. {@code Dropped.Reason} lists all cases in which that happens, and {@code
+ * RunLog.dropped} tells the listeners and the log.
  *
  * <h2>The packages</h2>
  *
