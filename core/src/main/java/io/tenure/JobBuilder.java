@@ -85,7 +85,7 @@ public interface JobBuilder {
 
   /**
    * Sets how long after its due time an attempt may still start, by the leader's clock. After that,
-   * the scheduled run is given up. The deadline also applies to retries, and restarts after a
+   * the scheduled run is given up. The deadline also applies to retries and to restarts after a
    * failover. {@link CoordinationEvent.RunSkipped} reports the run. Manual runs are exempt, and a
    * {@linkplain Schedule#fixedDelay fixed delay} is refused. By default there is no deadline.
    *

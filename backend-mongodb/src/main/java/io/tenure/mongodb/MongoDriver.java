@@ -91,9 +91,10 @@ final class MongoDriver implements CasDriver {
   }
 
   /**
-   * Asks an only member again for each read. Since any earlier answer, including the one that
-   * MongoDB's client remembers, its set may have grown and elected another primary. A standalone
-   * server reveals such a change in its answer to the read itself.
+   * If the server was the only member of its replica set, checks that again before each read. The
+   * set may have grown and elected another primary, so even the answer that MongoDB's client has
+   * cached may be outdated. A standalone server reveals such a change in its answer to the read
+   * itself.
    */
   private ServerKind kindForRead() {
     ServerKind kind = lastKind;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * every request fails with {@code STORE_REGRESSED}. Thread-safe.
  */
 final class Primary implements AutoCloseable {
-  /** For this time after a further connection could not be opened, requests share the open ones. */
+  /** How long requests share the open connections after an attempt to open another has failed. */
   private static final Duration SHARING = Duration.ofMinutes(1);
 
   private static final long RECHECK_MILLIS = 100;

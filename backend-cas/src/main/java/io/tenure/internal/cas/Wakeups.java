@@ -45,8 +45,9 @@ final class Wakeups {
   }
 
   /**
-   * A new entry outdates the holder's copy. If the holder reads the bucket while it still works,
-   * its release does not lose a swap, for which all waiters would have to wait.
+   * A new entry makes the holder's copy of the bucket stale. Notifying the holder lets it refresh
+   * that copy while it works. Otherwise its release would fail its first swap, and delay all
+   * waiters.
    */
   private static void addHoldersAheadOfNewEntries(
       Bucket before, Bucket after, Set<String> channels) {

@@ -14,9 +14,9 @@ import org.springframework.data.mongodb.core.ReactiveMongoOperations;
 
 /**
  * Warns once about each bean with fenced work that depends on a reactive template, directly or
- * through other beans such as a repository. Such a template never joins the guarded transaction.
- * Its mere existence gets no warning, which no reactive application could end. This class is
- * thread-safe.
+ * through other beans such as a repository. Such a template never joins the guarded transaction. A
+ * template alone causes no warning, because a reactive application could never silence it. This
+ * class is thread-safe.
  */
 final class ReactiveTemplates {
   private static final ClientLog log = ClientLog.of(SpringMongoGuard.class);

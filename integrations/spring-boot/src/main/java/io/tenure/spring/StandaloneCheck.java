@@ -62,7 +62,7 @@ final class StandaloneCheck {
   }
 
   private static boolean isStandalone(Document hello) {
-    // A member has no set's name until the set is initiated.
+    // A member reports no setName until its replica set is initiated.
     boolean isMember = hello.containsKey("setName") || hello.containsKey("isreplicaset");
     boolean isRouter = "isdbgrid".equals(hello.get("msg"));
     return !isMember && !isRouter;

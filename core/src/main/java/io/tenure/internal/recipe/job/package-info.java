@@ -41,7 +41,7 @@
  * <p>Each package uses only those below it, and has its own overview.
  *
  * <pre>
- *   (this)    the entrances, the leader of a job without keys, and Recovery after a loss of data
+ *   (this)    the entry points, the leader of a job without keys, and Recovery after a loss of data
  *   keys      the leader of a job with keys, which has a runner for each key
  *   leader    what both leaders share, such as the calls of a function for schedules
  *   spread    the moves that let jobs settle on different replicas

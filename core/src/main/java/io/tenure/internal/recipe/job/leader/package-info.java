@@ -1,5 +1,5 @@
 /**
- * Has what the leaders of jobs with and without keys share.
+ * Contains the code that both kinds of leader share, for jobs with keys and for jobs without.
  *
  * <p>A {@link JobLeader} lasts for one term, and a {@link LocalJob} outlives the terms. If the
  * schedules come from a function, a {@link ScheduleSource} calls it, and wakes the leader with a

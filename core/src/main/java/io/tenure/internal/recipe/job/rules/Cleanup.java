@@ -56,7 +56,7 @@ public final class Cleanup {
     Optional<Instant> end = facts.isKey() ? skipsKeyUpTo(facts, corrected) : corrected.resumed();
     List<Action> actions = new ArrayList<>();
     end.ifPresent(time -> actions.addAll(skipUpTo(time, facts, corrected)));
-    // After a run has been given up, the pause stays for another look at the new progress.
+    // If a run is given up, keep the pause stored, so that the next step applies it again.
     if (actions.stream().noneMatch(Action.GiveUp.class::isInstance)) {
       actions.add(new Action.StoreCommands(facts.commands().withoutResumption()));
     }

@@ -16,7 +16,7 @@ public final class NextStep {
    *
    * @param retry the pause after a failure of the {@link Facts#openRun}, if it still lasts
    * @param mayAttempt whether the calling thread may make an attempt. If not, a run that could
-   *     start gives a wait for a time that has come
+   *     start now yields a wait that is already over
    */
   public static Step of(Facts facts, Optional<Wait.Retry> retry, boolean mayAttempt) {
     Optional<JobCommands.Request> request = facts.commands().request();

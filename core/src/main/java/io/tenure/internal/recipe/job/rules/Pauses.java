@@ -22,7 +22,7 @@ public record Pauses(List<Pause> periods) {
     return resumed.isAfter(now) ? now : JobProgress.later(resumed, stillPaused);
   }
 
-  /** Returns when the latest of the pauses began that have not ended. */
+  /** Returns the start of the latest pause that is still in effect. */
   public Optional<Instant> lastingSince() {
     return periods.stream()
         .filter(pause -> pause.end().equals(Instant.MAX))

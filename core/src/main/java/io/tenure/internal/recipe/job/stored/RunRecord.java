@@ -77,7 +77,7 @@ public record RunRecord(
     return run.outcome() == JobRun.Outcome.FAILED || run.outcome() == JobRun.Outcome.GIVEN_UP;
   }
 
-  /** Returns the last attempt if it has failed, which a cancelled one has not. */
+  /** Returns the last attempt if it has failed. A cancelled attempt does not count as failed. */
   public Optional<JobRun> failedLastRun() {
     return lastRun
         .filter(RunRecord::isFailure)

@@ -11,7 +11,7 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Ends the threads that Spring Boot forgets in an application with two clients for MongoDB. They
- * are no daemons, and would keep the process alive after a failed start.
+ * are not daemon threads, and would keep the process alive after a failed start.
  *
  * <p>The backend brings the synchronous driver, so a reactive application gets a second client.
  * Spring Boot's customizer creates a group of Netty's event loops for each client, but keeps and
