@@ -150,6 +150,26 @@ class QueueTest {
   }
 
   @Test
+  void aRevocationSurvivesWritesThatDidNotKnowOfIt() {
+    byte[] before = {1, '\n'};
+    byte[] woken = EntrySpec.wake(before, 7);
+    byte[] updated = {2, '\n'};
+    Entry leader = join(rival, 1);
+    answer(client.connection.change(leader, Optional.of(EntrySpec.revoke(before))));
+
+    answer(client.connection.change(leader, Optional.of(woken)));
+    assertThat(firstPayload()).isEqualTo(EntrySpec.revoke(woken));
+
+    answer(rival.update(leader, updated));
+    assertThat(firstPayload()).isEqualTo(EntrySpec.revoke(updated));
+  }
+
+  private byte[] firstPayload() {
+    Entry first = answer(client.connection.read(QUEUE, Detail.PAYLOADS)).entries().get(0);
+    return first.payload().orElseThrow();
+  }
+
+  @Test
   void aClosedSessionLeavesNothingBehind() {
     joinBoth(1);
     Entry waiter = join(rival, 2);

@@ -95,8 +95,13 @@ final class Operations {
     change.touch(List.of(name));
     Row row = found.get();
     payload.ifPresentOrElse(
-        bytes -> change.replace(row, row.withContent(bytes)), () -> change.remove(row));
+        bytes -> change.replace(row, withPayload(row, bytes)), () -> change.remove(row));
     return true;
+  }
+
+  /** Keeps a revocation, because an owner that polls may not have seen it yet. */
+  private static Row withPayload(Row row, byte[] payload) {
+    return row.withContent(EntrySpec.isRevoked(row.bytes()) ? EntrySpec.revoke(payload) : payload);
   }
 
   static Optional<Versioned> get(Change change, String key) {
