@@ -211,7 +211,7 @@ final class Operations {
     }
     long askedAtNanos = System.nanoTime();
     operator.revoke(name, token);
-    while (find(token).isPresent()) {
+    for (Optional<Contender> entry = find(token); entry.isPresent(); entry = find(token)) {
       if (System.nanoTime() - askedAtNanos > contender.ttl().toNanos()) {
         throw new IllegalStateException(
             who
@@ -220,6 +220,10 @@ final class Operations {
                 + " within "
                 + seconds(contender.ttl())
                 + ": stop its process, or see --force");
+      }
+      if (!entry.get().isRevoked()) {
+        // The holder's own update, or a wake of a job's leader, has overwritten the request.
+        operator.revoke(name, token);
       }
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }

@@ -7,8 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tenure.CoordinationClient;
+import io.tenure.LeaderLatch;
 import io.tenure.Lease;
 import io.tenure.LossReason;
+import io.tenure.testkit.FaultyBackend;
+import io.tenure.testkit.StoreCall;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
@@ -122,6 +125,29 @@ class OperationsTest {
     CommandResult late = run("revoke accounts/42 --token " + lease.token());
     assertThat(late.code()).isEqualTo(TenureCommand.NOT_DONE);
     assertThat(late.err()).contains("lock/accounts/42 has no token " + lease.token());
+  }
+
+  @Test
+  void aRevocationIsRepeatedIfAnotherWriteErasesItUnseen() throws InterruptedException {
+    FaultyBackend blind = FaultyBackend.around(StoreKind.ETCD.connect(server.address()));
+    blind.next(StoreCall.WATCH_ENTRY).holdCall();
+    try (CoordinationClient client =
+        CoordinationClient.builder(blind)
+            .namespace("shop")
+            .leaseTtl(Duration.ofMinutes(5))
+            .build()) {
+      LeaderLatch latch = client.leaderLatch("reports").start();
+      String revoke = "revoke election/reports --token " + latch.await().token();
+      String show = "show election/reports --json";
+      CompletableFuture<CommandResult> command = CompletableFuture.supplyAsync(() -> run(revoke));
+      eventually(() -> assertThat(run(show).out()).contains("\"revoked\":true"));
+
+      latch.updateMetadata(Map.of("zone", "north"));
+
+      eventually(() -> assertThat(run(show).out()).contains("north", "\"revoked\":true"));
+      latch.close();
+      assertThat(answer(command).out()).contains("has given up election/reports");
+    }
   }
 
   @Test
