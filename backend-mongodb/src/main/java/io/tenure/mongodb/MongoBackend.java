@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>All locks and cells share one document in the collection {@code tenure_store}, which suits
  * about a thousand of them. Every request goes to the primary and waits until a majority has
  * confirmed it, whatever the address or a borrowed client says. A failover therefore loses nothing.
- * The default TTL is 30 seconds, so that leases outlast the election of a new primary.
+ * The default TTL is 30 seconds, so that leases usually outlast the election of a new primary.
  *
  * <p>A backend has no open resources, and is thread-safe.
  */
