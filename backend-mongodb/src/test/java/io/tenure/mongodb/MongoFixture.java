@@ -27,6 +27,12 @@ final class MongoFixture extends DriverFixture {
     return 128 * 1024;
   }
 
+  /** The store's page gives this limit, because all clients share one document. */
+  @Override
+  public int mostWaiters() {
+    return 50;
+  }
+
   @Override
   public boolean restart() {
     server.restart();
