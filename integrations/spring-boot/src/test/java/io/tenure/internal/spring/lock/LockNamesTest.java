@@ -58,7 +58,7 @@ class LockNamesTest {
 
     List<Integer> many = IntStream.range(0, 16).boxed().toList();
     assertThat(names("a/#{#id}", many)).containsExactly("a/" + many);
-    assertThat(warnings).singleElement().asString().contains("too long");
+    assertThat(warnings).singleElement().asString().contains("exceeds the limit of 16 locks");
   }
 
   @Test
