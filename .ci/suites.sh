@@ -27,13 +27,19 @@ maven_with_linters() {
 
 # The suites find the other modules in the local Maven repository, so this function installs them there.
 build_suites() {
-  local class_path
+  local class_path format status=0
   mkdir -p "$suite_logs"
   class_path=$(maven_with_linters) || return
+  # The format is checked beside the build, which uses only one processor until the core is compiled.
+  mvn -B -ntp -q -Pfull spotless:check &
+  format=$!
   # Only this variable overrides the class path that the script mvn sets. Without env.class.path, the compiler would also use it for
   # the modules that have only a module path.
   _JAVA_OPTIONS="'-Djava.class.path=$class_path' -Denv.class.path=$suite_logs" MAVEN_OPTS="-Xms1g -XX:ReservedCodeCacheSize=256m $MAVEN_OPTS" \
-    "${test_command[@]}" install:install -Pfull -DskipTests -Dmaven.install.skip=false | tee "$suite_logs/build.log"
+    "${test_command[@]}" install:install -Pfull -DskipTests -Dmaven.install.skip=false -Dspotless.check.skip |
+    tee "$suite_logs/build.log" || status=$?
+  wait "$format" || status=$?
+  return "$status"
 }
 
 # Prints the suites that the build has skipped, so that a new module or execution cannot be forgotten.
