@@ -138,8 +138,9 @@ final class PrimaryFinder {
   }
 
   /**
-   * Holds a race, and repeats it once if a host without live sessions has won with a late answer. A
-   * pooler answers when its server is back, and the other hosts' answers are outdated by then.
+   * Holds a race, and repeats it once if a host without live sessions has won with a late answer or
+   * after a restart. A pooler answers when its server is back, and the other hosts' answers are
+   * outdated by then.
    */
   private Primary race(Hosts hosts) throws SQLException {
     Set<String> late = ConcurrentHashMap.newKeySet();
@@ -156,7 +157,8 @@ final class PrimaryFinder {
     HostRace.Attempt attempt =
         host -> {
           Primary found = connect(hosts, host, true);
-          if (System.nanoTime() - begunNanos > HostRace.GRACE_NANOS) {
+          boolean hasRestarted = noteRestartOfHome(found);
+          if (hasRestarted || System.nanoTime() - begunNanos > HostRace.GRACE_NANOS) {
             late.accept(host);
           }
           return found;
@@ -169,6 +171,16 @@ final class PrimaryFinder {
       hasSeenTie = true;
       throw tie;
     }
+  }
+
+  /**
+   * Returns whether an answer shows that the home has restarted. A working connection then binds
+   * the client no longer, because a request that a pooler has held back can succeed on a former
+   * primary.
+   */
+  private synchronized boolean noteRestartOfHome(Primary found) {
+    Home present = home;
+    return present != null && present.host().equals(found.host()) && !hasChosen(found.identity());
   }
 
   private HostRace.Client client() {

@@ -179,6 +179,39 @@ class TwoPrimariesTest extends WithDatabase {
     }
   }
 
+  /**
+   * A pooler holds a request back until its server has restarted, and the request then succeeds.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  @Tag("safety")
+  void aRestartedServerDoesNotKeepAClientWhoseRequestItHasAnswered(int outdatedAnswers)
+      throws Exception {
+    bringFormerPrimaryBack();
+    WorkingConnections connections = new WorkingConnections(CompletableFuture::new);
+    PrimaryFinder finder = finder(TwoPrimariesTest::inline, connections);
+    PrimaryFinder.Opener opener = host -> Database.connect(at(host));
+    finder.open(new PrimaryFinder.Hosts(List.of(former.address()), false, opener)).close();
+    former.restart();
+    answer(patient.store(url).openSession());
+    AtomicInteger asked = new AtomicInteger();
+    PrimaryFinder.Hosts hosts =
+        new PrimaryFinder.Hosts(
+            List.of(former.address(), PROMOTED.address()),
+            false,
+            host -> {
+              connections.works(new ConnectionSlot(null, null, null, false, false));
+              if (host.equals(PROMOTED.address()) && asked.getAndIncrement() < outdatedAnswers) {
+                throw new SQLException("still a standby", "08001");
+              }
+              return opener.open(host);
+            });
+
+    try (Connection connection = finder.open(hosts)) {
+      assertThat(connection.getMetaData().getURL()).contains(PROMOTED.address());
+    }
+  }
+
   @Test
   void aLateAnswerIsNotComparedWithOutdatedOnes() throws Exception {
     bringFormerPrimaryBack();
@@ -322,10 +355,14 @@ class TwoPrimariesTest extends WithDatabase {
   }
 
   private PrimaryFinder finder(ThreadFactory threads) {
+    return finder(threads, new WorkingConnections(CompletableFuture::new));
+  }
+
+  private PrimaryFinder finder(ThreadFactory threads, WorkingConnections connections) {
     return new PrimaryFinder(
         new SchemaChoice(Optional.empty(), Optional.empty(), new Warnings(getClass())),
         new ReadOnlyDefault(new Warnings(getClass())),
-        new WorkingConnections(CompletableFuture::new),
+        connections,
         threads);
   }
 
