@@ -13,7 +13,8 @@ import java.util.concurrent.locks.LockSupport;
  * all from {@link System#nanoTime()}.
  */
 final class LeaseProbe implements AutoCloseable {
-  private static final long STEP_NANOS = 100_000;
+  private static final long MIN_PAUSE_NANOS = 100_000;
+  private static final long MAX_PAUSE_NANOS = 5_000_000;
 
   private final Lease lease;
   private final Recorder<LossReason> reported = new Recorder<>();
@@ -59,8 +60,13 @@ final class LeaseProbe implements AutoCloseable {
       } else {
         ended = true;
       }
-      LockSupport.parkNanos(STEP_NANOS);
+      LockSupport.parkNanos(pauseNanos(now));
     }
+  }
+
+  /** Checks are dense only around the deadline, because each wake-up costs processor time. */
+  private long pauseNanos(long nowNanos) {
+    return Math.min(MIN_PAUSE_NANOS + Math.abs(deadlineNanos - nowNanos) / 100, MAX_PAUSE_NANOS);
   }
 
   /** Returns the latest time at which the lease is known to have been held. */

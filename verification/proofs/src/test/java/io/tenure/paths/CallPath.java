@@ -5,10 +5,12 @@ import com.sun.jdi.Method;
 import com.sun.jdi.VirtualMachine;
 import com.sun.jdi.connect.Connector;
 import com.sun.jdi.connect.LaunchingConnector;
+import com.sun.jdi.event.ClassPrepareEvent;
 import com.sun.jdi.event.Event;
 import com.sun.jdi.event.EventSet;
 import com.sun.jdi.event.MethodEntryEvent;
 import com.sun.jdi.event.VMDisconnectEvent;
+import com.sun.jdi.request.ClassPrepareRequest;
 import com.sun.jdi.request.EventRequest;
 import com.sun.jdi.request.MethodEntryRequest;
 import java.util.ArrayList;
@@ -35,14 +37,18 @@ record CallPath(String step, List<String> files) {
     MethodEntryRequest entries = machine.eventRequestManager().createMethodEntryRequest();
     entries.addClassFilter("io.tenure.*");
     entries.setSuspendPolicy(EventRequest.SUSPEND_EVENT_THREAD);
-    entries.enable();
+    ClassPrepareRequest beginning = machine.eventRequestManager().createClassPrepareRequest();
+    beginning.addClassFilter(LockSteps.Recording.class.getName());
+    beginning.enable();
     machine.resume();
 
     List<CallPath> paths = new ArrayList<>();
     while (true) {
       EventSet events = machine.eventQueue().remove();
       for (Event event : events) {
-        if (event instanceof MethodEntryEvent entry) {
+        if (event instanceof ClassPrepareEvent) {
+          entries.enable();
+        } else if (event instanceof MethodEntryEvent entry) {
           add(paths, entry.method());
         } else if (event instanceof VMDisconnectEvent) {
           return paths.stream().filter(path -> !path.step.equals(LockSteps.OTHER)).toList();

@@ -11,6 +11,13 @@ import java.time.Duration;
 final class LockSteps {
   static final String OTHER = "other";
 
+  /** The debugger starts to record when this class is loaded, because recording is slow. */
+  static final class Recording {
+    private Recording() {}
+
+    private static void begin() {}
+  }
+
   private LockSteps() {}
 
   /** Runs every step once. */
@@ -25,6 +32,7 @@ final class LockSteps {
       // Opens the session.
       lock.acquire().close();
 
+      Recording.begin();
       acquire();
       Lease lease = lock.acquire();
       release();
