@@ -94,7 +94,7 @@ class TwoPrimariesTest extends WithDatabase {
         .build();
   }
 
-  private static Thread inline(Runnable task) {
+  static Thread inline(Runnable task) {
     return new Thread(task) {
       @Override
       public void start() {

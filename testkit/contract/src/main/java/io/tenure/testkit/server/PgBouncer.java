@@ -103,6 +103,7 @@ public final class PgBouncer implements AutoCloseable {
       listen_port = %d
       unix_socket_dir =
       auth_type = any
+      admin_users = pgbouncer
       pool_mode = transaction
       default_pool_size = 3
       server_round_robin = 1

@@ -1,0 +1,114 @@
+package io.tenure.postgres;
+
+import static io.tenure.testkit.Eventually.answer;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.CoordinationClient;
+import io.tenure.Lease;
+import io.tenure.testkit.server.NeedsStore;
+import io.tenure.testkit.server.PgBouncer;
+import io.tenure.testkit.server.PostgresCluster;
+import io.tenure.testkit.server.StoreServer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A paused PgBouncer keeps a client's connections open and holds its requests back, while the
+ * server behind it stops and starts again.
+ */
+@NeedsStore("postgresql")
+@Tag("release")
+class HiddenRestartTest {
+  private final Patient patient = new Patient();
+  private final AtomicReference<Runnable> beforeNextRace = new AtomicReference<>(() -> {});
+
+  private PostgresCluster servers;
+  private StoreServer first;
+  private StoreServer second;
+  private PgBouncer firstPooler;
+  private PgBouncer secondPooler;
+  private PoolerConsole console;
+  private CoordinationClient pooled;
+
+  @BeforeEach
+  void start() throws IOException {
+    servers = PostgresCluster.start();
+    first = servers.cluster().leader();
+    second = servers.cluster().followers().get(0);
+    firstPooler = PgBouncer.before(first);
+    secondPooler = PgBouncer.before(second);
+    console = new PoolerConsole(firstPooler);
+    pooled = pooledClient();
+  }
+
+  private CoordinationClient pooledClient() {
+    String address =
+        "postgresql://%s,%s/postgres?prepareThreshold=0"
+            .formatted(firstPooler.address(), secondPooler.address());
+    return patient.unaware(
+        PostgresBackend.builder(address)
+            .pollEvery(Duration.ofMillis(100))
+            .threads(group -> group.equals("connect") ? this::racer : Thread::new)
+            .build());
+  }
+
+  @AfterEach
+  void stop() {
+    patient.close();
+    firstPooler.close();
+    secondPooler.close();
+    servers.close();
+  }
+
+  /** Asks the hosts one after the other, so that none is too late on a busy machine. */
+  private Thread racer(Runnable task) {
+    beforeNextRace.getAndSet(() -> {}).run();
+    return TwoPrimariesTest.inline(task);
+  }
+
+  /** Leaves the pooler paused, and returns a lease on "x" that the promoted server has granted. */
+  private Lease failOverAndRestartFormerPrimary() throws InterruptedException {
+    console.execute("PAUSE postgres");
+    servers.awaitReplication();
+    first.kill();
+    servers.promote();
+    Lease lease = patient.client(second.url()).lock("x").acquire();
+    first.restart();
+    return lease;
+  }
+
+  @Test
+  void aRequestThatWasHeldBackDoesNotKeepTheClientOnTheFormerPrimary() throws Exception {
+    pooled.lock("x").acquire().close();
+    Lease lease = failOverAndRestartFormerPrimary();
+
+    // One read waits in the pooler. The others need new connections, and the pooler's refusal makes
+    // the client ask all hosts. Only then does the former primary answer the waiting read.
+    console.execute("DISABLE postgres");
+    beforeNextRace.set(
+        () -> {
+          console.execute("ENABLE postgres");
+          console.execute("RESUME postgres");
+        });
+    answer(
+        CompletableFuture.allOf(
+            pooled.cells().getAsync("a"),
+            pooled.cells().getAsync("b"),
+            pooled.cells().getAsync("c")));
+
+    assertPooledClientWaitsFor(lease);
+  }
+
+  private void assertPooledClientWaitsFor(Lease lease) throws InterruptedException {
+    assertThat(pooled.lock("x").tryAcquire()).as("a second holder").isEmpty();
+    assertThat(lease.isHeld()).isTrue();
+    lease.close();
+    assertThat(answer(pooled.lock("x").acquireAsync()).token()).isGreaterThan(lease.token());
+  }
+}
