@@ -18,6 +18,7 @@ import java.util.function.Function;
 final class OwnSessions {
   private final ClientSpec spec;
   private final Tables tables;
+  private final PrimaryFinder finder;
   private final Requests requests;
   private final Requests keeper;
   private final Set<PostgresSession> sessions = ConcurrentHashMap.newKeySet();
@@ -28,9 +29,11 @@ final class OwnSessions {
   /** Whether the server has lost writes since this client last opened a session. */
   private volatile boolean regressed;
 
-  OwnSessions(ClientSpec spec, Tables tables, Requests requests, Requests keeper) {
+  OwnSessions(
+      ClientSpec spec, Tables tables, PrimaryFinder finder, Requests requests, Requests keeper) {
     this.spec = spec;
     this.tables = tables;
+    this.finder = finder;
     this.requests = requests;
     this.keeper = keeper;
   }
@@ -72,7 +75,7 @@ final class OwnSessions {
   }
 
   private Sessions.Key insert(Db db) throws SQLException {
-    Requests.Work<Optional<Sessions.Key>> insert = it -> Sessions.open(it, spec, regressed);
+    Requests.Work<Optional<Sessions.Key>> insert = it -> Sessions.open(it, spec, regressed, finder);
     Optional<Sessions.Key> key = tables.prepared(db, insert);
     if (key.isEmpty()) {
       regressed();

@@ -137,6 +137,11 @@ final class PrimaryFinder {
     return false;
   }
 
+  /** Returns the identity of the chosen server, or empty if a pool or the driver chooses. */
+  Optional<String> chosen() {
+    return Optional.ofNullable(home).map(Home::identity);
+  }
+
   /**
    * Holds a race, and repeats it once if a host without live sessions has won with a late answer or
    * after a restart. A pooler answers when its server is back, and the other hosts' answers are

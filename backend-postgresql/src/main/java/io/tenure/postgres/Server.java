@@ -12,11 +12,12 @@ import java.sql.Statement;
  *     connections of a pooler to the same database have the same identity
  */
 record Server(String identity, boolean isStandby, ReadOnlyDefault.Value readOnly) {
+  /** An SQL expression for the {@link #identity}. */
+  static final String IDENTITY =
+      "extract(epoch FROM pg_postmaster_start_time()) || '/' || current_database()";
+
   private static final String QUERY =
-      """
-      SELECT extract(epoch FROM pg_postmaster_start_time()) || '/' || current_database(),
-        pg_is_in_recovery(), %s"""
-          .formatted(ReadOnlyDefault.VALUE);
+      "SELECT %s, pg_is_in_recovery(), %s".formatted(IDENTITY, ReadOnlyDefault.VALUE);
 
   /** Returns whether the server would accept the transactions of a client. */
   boolean isUsable(ReadOnlyDefault client) {

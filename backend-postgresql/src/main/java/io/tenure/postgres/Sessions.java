@@ -21,15 +21,22 @@ final class Sessions {
    */
   static final String STATE = state(":session", ":history");
 
+  /**
+   * Opens a session, but only on the chosen server. A pooler may deliver the request to a former
+   * primary that has started again, where even an unused row would count among the {@link
+   * LiveSessions} and draw other clients there.
+   */
   private static final Sql OPEN =
       Sql.transaction(
+          "SELECT " + Server.IDENTITY,
           History.ADVANCE,
           History.CATCH_UP,
           """
           INSERT INTO tenure_session (id, client, ttl_millis, history)
           SELECT nextval('tenure_revision'), :client, :ttl, %s
-          WHERE EXISTS (SELECT FROM tenure_server) RETURNING id, history"""
-              .formatted(History.CURRENT));
+          WHERE EXISTS (SELECT FROM tenure_server) AND :chosen IN ('', %s)
+          RETURNING id, history"""
+              .formatted(History.CURRENT, Server.IDENTITY));
 
   /**
    * Renews a session. It touches only the table of sessions, so maintenance of the other tables
@@ -112,14 +119,28 @@ final class Sessions {
    * Opens a session.
    *
    * @param regressed whether this client has seen that the server lost writes
-   * @return empty if the tables were emptied
+   * @return empty if the tables were emptied, or another thread has only just chosen this server
+   * @throws History.Changed if the client has not chosen the server since it last started
    */
-  static Optional<Key> open(Db db, ClientSpec spec, boolean regressed) throws SQLException {
+  static Optional<Key> open(Db db, ClientSpec spec, boolean regressed, PrimaryFinder finder)
+      throws SQLException {
     Map<String, ?> values =
-        Map.of("client", spec.candidate(), "ttl", spec.ttl().toMillis(), "regressed", regressed);
-    return OPEN.last(db, values).stream()
-        .map(row -> new Key(row.number(0), row.text(1)))
-        .findFirst();
+        Map.of(
+            "client",
+            spec.candidate(),
+            "ttl",
+            spec.ttl().toMillis(),
+            "regressed",
+            regressed,
+            "chosen",
+            finder.chosen().orElse(""));
+    List<List<Row>> found = OPEN.run(db, values);
+    String server = found.get(0).get(0).text(0);
+    List<Row> inserted = found.get(found.size() - 1);
+    if (inserted.isEmpty() && !finder.hasChosen(server)) {
+      throw new History.Changed();
+    }
+    return inserted.stream().map(row -> new Key(row.number(0), row.text(1))).findFirst();
   }
 
   /**

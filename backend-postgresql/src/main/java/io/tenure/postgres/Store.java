@@ -1,6 +1,7 @@
 package io.tenure.postgres;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.tenure.Subscription;
 import io.tenure.Versioned;
@@ -109,7 +110,7 @@ final class Store implements StoreConnection, ReportsHeartbeats {
     this.expiry = new Expiry(requests, tables, warnings);
     this.watches = new Watches(keeper, tables, expiry, this::mayListen, settings.pollEvery());
     this.sweeper = new Sweeper(expiry, watches);
-    this.sessions = new OwnSessions(spec, tables, requests, keeper);
+    this.sessions = new OwnSessions(spec, tables, finder, requests, keeper);
   }
 
   private Requests threads(
@@ -307,7 +308,13 @@ final class Store implements StoreConnection, ReportsHeartbeats {
   @Override
   public CompletionStage<WriteOutcome> write(List<Mutation> writes) {
     checks.readOnly().expectWrites();
-    return ask(db -> tables.prepared(db, inSchema -> writeWithoutSession(inSchema, writes)));
+    Requests.Work<WriteOutcome> work =
+        db -> tables.prepared(db, inSchema -> writeWithoutSession(inSchema, writes));
+    // After a restart, the second attempt asks all hosts. The core does not repeat a write.
+    return ask(work)
+        .exceptionallyCompose(
+            error ->
+                Stages.unwrap(error) instanceof History.Changed ? ask(work) : failedFuture(error));
   }
 
   private WriteOutcome writeWithoutSession(Db db, List<Mutation> writes) throws SQLException {
@@ -318,7 +325,11 @@ final class Store implements StoreConnection, ReportsHeartbeats {
         db.rollBack();
       }
     }
-    history = History.enter(db);
+    String current = History.enter(db);
+    if (!finder().hasChosen(History.server(current))) {
+      throw new History.Changed();
+    }
+    history = current;
     return Cells.write(db, new Sessions.Key(0, history), Optional.empty(), writes);
   }
 

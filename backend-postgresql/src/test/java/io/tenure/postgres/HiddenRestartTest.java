@@ -4,6 +4,7 @@ import static io.tenure.testkit.Eventually.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
+import io.tenure.Expected;
 import io.tenure.Lease;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.PgBouncer;
@@ -103,6 +104,69 @@ class HiddenRestartTest {
             pooled.cells().getAsync("c")));
 
     assertPooledClientWaitsFor(lease);
+  }
+
+  @Test
+  void anObserverOpensNoSessionOnTheFormerPrimary() throws Exception {
+    connectWithoutSession(pooled);
+    Lease lease = failOverAndRestartFormerPrimary();
+    console.execute("RESUME postgres");
+
+    assertPooledClientWaitsFor(lease);
+  }
+
+  /** A session on the former primary, even an unused one, would make that server seem current. */
+  @Test
+  void aNewcomerDoesNotDrawARunningClientToTheFormerPrimary() throws Exception {
+    pooled.lock("x").acquire().close();
+    CoordinationClient newcomer = pooledClient();
+    connectWithoutSession(newcomer);
+    Lease lease = failOverAndRestartFormerPrimary();
+
+    CompletableFuture<Lease> unrelated = newcomer.lock("y").acquireAsync();
+    console.execute("RESUME postgres");
+    answer(unrelated);
+
+    assertPooledClientWaitsFor(lease);
+  }
+
+  @Test
+  void aClientWithoutASessionWritesNoCellOnTheFormerPrimary() throws Exception {
+    connectWithoutSession(pooled);
+    failOverAndRestartFormerPrimary();
+    console.execute("RESUME postgres");
+
+    pooled.cells().compareAndSwap("k", Expected.absent(), new byte[1]);
+
+    assertThat(patient.client(second.url()).cells().get("k")).isPresent();
+  }
+
+  @Test
+  void aPlainRestartFailsNoCallAndEndsNoLease() throws Exception {
+    connectWithoutSession(pooled);
+    restartPrimary();
+    pooled.cells().compareAndSwap("k", Expected.absent(), new byte[1]);
+    restartPrimary();
+    Lease lease = pooled.lock("x").tryAcquire().orElseThrow();
+    restartPrimary();
+
+    assertThat(pooled.lock("y").tryAcquire()).isPresent();
+    assertThat(pooled.cells().get("k")).isPresent();
+    assertThat(lease.isHeld()).isTrue();
+  }
+
+  private void restartPrimary() {
+    console.execute("PAUSE postgres");
+    first.restart();
+    console.execute("RESUME postgres");
+  }
+
+  /** Opens the keeper's connection, and one for requests. */
+  private static void connectWithoutSession(CoordinationClient client) throws InterruptedException {
+    CompletableFuture<Boolean> observed = new CompletableFuture<>();
+    client.election("e").observe(leader -> observed.complete(true));
+    answer(observed);
+    client.cells().compareAndSwap("before", Expected.absent(), new byte[1]);
   }
 
   private void assertPooledClientWaitsFor(Lease lease) throws InterruptedException {
