@@ -179,9 +179,9 @@ final class PrimaryFinder {
   }
 
   /**
-   * Returns whether an answer shows that the home has restarted. A working connection then binds
-   * the client no longer, because a request that a pooler has held back can succeed on a former
-   * primary.
+   * Returns whether an answer shows that the home has restarted. If so, the client may leave the
+   * home even while a connection works, because a request that a pooler has held back can succeed
+   * on a former primary.
    */
   private synchronized boolean noteRestartOfHome(Primary found) {
     Home present = home;
