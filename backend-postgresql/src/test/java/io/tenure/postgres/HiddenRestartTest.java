@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  * server behind it stops and starts again.
  */
 @NeedsStore("postgresql")
-@Tag("release")
+@Tag("full")
 class HiddenRestartTest {
   private final Patient patient = new Patient();
   private final AtomicReference<Runnable> beforeNextRace = new AtomicReference<>(() -> {});
