@@ -124,7 +124,8 @@
       These settings configure the JVMs that run the tests. A module may use more forks if its tests mostly wait and
       share no servers.
     -->
-    <surefire.argLine>-Xmx1g -XX:+UseSerialGC ${surefire.compiler}</surefire.argLine>
+    <surefire.argLine>-Xmx1g -XX:+UseSerialGC ${surefire.compiler} ${surefire.memory}</surefire.argLine>
+    <surefire.memory/>
     <surefire.forks>1</surefire.forks>
     <!--
       The JVM's optimizing compiler is off, because it would take half of a quick run's CPU time and pays off only in

@@ -9,12 +9,15 @@ readonly suites_at_once=${TENURE_SUITES_AT_ONCE:-$(($(nproc) * 5 / 2))}
 readonly longest_first=(
   tenure-backend-mongodb tenure-backend-jdbc tenure-backend-postgresql tenure-backend-etcd tenure-backend-kubernetes
   tenure-spring-boot tenure-backend-consul tenure-backend-zookeeper tenure-cli tenure-backend-redis tenure-drills
-  tenure-in-memory-tests tenure-testkit tenure-fencing tenure-spring-reports tenure-spring-bank tenure-core tenure-manual
+  tenure-in-memory-tests tenure-manual tenure-fencing tenure-spring-bank tenure-core tenure-spring-reports tenure-testkit
   tenure-proofs tenure-kubernetes tenure-shedlock tenure-examples
 )
 
+# These options save a new JVM most of its page faults and full collections.
+readonly jvm_memory="-XX:+UseTransparentHugePages -XX:MetaspaceSize=512m"
+
 # Maven spends much of its time on loading its plugins. The tests run in other JVMs, which verify their classes as usual.
-export MAVEN_OPTS="-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:MetaspaceSize=512m ${MAVEN_OPTS:-}"
+export MAVEN_OPTS="-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote $jvm_memory ${MAVEN_OPTS:-}"
 
 # Prints Maven's own class path, followed by the linters. Without them there, each compilation would load and warm them up again.
 maven_with_linters() {
@@ -57,9 +60,11 @@ list_suites() {
 # run_suite SUITE BUILD_START: runs in a subshell of its own. Two suites of one module may run at once.
 run_suite() {
   local suite=$1 execution=${1#*@} start=$SECONDS result=FAILED
-  # The servers that are written in Go have small heaps, and would collect them all the time.
-  export GOGC=400
-  if mvn -B -ntp -Pfull -pl ":${suite%@*}" "surefire:test@$execution" -Dtenure.build.start="$2" \
+  # The servers that are written in Go would collect their small heaps all the time, and their idle threads would spin.
+  export GOGC=400 GOMAXPROCS=1
+  # This Maven only starts the tests, so compiling most of its code would not pay off.
+  MAVEN_OPTS+=" -XX:CompileThresholdScaling=4"
+  if mvn -B -ntp -Pfull -pl ":${suite%@*}" "surefire:test@$execution" -Dtenure.build.start="$2" -Dsurefire.memory="$jvm_memory" \
     -Dsurefire.reportNameSuffix="$execution" -DtempDir="surefire-$execution" >"$suite_logs/$suite.log" 2>&1; then
     result=passed
     touch "$suite_logs/$suite.passed"
@@ -73,6 +78,8 @@ run_suites() {
   local suites suite build_start status=0
   suites=$(list_suites) || return
   build_start=$(date -u +%FT%TZ)
+  local -x TENURE_INITDB_TEMPLATES=$PWD/target/initdb
+  mkdir -p "$TENURE_INITDB_TEMPLATES"
   for suite in $suites; do
     while (($(jobs -pr | wc -l) >= suites_at_once)); do
       wait -n || true

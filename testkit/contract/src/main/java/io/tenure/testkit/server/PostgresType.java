@@ -31,14 +31,27 @@ final class PostgresType implements StoreType {
       if [ "$(id -u)" = 0 ]; then run='unshare -U setpriv --pdeathsig KILL'; fi
       """;
 
-  /** The start script, which creates the data directory on the first start. */
+  /**
+   * The start script, which creates the data directory on the first start. That takes a second of
+   * processor time, so a build can name a directory in {@code TENURE_INITDB_TEMPLATES}, where the
+   * first result is kept to be copied. The copies share one system identifier.
+   */
   private static final String START =
       WITHOUT_ROOT
           + """
       data=$1
       shift
       if [ ! -s "$data/PG_VERSION" ]; then
-        $run "$0/initdb" -D "$data" -U "$1" -A trust -E UTF8 --locale=C -N
+        template=${TENURE_INITDB_TEMPLATES:+$TENURE_INITDB_TEMPLATES/$(echo "$0" | cksum)}
+        if [ -d "$template" ]; then
+          cp -aT "$template" "$data"
+        else
+          $run "$0/initdb" -D "$data" -U "$1" -A trust -E UTF8 --locale=C -N
+          if [ -n "$template" ] && mkdir "$template.new" 2>/dev/null; then
+            cp -aT "$data" "$template.new"
+            mv "$template.new" "$template"
+          fi
+        fi
       fi
       shift
       exec $run "$0/postgres" -D "$data" "$@"
