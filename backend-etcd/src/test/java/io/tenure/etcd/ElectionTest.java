@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 @Tag("release")
 class ElectionTest {
   private static final int AT_ONCE = 100;
+  private static final String LOCKS = "tenure/default/lock/";
 
   private static String[] urls(StoreCluster cluster) {
     return cluster.nodes().stream().map(StoreServer::url).toArray(String[]::new);
@@ -48,7 +49,7 @@ class ElectionTest {
 
       Eventually.until("the client is protected", () -> client.health().problems().isEmpty());
       assertThat(held).allMatch(Lease::isHeld);
-      assertThat(etcd.keys("tenure/default/lock/")).hasSize(held.size());
+      assertThat(etcd.keys(LOCKS)).hasSize(held.size());
     }
   }
 
@@ -89,7 +90,7 @@ class ElectionTest {
           "the former lease has expired", () -> etcd.keys("tenure/.session/").size() == 1);
 
       assertThat(held).allMatch(Lease::isHeld);
-      assertThat(etcd.keys("tenure/default/lock/")).hasSize(count);
+      assertThat(etcd.keys(LOCKS)).hasSize(count);
       assertThat(client.health().problems()).isEmpty();
     }
   }
@@ -101,10 +102,21 @@ class ElectionTest {
 
   private static void electAndAwaitMove(
       StoreCluster cluster, Etcd etcd, UnaryOperator<ClientBuilder> login) {
-    Set<Long> before = leasesOfLocks(etcd);
+    List<KeyValue> locks = etcd.under(LOCKS);
+    Set<Long> before = locks.stream().map(KeyValue::getLease).collect(Collectors.toSet());
     Elections.hold(cluster, login);
+    // Polling all keys would slow etcd down more than the move does, so a sample comes first.
+    for (int i = 0; i < locks.size(); i += AT_ONCE) {
+      awaitMove(etcd, locks.get(i).getKey().toString(), before);
+    }
+    awaitMove(etcd, LOCKS, before);
+  }
+
+  private static void awaitMove(Etcd etcd, String prefix, Set<Long> formerLeases) {
     Eventually.until(
-        "all have moved", () -> leasesOfLocks(etcd).stream().noneMatch(before::contains));
+        "the keys under " + prefix + " have moved",
+        () ->
+            etcd.under(prefix).stream().map(KeyValue::getLease).noneMatch(formerLeases::contains));
   }
 
   private static List<Lease> acquireAll(CoordinationClient client, int count) {
@@ -121,11 +133,5 @@ class ElectionTest {
                 i -> client.lock("shard/" + group + "/" + i).acquireAsync().toCompletableFuture())
             .toList();
     return requests.stream().map(Eventually::answer).toList();
-  }
-
-  private static Set<Long> leasesOfLocks(Etcd etcd) {
-    return etcd.under("tenure/default/lock/").stream()
-        .map(KeyValue::getLease)
-        .collect(Collectors.toSet());
   }
 }
