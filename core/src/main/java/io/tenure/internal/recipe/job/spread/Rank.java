@@ -123,7 +123,7 @@ public final class Rank implements Announcer, TermListener {
     entryStored();
   }
 
-  /** Any other resignation means that the job cannot run here, or that somebody wants it gone. */
+  /** Any other resignation means that the job cannot run here, or was asked to leave. */
   @Override
   public CompletableFuture<Void> resigning(HeldLease lease) {
     if (!isMoving) {
