@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -48,8 +49,12 @@ abstract class ContractGroup {
   }
 
   @AfterEach
-  void requireNothingLeft() {
+  void requireNothingLeft() throws InterruptedException {
     clients.close();
+    // Idle threads end within a moment, and joining them costs far less than polling for their end.
+    for (Thread thread : newThreads()) {
+      TimeUnit.SECONDS.timedJoin(thread, 1);
+    }
     Duration bound = traits.worstExpiry(fixture.ttl()).plus(Eventually.BOUND);
     eventually(
         bound,
