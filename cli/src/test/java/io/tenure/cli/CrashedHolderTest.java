@@ -46,7 +46,6 @@ class CrashedHolderTest {
             .jobs()
             .named("reports")
             .schedule(Schedule.every(Duration.ofDays(3650)), (l, d) -> {});
-        eventually(() -> assertThat(client.jobs().status("reports")).isPresent());
         try (Lease lease = client.lock("backup").acquire()) {
           System.out.println("holds " + lease.token());
           new CountDownLatch(1).await();
@@ -71,8 +70,16 @@ class CrashedHolderTest {
 
   private static void crash(String namespace, Duration ttl) throws InterruptedException {
     try (ChildProgram holder =
-        ChildProgram.start(Holder.class, List.of(store(), namespace, ttl.toString()))) {
+            ChildProgram.start(Holder.class, List.of(store(), namespace, ttl.toString()));
+        CoordinationClient observer =
+            CoordinationClient.builder(Backend.connect(store()))
+                .namespace(namespace)
+                .leaseTtl(Duration.ofMinutes(10))
+                .requestTimeout(Duration.ofMinutes(1))
+                .build()) {
       eventually(() -> assertThat(holder.output()).contains("holds "));
+      // The holder cannot ask for itself, because a new JVM may miss the timeout of a short TTL.
+      eventually(() -> assertThat(observer.jobs().status("reports")).isPresent());
       holder.handle().destroyForcibly();
       holder.exitCode();
     }
