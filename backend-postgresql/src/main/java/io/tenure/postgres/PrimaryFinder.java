@@ -3,6 +3,7 @@ package io.tenure.postgres;
 import io.tenure.internal.warning.Warnings;
 import io.tenure.postgres.HostRace.Primary;
 import io.tenure.spi.ClientLog;
+import io.tenure.spi.Ticker;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -41,6 +42,10 @@ final class PrimaryFinder {
   private final ReadOnlyDefault readOnly;
   private final WorkingConnections connections;
   private final ThreadFactory threads;
+
+  /** Measures whether an answer in a race is late. */
+  private final Ticker ticker;
+
   private final Warnings warnings = new Warnings(PostgresBackend.class);
 
   /** The hosts that have timed out, and not answered since. A second wait would cost the leases. */
@@ -73,7 +78,18 @@ final class PrimaryFinder {
    * @param mayOverrideReadOnly whether a host counts as writable although its transactions have
    *     been read-only by default since the client started
    */
-  record Hosts(List<String> names, boolean mayOverrideReadOnly, Opener opener) {}
+  record Hosts(List<String> names, boolean mayOverrideReadOnly, Opener opener) {
+    private Hosts only(Set<String> kept) {
+      return new Hosts(names.stream().filter(kept::contains).toList(), mayOverrideReadOnly, opener);
+    }
+  }
+
+  /** The hosts that have answered in one race. A refusal is an answer too. */
+  private static final class Answers {
+    final Set<String> all = ConcurrentHashMap.newKeySet();
+    final Set<String> late = ConcurrentHashMap.newKeySet();
+    final Set<String> restarted = ConcurrentHashMap.newKeySet();
+  }
 
   /** Opens a connection to a single host. */
   interface Opener {
@@ -84,11 +100,13 @@ final class PrimaryFinder {
       SchemaChoice schema,
       ReadOnlyDefault readOnly,
       WorkingConnections connections,
-      ThreadFactory threads) {
+      ThreadFactory threads,
+      Ticker ticker) {
     this.schema = schema;
     this.readOnly = readOnly;
     this.connections = connections;
     this.threads = threads;
+    this.ticker = ticker;
   }
 
   Connection open(Hosts hosts) throws SQLException {
@@ -146,27 +164,37 @@ final class PrimaryFinder {
    * Holds a race, and repeats it once if a host without live sessions has won with a late answer or
    * after a restart. A pooler answers when its server is back, and the other hosts' answers are
    * outdated by then.
+   *
+   * <p>Unless the winner was late, the second race leaves out the hosts that have not answered.
+   * They were asked only just before the winner answered, and have had the whole grace since.
    */
   private Primary race(Hosts hosts) throws SQLException {
-    Set<String> late = ConcurrentHashMap.newKeySet();
-    Primary winner = race(hosts, late::add);
-    if (winner.hasLiveSessions() || !late.contains(winner.host())) {
+    Answers first = new Answers();
+    Primary winner = race(hosts, first);
+    boolean isLate = first.late.contains(winner.host());
+    if (winner.hasLiveSessions() || !(isLate || first.restarted.contains(winner.host()))) {
       return winner;
     }
     winner.connection().close();
-    return race(hosts, host -> {});
+    return race(isLate ? hosts : hosts.only(first.all), new Answers());
   }
 
-  private Primary race(Hosts hosts, Consumer<String> late) throws SQLException {
-    long begunNanos = System.nanoTime();
+  private Primary race(Hosts hosts, Answers answers) throws SQLException {
+    long begunNanos = ticker.read();
     HostRace.Attempt attempt =
         host -> {
-          Primary found = connect(hosts, host, true);
-          boolean hasRestarted = noteRestartOfHome(found);
-          if (hasRestarted || System.nanoTime() - begunNanos > HostRace.GRACE_NANOS) {
-            late.accept(host);
+          try {
+            Primary found = connect(hosts, host, true);
+            if (noteRestartOfHome(found)) {
+              answers.restarted.add(host);
+            }
+            if (ticker.read() - begunNanos > HostRace.GRACE_NANOS) {
+              answers.late.add(host);
+            }
+            return found;
+          } finally {
+            answers.all.add(host);
           }
-          return found;
         };
     HostRace race = new HostRace(homeFirst(hosts), client(), attempt, threads);
     race.primaries().thenAccept(this::compare);

@@ -96,7 +96,11 @@ final class Store implements StoreConnection, ReportsHeartbeats {
     WorkingConnections connections = new WorkingConnections(this::useKeeper);
     PrimaryFinder finder =
         new PrimaryFinder(
-            settings.schema(), readOnly, connections, settings.threads().apply("connect"));
+            settings.schema(),
+            readOnly,
+            connections,
+            settings.threads().apply("connect"),
+            Ticker.system());
     this.checks =
         new ConnectionSlot.Checks(
             readOnly,

@@ -16,6 +16,7 @@ import io.tenure.spi.Backend;
 import io.tenure.spi.Mutation;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreSession;
+import io.tenure.spi.Ticker;
 import io.tenure.testkit.TcpProxy;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.PgBouncer;
@@ -27,12 +28,15 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -189,7 +193,7 @@ class TwoPrimariesTest extends WithDatabase {
       throws Exception {
     bringFormerPrimaryBack();
     WorkingConnections connections = new WorkingConnections(CompletableFuture::new);
-    PrimaryFinder finder = finder(TwoPrimariesTest::inline, connections);
+    PrimaryFinder finder = finder(TwoPrimariesTest::inline, connections, () -> 0);
     PrimaryFinder.Opener opener = host -> Database.connect(at(host));
     finder.open(new PrimaryFinder.Hosts(List.of(former.address()), false, opener)).close();
     former.restart();
@@ -210,6 +214,52 @@ class TwoPrimariesTest extends WithDatabase {
     try (Connection connection = finder.open(hosts)) {
       assertThat(connection.getMetaData().getURL()).contains(PROMOTED.address());
     }
+  }
+
+  /** Two waits would use up a request timeout of one second. */
+  @Test
+  void aSilentHostIsWaitedForOnlyOnceAfterARestart() throws Exception {
+    assertThat(hostsAskedAgainAfterRestart(Duration.ZERO)).containsExactly("home", "standby");
+  }
+
+  /** The silent host may have become reachable while a pooler held the home's answer back. */
+  @Test
+  @Tag("safety")
+  void aSilentHostIsAskedAgainAfterALateAnswer() throws Exception {
+    assertThat(hostsAskedAgainAfterRestart(Duration.ofSeconds(1)))
+        .containsExactly("home", "standby", "silent");
+  }
+
+  private List<String> hostsAskedAgainAfterRestart(Duration delayOfHome) throws SQLException {
+    bringFormerPrimaryBack();
+    List<String> asked = new ArrayList<>();
+    AtomicBoolean isFirstRace = new AtomicBoolean(true);
+    ThreadFactory threads =
+        task -> {
+          boolean isForSilentHost = asked.contains("standby") && isFirstRace.getAndSet(false);
+          // That host never answers in the first race, and the record of the second one begins.
+          return inline(isForSilentHost ? asked::clear : task);
+        };
+    AtomicLong nanos = new AtomicLong();
+    PrimaryFinder finder =
+        finder(threads, new WorkingConnections(CompletableFuture::new), nanos::get);
+    PrimaryFinder.Opener before = host -> Database.connect(url);
+    finder.open(new PrimaryFinder.Hosts(List.of("home"), false, before)).close();
+
+    PrimaryFinder.Opener after =
+        host -> {
+          asked.add(host);
+          if (!host.equals("home")) {
+            throw new SQLException("no primary", "08001");
+          }
+          nanos.addAndGet(delayOfHome.toNanos());
+          // Another server has another start time, just like a restarted one.
+          return Database.connect(at(former.address()));
+        };
+    finder
+        .open(new PrimaryFinder.Hosts(List.of("home", "standby", "silent"), false, after))
+        .close();
+    return asked;
   }
 
   @Test
@@ -355,15 +405,17 @@ class TwoPrimariesTest extends WithDatabase {
   }
 
   private PrimaryFinder finder(ThreadFactory threads) {
-    return finder(threads, new WorkingConnections(CompletableFuture::new));
+    return finder(threads, new WorkingConnections(CompletableFuture::new), Ticker.system());
   }
 
-  private PrimaryFinder finder(ThreadFactory threads, WorkingConnections connections) {
+  private PrimaryFinder finder(
+      ThreadFactory threads, WorkingConnections connections, Ticker ticker) {
     return new PrimaryFinder(
         new SchemaChoice(Optional.empty(), Optional.empty(), new Warnings(getClass())),
         new ReadOnlyDefault(new Warnings(getClass())),
         connections,
-        threads);
+        threads,
+        ticker);
   }
 
   @Test
