@@ -24,10 +24,7 @@ public final class Eventually {
   public static final Duration BOUND = Duration.ofSeconds(60);
 
   private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
-  private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-  /** A check that has to hold throughout runs more often, so that it sees a brief violation. */
-  private static final long MAX_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+  private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
   private Eventually() {}
 
@@ -92,7 +89,7 @@ public final class Eventually {
     long start = System.nanoTime();
     while (System.nanoTime() - start < span.toNanos()) {
       call(assertion);
-      pause(Math.min(pauseNanosSince(start), MAX_GAP_NANOS));
+      pause(pauseNanosSince(start));
     }
   }
 
