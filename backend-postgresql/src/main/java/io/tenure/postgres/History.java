@@ -29,10 +29,7 @@ final class History {
    * restart, failover or restore.
    */
   static final String CURRENT =
-      """
-      ('%s' || extract(epoch FROM pg_postmaster_start_time()) || '/' || current_database()
-        || '/' || 'tenure_entry'::regclass::oid)"""
-          .formatted(PREFIX);
+      "('%s' || %s || '/' || 'tenure_entry'::regclass::oid)".formatted(PREFIX, Server.IDENTITY);
 
   private static final String MICROS = "(extract(epoch FROM clock_timestamp()) * 1000000)::bigint";
 
