@@ -21,8 +21,10 @@ import java.util.SortedMap;
  * <p>Each method except {@link #named} and {@link #forKey} blocks the calling thread, and does not
  * retry a failed request. It throws a {@link BackendUnavailableException} if nothing was changed,
  * and an {@link OutcomeUnknownException} if something may have been changed. Repeating a command is
- * safe. A pause, resume, run or cancel with an unknown outcome cannot take effect after a later one
- * of these commands has succeeded for the same job or key. Thread-safe.
+ * safe, except that {@link #runNow} adds another run once the first has finished, and {@link
+ * #cancel(String)} may hit a later run. A pause, resume, run or cancel with an unknown outcome
+ * cannot take effect after a later one of these commands has succeeded for the same job or key.
+ * Thread-safe.
  *
  * <p>The job's leader acts on a command within one {@linkplain ClientBuilder#renewEvery renewal
  * interval}. If an attempt is in progress, only {@link #cancel} takes effect before it has ended. A

@@ -93,6 +93,9 @@ public interface LeaderLatch extends AutoCloseable {
    * local clock, and does not ask the store. To act as the leader, prefer {@link #lease()}, which
    * has the token for guarded writes.
    *
+   * <p><b>The result is still true during {@link LeadershipListener#resigning}</b>, because the
+   * lease is held while the leader's work stops.
+   *
    * @return true if {@link #lease()} is present
    */
   default boolean isLeader() {

@@ -164,7 +164,7 @@ public @interface LeaderScheduled {
    * REQUIRES_NEW}. Only the lock of a {@link WithLock} on the same method is taken before the
    * transaction of a scheduled run begins, if that transaction is above READ COMMITTED.
    *
-   * <p>If the application's database is also the store, regardless of how the client was
+   * <p>If the application's PostgreSQL database is also the store, regardless of how the client was
    * configured, the transaction begins with {@link SpringLeaseGuard#require}. In that case <b>the
    * server ends the transaction if it receives no statement for the lease's time to live</b>.
    * {@link SpringFencingGuard#admit} follows if the guard's table exists. With any other store, the
