@@ -24,8 +24,9 @@ import java.util.concurrent.CompletionStage;
  * <p><b>While a lease is held</b>, the client renews its session in the background, and the store
  * grants the name to no other client. <b>A lease ends</b> when you call {@link #close()} or {@link
  * #releaseAsync()}, or when it is lost for a {@link LossReason}. The client notices a loss before
- * another client can hold the name, unless the entry or the session is removed externally. A loss
- * is reported once through {@link #lost()}, and is final. The next acquisition creates a new lease
+ * another client can hold the name, unless the entry or the session is removed externally, the
+ * store loses it in a failover, or the clock stands still, as on a suspended machine. A loss is
+ * reported once through {@link #lost()}, and is final. The next acquisition creates a new lease
  * with a greater token.
  *
  * <p>A lease is thread-safe and is not bound to a thread. <b>A lease that is never closed is
