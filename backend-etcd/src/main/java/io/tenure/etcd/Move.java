@@ -215,7 +215,10 @@ final class Move {
     }
   }
 
-  /** A list that lacks the lease's "replaced" key is outdated, so a cell may be missing too. */
+  /**
+   * Returns whether a former lease's keys include no bound cell. A list without the lease's
+   * "replaced" key proves nothing, because it is outdated.
+   */
   private boolean showsNoCell(long leaseId, List<ByteString> found) {
     return found.contains(keys.replaced(leaseId))
         && found.stream().allMatch(key -> key.startsWith(keys.session(leaseId)));

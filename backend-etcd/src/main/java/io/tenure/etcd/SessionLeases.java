@@ -29,7 +29,7 @@ final class SessionLeases {
   @GuardedBy("this")
   private long currentId;
 
-  /** No leader of a Raft term before this one knows the current lease. */
+  /** The Raft term of the current lease. Leaders of earlier terms do not know that lease. */
   @GuardedBy("this")
   private long term;
 

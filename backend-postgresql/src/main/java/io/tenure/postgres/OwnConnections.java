@@ -31,9 +31,7 @@ final class OwnConnections implements Connector {
   /** The values of {@code targetServerType} with which the driver takes only a writable host. */
   private static final Set<String> ONLY_WRITABLE = Set.of("primary", "master");
 
-  /**
-   * The values with which it also takes another host, if that is listed first or is the only one.
-   */
+  /** The values of {@code targetServerType} with which the driver may take a read-only host. */
   private static final Set<String> ALSO_READ_ONLY = Set.of("any", "preferPrimary");
 
   private final DatabaseAddress address;

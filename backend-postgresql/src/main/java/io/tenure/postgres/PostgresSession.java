@@ -266,7 +266,8 @@ final class PostgresSession implements StoreSession {
     return sharedAttempts.attempt(
         specs,
         ahead -> {
-          // If a read alone refuses the attempt, only this callback sees the entries ahead.
+          // A read may refuse the attempt before anything is enqueued, so start following the
+          // sessions ahead here.
           followOwners(ahead);
           return grants.test(ahead);
         },

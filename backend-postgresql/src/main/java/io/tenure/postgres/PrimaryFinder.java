@@ -226,7 +226,10 @@ final class PrimaryFinder {
         : HostRace.Client.AT_HOME;
   }
 
-  /** The last connection may fail during a race, and its renewal may be waiting for that race. */
+  /**
+   * Returns whether the client may use a primary now. A race asks repeatedly, because the last
+   * connection to the home may fail meanwhile, and a renewal may be waiting for the result.
+   */
   private boolean isEligible(Primary primary) {
     Home present = home;
     return present == null || present.is(primary) || isInDoubt || !connections.anyWorks();

@@ -131,7 +131,10 @@ final class RecentWrites {
               rows.queue(path).keySet().stream().filter(one -> one < revision).count() <= count);
     }
 
-    /** Records that a queue has no entry below a revision, where the session no longer looks. */
+    /**
+     * Records that a queue has no entry below a revision, because the session stops checking for
+     * such entries.
+     */
     void beginsAt(QueueName queue, long revision) {
       record(
           new Subject(Kind.FIRST_ENTRY, queue.path(), revision),

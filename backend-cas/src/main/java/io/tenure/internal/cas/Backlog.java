@@ -91,10 +91,10 @@ final class Backlog {
   }
 
   /**
-   * Lets the postponed steps wait again if a rest has ended, and returns the further buckets that
-   * the next batch must leave alone. A running batch may have a later write of a reserved bucket,
-   * which only the reservation holds back. The postponed steps therefore stay until that batch has
-   * ended.
+   * Moves the postponed steps back to the waiting steps once a bucket's rest has ended. That has to
+   * wait while a running batch uses one of their reserved buckets, because only the reservation
+   * keeps that batch's later writes from overtaking them. In that case, this method returns the
+   * reserved buckets, which the next batch must leave alone.
    */
   private Set<String> resumePostponed() {
     Set<String> barred = new HashSet<>();

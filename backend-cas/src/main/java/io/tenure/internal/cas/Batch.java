@@ -161,7 +161,8 @@ final class Batch {
                 return completedFuture(() -> finish(answers, roundTripNanos));
               }
               steps.forEach(step -> step.inDoubt = false);
-              // Neither an unsent swap nor the failure of an old copy is a sign of contention.
+              // The failure counts as contention only if the swap was sent, and was based on recent
+              // copies.
               return result.isPresent() && old.isEmpty()
                   ? lost(expected, roundTripNanos)
                   : completedFuture(this::attempt);

@@ -125,7 +125,8 @@ final class BucketCache {
     boolean hasSwappedOften =
         swapsSinceRead >= MAX_SWAPS_WITHOUT_READ
             && context.ticker.read() - lastReadNanos >= MAX_NANOS_WITHOUT_READ;
-    // On a slow store, another client's turn would be over after that many swaps.
+    // Limit the time too. On a slow store, another client's turn would be over before this client
+    // has reached the limit on swaps.
     return hasSwappedOften || swapNanosSinceRead >= turns.maxNanos() / 4;
   }
 

@@ -79,7 +79,7 @@ public final class CasConnection
     context.lane.execute(engine.layout::leaveStoreAlone);
   }
 
-  /** Returns this connection, for a request that has to take part in the quarantine. */
+  /** Returns this connection for a write, after which the client takes part in quarantines. */
   CasConnection writing() {
     context.lane.execute(engine.layout::beginToWrite);
     return this;

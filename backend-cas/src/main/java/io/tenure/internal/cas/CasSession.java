@@ -289,7 +289,7 @@ final class CasSession implements StoreSession {
         new EntryWatch(engine.watches, this, own, true, fromVersion, listener));
   }
 
-  /** Needs no request if a watch has seen the predecessor leave, because its copy has the queue. */
+  /** Answers from the cached bucket if that already shows that the predecessor has left. */
   @Override
   public CompletionStage<QueueView> readAgain(
       Entry own, Entry predecessor, StoreConnection connection) {

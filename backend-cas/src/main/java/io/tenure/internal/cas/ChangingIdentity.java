@@ -12,7 +12,7 @@ public interface ChangingIdentity {
   /** The servers on which a client carries on after its own server has been replaced. */
   enum Successors {
     NONE,
-    /** Those to which the old server {@linkplain #objectionToHandover has handed over}. */
+    /** The successors to which the old server {@linkplain #objectionToHandover has handed over}. */
     PROVED,
     /** Also the others, because the user has accepted two holders after a loss of data. */
     ALL

@@ -50,7 +50,8 @@ final class DriverThread {
   }
 
   /**
-   * The thread counts as free before it answers, so that a batch's next call wakes no other one.
+   * Lowers the load before the call's future completes. The batch's next call then goes to this
+   * thread again, and no other thread has to wake up.
    */
   private <T> T run(Callable<T> call) throws Exception {
     try {

@@ -41,8 +41,9 @@ final class OldCopies {
   }
 
   /**
-   * Tells whether a checked swap that fails may return the present content. That saves a read
-   * whenever other clients change the bucket, even if the copy is recent.
+   * Tells whether the driver may return a bucket's current content when a checked swap fails, which
+   * is assumed until the first such failure. That saves a read whenever other clients change the
+   * bucket, even if the copy is recent.
    */
   boolean mayReturnContent() {
     return driverChecks && (missIsFree || !hasMissed);
@@ -69,8 +70,8 @@ final class OldCopies {
   }
 
   /**
-   * Learns from a checked swap with these old copies. The result is empty if the driver cannot
-   * check.
+   * Records the outcome of a checked swap that relied on these old copies. {@code result} is empty
+   * if the driver does not support checked swaps.
    */
   void learn(Collection<Copy> copies, Optional<Checked> result) {
     driverChecks &= result.isPresent();

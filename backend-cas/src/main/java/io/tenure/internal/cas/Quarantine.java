@@ -34,7 +34,10 @@ final class Quarantine {
   private static final String PAUSE = "pause";
   private static final String SUCCESSOR = "successor";
 
-  /** With the default TTL, a client with a session notices a new server twice in this time. */
+  /**
+   * How long a new client waits for another client to prove a handover. With the default TTL, that
+   * is twice as long as a client with a session needs to notice a new server.
+   */
   private static final Duration WAIT_FOR_PROOF = Duration.ofSeconds(5);
 
   private final Context context;
@@ -130,7 +133,10 @@ final class Quarantine {
         : waitAlone(layout);
   }
 
-  /** A client that has used the old server has asked for the proof itself, and has got none. */
+  /**
+   * Returns whether to wait for another client's proof of a handover. Only a new client waits,
+   * because a client that has used the old server has already asked that server in vain.
+   */
   private boolean mayBeProved(String server) {
     return !knowsStore() && mayHaveTakenOver.test(server);
   }

@@ -97,7 +97,8 @@ final class Switchover {
     LayoutRecord found = layout.decode(stored);
     boolean namesSuccessor = layout.names(found, id);
     LayoutRecord renamed = namesSuccessor ? found : found.withServer(id);
-    // Only a client with a proof stores the new identity and leaves the stamp as it is.
+    // If the layout names the new server but still has the old stamp, another client has proved the
+    // handover. A client without that proof would have changed the stamp.
     boolean isRecorded = namesSuccessor && found.stamp() != 0 && found.stamp() == known.stamp();
     LayoutRecord next;
     String reason;

@@ -112,7 +112,10 @@ public final class PemSocketFactory extends WrappedFactory {
                 used(properties, CERTIFICATE, "postgresql.crt").flatMap(PemFault::inCertificates));
   }
 
-  /** With a PEM key, this factory reads the default files. Otherwise the driver explains them. */
+  /**
+   * Returns the file to check for a parameter. The default file counts only if the key is PEM,
+   * because only then does this factory read it. Otherwise the driver reports its problems.
+   */
   private static Optional<Path> used(Properties properties, String parameter, String defaultName) {
     return named(properties, KEY)
             .filter(key -> Files.isRegularFile(key) && isPlainPem(key.toString()))

@@ -216,7 +216,10 @@ public final class AddressParameters {
         flag("allowTwoHoldersAfterDataLoss").orElse(given.allowsTwoHoldersAfterDataLoss()));
   }
 
-  /** The message about a missing file quotes its name, which must therefore look like one. */
+  /**
+   * Returns the file that a parameter names. A later error would quote the value, which might be a
+   * misplaced password, so it has to exist as a file or look like the name of a PEM file.
+   */
   private Optional<Path> file(String name) {
     if (!get(name).stream()
         .allMatch(it -> PEM_FILE.matcher(it).matches() || new File(it).exists())) {

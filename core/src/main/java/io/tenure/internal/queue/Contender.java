@@ -383,8 +383,8 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
    * was granted, this method does nothing, because the lease then removes the entries.
    *
    * <p>This client's next contender for the same lock may enqueue at once, without waiting for the
-   * removal. That is safe because its entry will be behind the entry that is being removed. {@link
-   * Listener#awaitsAbandoned} makes it wait all the same.
+   * removal. That is safe because its entry will be behind the entry that is being removed. It
+   * waits only if its listener {@linkplain Listener#awaitsAbandoned asks for that}.
    */
   public void leave() {
     assert context.lane.isCurrent();

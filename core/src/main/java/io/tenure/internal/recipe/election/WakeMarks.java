@@ -4,7 +4,7 @@ import io.tenure.spi.Entry;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.Scheduler;
 
-/** Draws the marks with which other clients wake a leader. */
+/** Generates the random numbers that other clients write into a leader's entry to wake it. */
 public final class WakeMarks {
   private static final long MARKS = 1_000_000_000_000L;
 

@@ -333,7 +333,8 @@ public final class StoreJobs implements Jobs {
               runs.isEmpty()
                   ? cells.shutOutLateCommands(id)
                   : command(id, commands -> commands.cancel(runs, job.commands()));
-          // The request of a command that has timed out may have arrived since the job was read.
+          // An operator's earlier call may have timed out, and its request for a manual run may
+          // have reached the store since the job was read. Cancel that run too.
           List<OpenRun> arrived = stored.manualRun().filter(which).stream().toList();
           if (job.commands().request().isEmpty() && !arrived.isEmpty()) {
             command(id, commands -> commands.cancel(arrived, stored));

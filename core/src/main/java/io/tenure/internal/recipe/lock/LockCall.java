@@ -103,7 +103,7 @@ abstract sealed class LockCall implements Contender.Listener permits AcquireCall
         });
   }
 
-  /** Replaces the timer with one that ignores quarantines. */
+  /** Replaces the timer with one that also fires during a quarantine. */
   final void setTimer(long nanos, Runnable task) {
     timer.cancel();
     int mine = ++timers;

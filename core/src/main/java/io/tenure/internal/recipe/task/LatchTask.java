@@ -59,7 +59,7 @@ public final class LatchTask implements SingletonTask, TermListener {
   private @Nullable TaskTerm running;
   private @Nullable HeldLease next;
 
-  /** The lease of the last term with work, until its stuck calls are reported. */
+  /** The lease of the latest term in which the work ran, until its stuck calls are reported. */
   private @Nullable HeldLease unreported;
 
   private @Nullable Throwable failure;

@@ -15,7 +15,7 @@ import org.springframework.transaction.TransactionManager;
 
 /** Guards the transactions of fenced jobs and methods. */
 public interface Fencing {
-  /** How a job's second database has answered its guard. */
+  /** The outcome of running the guard on a job's second database. */
   enum Answer {
     ADMITTED,
     READ_ONLY,

@@ -30,7 +30,10 @@ public final class MongoCommands {
 
   private static final int OP_MSG = 2013;
 
-  /** The length, two ids, the operation, the flags and the kind of the only section. */
+  /**
+   * The bytes before the document in an OP_MSG message: a header of 16 bytes, four bytes of flags,
+   * and one byte for the kind of section.
+   */
   private static final int HEADER_BYTES = 21;
 
   private MongoCommands() {}

@@ -145,7 +145,7 @@ public record StoredJob(
         || queue.stream().anyMatch(candidate -> Announcements.level(candidate) >= OBEYS_COMMANDS);
   }
 
-  /** Returns whether the job has keys in its leader, or had keys in its last leader. */
+  /** Returns whether the job has keys, according to its leader or else to its stored record. */
   public boolean hasKeys() {
     return queue.isEmpty()
         ? runs.keys().isPresent()
@@ -219,7 +219,10 @@ public record StoredJob(
         || isIn(KeyCensus::failing);
   }
 
-  /** Returns whether the job's summary has this key in a group, or for a whole job any key. */
+  /**
+   * Returns whether this key is in a group of the job's summary, such as the failing keys. For a
+   * whole job, returns whether the group has any key.
+   */
   private boolean isIn(Function<KeyCensus, JobDetails.KeyGroup> which) {
     JobDetails.KeyGroup group = wholeJob().runs.keys().map(which).orElse(KeyCensus.NO_KEYS);
     return id.key().map(key -> KeyCensus.names(group, key)).orElse(group.count() > 0);

@@ -54,7 +54,10 @@ final class JobPause {
         .orElse(told);
   }
 
-  /** Only an earlier version of Tenure requests a run without a key, and it waits for an answer. */
+  /**
+   * Gives up a manual run that names no key. Only an earlier version of Tenure requests such a run,
+   * and its caller waits for the outcome.
+   */
   private JobCommands withoutRequest(JobCommands told) {
     told.requested()
         .ifPresent(due -> log.warn("{} has keys, so a manual run without a key is given up", id));

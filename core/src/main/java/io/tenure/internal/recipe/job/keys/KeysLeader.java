@@ -139,7 +139,7 @@ public final class KeysLeader implements JobLeader {
       }
       publish(roster, summary);
       if (stuck.slots() == 0 && agenda.running().isEmpty()) {
-        // No later round will tell operators which keys have ended the term.
+        // The term is about to end, so this is the last chance to store the stuck keys.
         summary.hurry();
         publish(roster, summary);
         term.resign();
@@ -223,7 +223,8 @@ public final class KeysLeader implements JobLeader {
 
   private void startDue(KeyRoster roster, KeySummary summary) {
     if (agenda.hasDue()) {
-      // As for a job, a pause counts even if the operator could not wake the leader.
+      // Read the pause before starting keys, because the operator may have failed to wake the
+      // leader.
       readPause(roster, summary);
       while (term.isActive() && agenda.hasDue()) {
         agenda.nextDue().ifPresent(threads::start);

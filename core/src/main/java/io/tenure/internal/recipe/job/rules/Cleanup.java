@@ -70,7 +70,10 @@ public final class Cleanup {
         : Pauses.of(told).endOfLatestWithDueTime(facts.schedule(), facts.progress().latest());
   }
 
-  /** Skips the due times up to the end of a pause, and an open run that one has superseded. */
+  /**
+   * Skips the due times up to the end of a pause. An open run is given up if a later run became due
+   * by then.
+   */
   private static List<Action> skipUpTo(Instant end, Facts facts, JobCommands told) {
     Schedule schedule = facts.schedule();
     JobProgress progress = facts.progress();
@@ -84,7 +87,9 @@ public final class Cleanup {
     return List.of(skip, new Action.Report(new Dropped(waiting, Dropped.Reason.WAITING_AT_PAUSE)));
   }
 
-  /** Returns whether a key has returned from a long absence that its progress has not passed. */
+  /**
+   * Returns whether a key is back from a long absence whose due times have not been skipped yet.
+   */
   public static boolean hasAbsenceToSkip(JobProgress progress, KeyPresence presence) {
     return presence.hasReturned() && progress.latest().isBefore(presence.since());
   }

@@ -26,7 +26,10 @@ public record Dropped(List<Instant> times, Reason reason, Optional<Instant> caug
     /** It was missed, and even the latest time is later than {@code startWithin} allows. */
     LATE,
 
-    /** It still waited when a pause began. A key drops it only if a time was due in the pause. */
+    /**
+     * It had not started when a pause began. A key drops it only if another time became due during
+     * the pause.
+     */
     WAITING_AT_PAUSE,
 
     /** It still waited when the schedule changed, and is not the latest time that both name. */

@@ -129,7 +129,8 @@ public final class ScheduleChange {
       return (adopted.mayPredateHistory() && !progress.isOf(schedule)) || contradictsList();
     }
     ScheduleHistory before = recorded.history().get();
-    // The id is computed from samples, so only the list may show a change.
+    // Different schedules can have the same id, because it is computed from samples. So also
+    // compare the schedule with the stored list of upcoming times.
     return before.latest().equals(history.latest())
         ? contradictsList()
         : history.isChangeOf(before);
@@ -169,7 +170,8 @@ public final class ScheduleChange {
     JobProgress next;
     UpcomingTimes upcoming;
     if (owed.isPresent() && progress.running().isPresent()) {
-      // The progress has room for one open run, so the list keeps the missed time.
+      // The progress can hold only one open run, so store the missed time in the list of upcoming
+      // times.
       upcoming = UpcomingTimes.owing(owed.get(), appeared, schedule);
       next = progress.skippedUpTo(upcoming.after());
     } else {
@@ -189,7 +191,8 @@ public final class ScheduleChange {
   }
 
   private Optional<Instant> latestCommonListedTime() {
-    // If the list does not reach the present, its last common time may be long superseded.
+    // If the list ends before the change, the latest listed time that both schedules name may be
+    // very old. It then counts only if the new schedule has had no due time since.
     boolean isWhole = recorded.upcoming().filter(it -> it.last().isAfter(appeared)).isPresent();
     return missed.stream()
         .filter(time -> names(schedule, time))

@@ -127,7 +127,10 @@ public final class Attempt {
     return endedAs(JobRun.Outcome.INTERRUPTED, thrown);
   }
 
-  /** Work that catches its interrupt may or may not have finished, so it must not be repeated. */
+  /**
+   * Counts work as succeeded that has returned normally after an interrupt, and warns about it. The
+   * work may have finished, so it must not be repeated.
+   */
   private JobRun cutShort() {
     String line =
         "%s: %s returned normally after the end of the term had interrupted it, so it counts as succeeded and is not repeated, although it may be unfinished. %sLet work that stops early throw an exception"

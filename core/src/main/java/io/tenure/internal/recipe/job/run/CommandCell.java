@@ -34,7 +34,8 @@ public final class CommandCell {
   boolean write(JobCommands next) {
     JobCommands before = commands;
     while (!next.equals(before) && !cell.write(next, this::adopt)) {
-      // An operator also writes a command that changes nothing.
+      // An operator may have rewritten the same commands. Only the cell's version has changed then,
+      // so try again.
       if (!commands.equals(before)) {
         return false;
       }
@@ -43,7 +44,10 @@ public final class CommandCell {
     return true;
   }
 
-  /** After a deletion, only a read lets the next write create the cell. */
+  /**
+   * Adopts the commands that a failed write has found. If the cell was deleted, it is read again,
+   * so that the next write expects it to be missing and creates it.
+   */
   private void adopt(Optional<Versioned> found) {
     commands = JobCommands.in(found.or(cell::read));
   }

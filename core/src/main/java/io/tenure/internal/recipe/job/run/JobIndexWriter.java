@@ -40,7 +40,7 @@ final class JobIndexWriter {
     if (!missing.contains(name)) {
       return true;
     }
-    // The job whose write succeeds continues with the next cell, so that all names get added.
+    // Go on after this job's own name is stored, until all jobs of this client are listed.
     for (int number = 0; !missing.isEmpty(); number++) {
       JobIndex.Page page =
           number < pages.size()

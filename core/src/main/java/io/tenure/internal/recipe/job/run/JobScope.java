@@ -21,7 +21,10 @@ public record JobScope(
     RunPolicy policy,
     SingletonTask.DueWork work,
     Host host) {
-  /** All that differs between a job and a key. Each overrides only what concerns it. */
+  /**
+   * Connects a runner to the job or key that it runs. Each of the two overrides only the methods
+   * that concern it.
+   */
   public interface Host {
     RunLog log();
 

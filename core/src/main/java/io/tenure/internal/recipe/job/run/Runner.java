@@ -221,7 +221,10 @@ public final class Runner {
     return context.config.clock().instant().minusNanos(context.config.ttlNanos());
   }
 
-  /** Returns the way to wake this runner, or stop its attempt. Any thread may call this method. */
+  /**
+   * Returns the slot through which other threads wake this runner or stop its attempt. Any thread
+   * may call this method.
+   */
   public AttemptSlot slot() {
     return slot;
   }

@@ -24,7 +24,7 @@ final class ScheduleCells {
   private final JobCell cell;
   private final UpcomingCell upcoming;
 
-  /** The schedules as they were stored, or empty until this leader has added the one in force. */
+  /** The stored history of schedules, or empty until this leader has added its own schedule. */
   private Optional<ScheduleHistory> known = Optional.empty();
 
   /** The history as it was last read. */

@@ -28,7 +28,7 @@ public final class ScheduleVersions {
   private volatile Version inForce;
   private volatile Version newest;
 
-  /** No earlier due time matters any more. */
+  /** Due times before this instant do not count when two schedules are compared. */
   private volatile Instant settled;
 
   private ScheduleVersions(Version first) {

@@ -36,7 +36,10 @@ final class MoveRule {
     return idle.compareTo(ttl.multipliedBy(2)) > 0 && idle.compareTo(store.worstExpiry(ttl)) > 0;
   }
 
-  /** Returns whether the leader spreads, and would move the job to or through a waiting entry. */
+  /**
+   * Returns whether the leader has a rank, and would move the job to or through the waiting entry
+   * with this revision.
+   */
   static boolean isOnWay(long revision, List<Entry> queue) {
     Optional<Long> leadersRank =
         queue.stream().findFirst().flatMap(leader -> Announcements.number(leader, Identity.RANK));

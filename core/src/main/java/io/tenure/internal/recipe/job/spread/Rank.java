@@ -21,7 +21,10 @@ import java.util.function.BooleanSupplier;
  * again and again, and use up their attempts.
  */
 public final class Rank implements Announcer, TermListener {
-  /** An entry has little room beside the user's metadata, and a tie does no harm. */
+  /**
+   * Five digits are enough, because a tie does no harm. More would take room from the user's
+   * metadata in the entry.
+   */
   private static final int HIGHEST = 99_999;
 
   private static final int PROBATION_TTLS = 3;

@@ -50,8 +50,9 @@ public record JobCommands(
    */
   public record Request(OpenRun run, Instant at, boolean isCancelled) {
     /**
-     * A leader with an earlier version drops {@code at}, which then falls back to the due time. The
-     * same request can therefore seem older, but never newer.
+     * Compares the times of two requests. A leader with an earlier version of Tenure drops {@code
+     * at}, which then falls back to the due time. A request can therefore seem older than it is,
+     * but never newer.
      */
     boolean isAfter(Request other) {
       return at.isAfter(other.at);

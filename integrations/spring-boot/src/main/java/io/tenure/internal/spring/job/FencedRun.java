@@ -125,7 +125,8 @@ final class FencedRun {
 
   /**
    * Runs work behind the guard. Each key has its own row in the guard's table, so that the runs of
-   * different keys do not wait for each other. The length makes the row's name unambiguous.
+   * different keys do not wait for each other. The length of the job's name makes the row's name
+   * unambiguous.
    */
   void run(Lease lease, Optional<String> key, Body body) throws Throwable {
     String job = lease.name();

@@ -22,7 +22,7 @@ import org.springframework.util.ReflectionUtils;
  * before using this class.
  */
 public final class MongoTransactions {
-  /** The class that has a transaction's session. It is not public. */
+  /** Spring's internal class that holds a transaction's session. */
   public static final String HOLDER = "org.springframework.data.mongodb.MongoResourceHolder";
 
   private MongoTransactions() {}
