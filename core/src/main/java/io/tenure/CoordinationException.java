@@ -23,8 +23,6 @@ package io.tenure;
  *   <dt>{@code ClaimRefusedException}, in {@code io.tenure.fencing}
  *   <dd>A service that checks fencing tokens has refused a request. The exception contains the
  *       reason.
- *   <dt>{@code LockNotAcquiredException}, in {@code io.tenure.spring}
- *   <dd>A method with {@code @WithLock} did not get its lock in time, and has not run.
  * </dl>
  */
 public class CoordinationException extends RuntimeException {
