@@ -135,7 +135,7 @@ final class Quarantine {
 
   /**
    * Returns whether to wait for another client's proof of a handover. Only a new client waits,
-   * because a client that has used the old server has already asked that server in vain.
+   * because a client that has used the old server has already failed to get that proof.
    */
   private boolean mayBeProved(String server) {
     return !knowsStore() && mayHaveTakenOver.test(server);
