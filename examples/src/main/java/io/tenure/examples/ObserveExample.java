@@ -6,14 +6,14 @@ import io.tenure.LeaderLatch;
 import io.tenure.Subscription;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 
 /**
  * Shows how to observe the leader of an election. An observer does not have to be a candidate, and
  * writes nothing to the store.
  */
 public final class ObserveExample {
-  private static final CountDownLatch CHANGES = new CountDownLatch(2);
+  private static final Semaphore REPORTS = new Semaphore(0);
 
   private ObserveExample() {}
 
@@ -24,10 +24,13 @@ public final class ObserveExample {
                 .candidate("billing-3")
                 .metadata(Map.of("address", "10.0.0.3:8080"))
                 .build();
-        Subscription observation = client.election("reports").observe(ObserveExample::show);
-        LeaderLatch latch = client.leaderLatch("reports").start()) {
-      latch.await();
-      CHANGES.await();
+        Subscription observation = client.election("reports").observe(ObserveExample::show)) {
+      // An observer may skip states, so let it report the first one before anybody is elected.
+      REPORTS.acquire();
+      try (LeaderLatch latch = client.leaderLatch("reports").start()) {
+        latch.await();
+        REPORTS.acquire();
+      }
     }
   }
 
@@ -36,6 +39,6 @@ public final class ObserveExample {
         leader
             .map(l -> l.id() + " leads at " + l.metadata().get("address") + ", token " + l.token())
             .orElse("no leader"));
-    CHANGES.countDown();
+    REPORTS.release();
   }
 }
