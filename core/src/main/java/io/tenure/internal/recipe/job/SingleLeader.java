@@ -109,15 +109,21 @@ final class SingleLeader implements JobLeader, JobScope.Host {
     if (wait instanceof Wait.Retry retry) {
       term.pause(retry.atNanos() - context.ticker.read(), woken);
     } else if (wait instanceof Wait.Until until) {
-      Instant now = scope.now();
-      while (now.isBefore(until.due())
-          && !woken.isDone()
-          && !waiting.isAheadOf(now)
-          && rest(waiting, until.due(), woken)) {
-        now = scope.now();
-      }
+      restUntil(waiting, until.due(), woken);
+    } else if (wait instanceof Wait.Paused paused) {
+      restUntil(waiting, paused.check(), woken);
     }
     return true;
+  }
+
+  private void restUntil(Runner waiting, Instant end, CompletableFuture<Void> woken) {
+    Instant now = scope.now();
+    while (now.isBefore(end)
+        && !woken.isDone()
+        && !waiting.isAheadOf(now)
+        && rest(waiting, end, woken)) {
+      now = scope.now();
+    }
   }
 
   /** Moves the job or pauses. Returns false if the term has ended. */

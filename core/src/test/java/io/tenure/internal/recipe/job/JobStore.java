@@ -55,6 +55,9 @@ final class JobStore implements Backend, StoreConnection, DataLossReports {
   /** Whether sessions cannot be opened, and cells cannot be read. */
   boolean isDown;
 
+  /** Whether an operator's attempt to wake the leader fails. */
+  boolean losesWakes;
+
   /** The number of reads and writes of cells. */
   int requests;
 
@@ -210,6 +213,9 @@ final class JobStore implements Backend, StoreConnection, DataLossReports {
   @Override
   public CompletionStage<Boolean> change(Entry entry, Optional<byte[]> payload) {
     queueRequests++;
+    if (losesWakes) {
+      return down();
+    }
     wakes++;
     List.copyOf(watches).stream()
         .filter(watch -> watch.revision() == entry.revision())

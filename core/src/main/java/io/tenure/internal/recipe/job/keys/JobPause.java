@@ -6,7 +6,6 @@ import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.job.rules.Pauses;
 import io.tenure.internal.recipe.job.run.CommandCell;
 import io.tenure.internal.recipe.job.run.JobCell;
-import io.tenure.internal.recipe.job.run.Runner;
 import io.tenure.internal.recipe.job.stored.CellKind;
 import io.tenure.internal.recipe.job.stored.JobCommands;
 import io.tenure.internal.recipe.job.stored.JobId;
@@ -25,30 +24,45 @@ final class JobPause {
   private final JobId id;
   private final CommandCell cell;
   private volatile JobCommands known = JobCommands.NONE;
+  private long readNanos;
 
   JobPause(QueueContext context, TaskTerm term) {
     this.context = context;
     this.id = JobId.of(term.lease.name());
-    this.cell = new CommandCell(new JobCell(context, term, id.cell(CellKind.COMMANDS)));
+    this.cell =
+        new CommandCell(
+            new JobCell(context, term, id.cell(CellKind.COMMANDS)), context.config.clock());
   }
 
   JobCommands known() {
     return known;
   }
 
+  boolean lasts() {
+    return known.paused().isPresent();
+  }
+
+  /** Returns how long it is until the next check of the pause, which is read once per TTL. */
+  long checkInNanos() {
+    return lasts()
+        ? context.config.ttlNanos() - (context.ticker.read() - readNanos)
+        : Long.MAX_VALUE;
+  }
+
   /** Reads the commands, and returns whether a pause has begun or ended. */
   boolean read() {
     JobCommands before = known;
     cell.read();
-    cell.update(told -> withoutRequest(corrected(told, before)));
+    cell.update(told -> withoutRequest(corrected(told)));
     known = cell.known();
+    readNanos = context.ticker.read();
     return !known.paused().equals(before.paused()) || !known.resumed().equals(before.resumed());
   }
 
   /** Stores the corrected end of a pause, so that all keys and later leaders use the same one. */
-  private JobCommands corrected(JobCommands told, JobCommands before) {
+  private JobCommands corrected(JobCommands told) {
     Instant now = context.config.clock().instant();
-    Instant stillPaused = before.paused().isPresent() ? Runner.stillPausedAt(context) : Instant.MIN;
+    Instant stillPaused = lasts() ? cell.stillPaused() : Instant.MIN;
     return told.lastPause()
         .map(pause -> told.after(pause.until(Pauses.correctedEnd(pause.end(), stillPaused, now))))
         .orElse(told);

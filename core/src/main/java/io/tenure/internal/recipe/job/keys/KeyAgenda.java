@@ -11,13 +11,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Knows what each key of a job does next. A key is in one of five places. Only the thread of the
+ * Knows what each key of a job does next. A key is in one of six places. Only the thread of the
  * term uses this class.
  *
  * <pre>
  *   chores    needs steps without an attempt: it is new, has changed, or has a command
  *   waiting   waits for its due time, or for a free slot
  *   retries   waits for the pause after a failure, and then becomes a chore
+ *   paused    waits for the next check of its own pause, and then becomes a chore
  *   running   is lent to a thread for an attempt
  *   blocked   waits for its stuck call to return, and then becomes a chore
  * </pre>
@@ -28,6 +29,7 @@ final class KeyAgenda {
   private final long begunNanos;
   private final KeyQueue<Instant> chores = new KeyQueue<>();
   private final KeyQueue<Instant> waiting = new KeyQueue<>();
+  private final KeyQueue<Instant> paused = new KeyQueue<>();
 
   /** The times count from {@link #begunNanos}, because the ticker may wrap around. */
   private final KeyQueue<Long> retries = new KeyQueue<>();
@@ -50,6 +52,7 @@ final class KeyAgenda {
     if (!running.contains(key)) {
       waiting.remove(key);
       retries.remove(key);
+      paused.remove(key);
       blocked.remove(key);
       chores.add(key, urgency);
     }
@@ -64,6 +67,8 @@ final class KeyAgenda {
       blocked.add(key);
     } else if (wait instanceof Wait.Until until) {
       waiting.add(key, until.due());
+    } else if (wait instanceof Wait.Paused pause) {
+      paused.add(key, pause.check());
     } else if (wait instanceof Wait.Retry retry) {
       retries.add(key, retry.atNanos() - begunNanos);
     }
@@ -74,6 +79,7 @@ final class KeyAgenda {
     chores.remove(key);
     waiting.remove(key);
     retries.remove(key);
+    paused.remove(key);
     blocked.remove(key);
     return !running.contains(key);
   }
@@ -84,7 +90,11 @@ final class KeyAgenda {
         revisit(key, key.due);
       }
     }
-    Optional<Key> next = retries.takeUpTo(elapsedNanos()).or(() -> chores.takeUpTo(Instant.MAX));
+    Optional<Key> next =
+        retries
+            .takeUpTo(elapsedNanos())
+            .or(() -> chores.takeUpTo(Instant.MAX))
+            .or(() -> paused.takeUpTo(now()));
     next.ifPresent(key -> key.isStale = false);
     return next;
   }
@@ -105,7 +115,10 @@ final class KeyAgenda {
     return waiting.firstTime().orElse(Instant.MAX);
   }
 
-  /** Returns whether all keys are waiting, and no call is stuck, not even of a vanished key. */
+  /**
+   * Returns whether all keys are waiting or paused, and no call is stuck, not even of a vanished
+   * key.
+   */
   boolean isOnlyWaiting() {
     return running.isEmpty()
         && blocked.isEmpty()
@@ -123,7 +136,7 @@ final class KeyAgenda {
     Instant due =
         waiting.firstTime().filter(any -> running.size() < stuck.slots()).orElse(Instant.MAX);
     return Math.min(
-        JobLeader.pauseNanos(now(), due),
+        JobLeader.pauseNanos(now(), paused.firstTime().filter(due::isAfter).orElse(due)),
         retries.firstTime().map(at -> at - elapsedNanos()).orElse(Long.MAX_VALUE));
   }
 

@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 
 /**
  * Runs the keys of a job during one term. Each key has a {@link Runner}, as a job has. The thread
@@ -124,10 +125,13 @@ public final class KeysLeader implements JobLeader {
         takeBack(result.get(), roster, summary);
       }
       if (answer.get().isPresent()) {
-        adopting.runUnlessResting(() -> adopt(roster));
+        adopting.runUnlessResting(() -> adopt(roster, summary));
       }
       if (hasCommands(roster)) {
         obeying.runUnlessResting(() -> obey(roster, summary));
+      }
+      if (pause.checkInNanos() <= 0) {
+        readPause(roster, summary);
       }
       startDue(roster, summary);
       Optional<Key> chore = agenda.nextChore();
@@ -154,7 +158,7 @@ public final class KeysLeader implements JobLeader {
   /** Returns whether everything is stored, and all keys wait for nothing but their due times. */
   private boolean isAtRest(KeyRoster roster, KeySummary summary) {
     return agenda.isOnlyWaiting()
-        && pause.known().paused().isEmpty()
+        && !pause.lasts()
         && summary.dueInNanos() == Long.MAX_VALUE
         && source.checkUpToDate()
         && answer.get().isEmpty()
@@ -165,8 +169,7 @@ public final class KeysLeader implements JobLeader {
   private void publish(KeyRoster roster, KeySummary summary) {
     if (roster.hasAnswer()) {
       summary.stuck(stuck.names());
-      summary.publish(
-          roster.keys(), roster.count(), agenda.running(), pause.known().paused().isPresent());
+      summary.publish(roster.keys(), roster.count(), agenda.running(), pause.lasts());
     } else {
       source.standstill().ifPresent(notice::show);
     }
@@ -175,11 +178,21 @@ public final class KeysLeader implements JobLeader {
   private long idleNanos(KeyRoster roster, KeySummary summary) {
     long answerNanos = answer.get().isPresent() ? adopting.restNanos() : Long.MAX_VALUE;
     long commandsNanos = hasCommands(roster) ? obeying.restNanos() : Long.MAX_VALUE;
-    return Math.min(
-        Math.min(answerNanos, commandsNanos), Math.min(agenda.idleNanos(), summary.dueInNanos()));
+    return LongStream.of(
+            answerNanos,
+            commandsNanos,
+            pause.checkInNanos(),
+            agenda.idleNanos(),
+            summary.dueInNanos())
+        .min()
+        .orElseThrow();
   }
 
-  private void adopt(KeyRoster roster) {
+  private void adopt(KeyRoster roster, KeySummary summary) {
+    if (pause.lasts()) {
+      // A change of schedule skips the times of a pause, so that pause must not have ended unseen.
+      readPause(roster, summary);
+    }
     answer.getAndSet(Optional.empty()).ifPresent(it -> roster.adopt(it.schedules(), it.seen()));
   }
 

@@ -19,7 +19,11 @@ public record Pauses(List<Pause> periods) {
 
   /** Corrects the operator's time of a resumption if the leader knows that it is wrong. */
   public static Instant correctedEnd(Instant resumed, Instant stillPaused, Instant now) {
-    return resumed.isAfter(now) ? now : JobProgress.later(resumed, stillPaused);
+    if (resumed.isAfter(now)) {
+      return now;
+    }
+    // The leader's own clock may have been set back since it saw the pause.
+    return stillPaused.isAfter(now) ? resumed : JobProgress.later(resumed, stillPaused);
   }
 
   /** Returns the start of the latest pause that is still in effect. */

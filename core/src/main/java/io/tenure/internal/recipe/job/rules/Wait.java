@@ -12,6 +12,9 @@ public sealed interface Wait {
   /** An attempt can start at this time of the wall clock, which may have passed. */
   record Until(Instant due) implements Wait {}
 
+  /** The job is paused, and reads its commands again at this time of the wall clock. */
+  record Paused(Instant check) implements Wait {}
+
   /** A run can be retried when the ticker shows this time. */
   record Retry(long atNanos) implements Wait {}
 

@@ -2,6 +2,8 @@ package io.tenure.internal.recipe.job.run;
 
 import io.tenure.Versioned;
 import io.tenure.internal.recipe.job.stored.JobCommands;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -11,10 +13,13 @@ import java.util.function.UnaryOperator;
  */
 public final class CommandCell {
   private final JobCell cell;
+  private final InstantSource clock;
   private volatile JobCommands commands = JobCommands.NONE;
+  private Instant stillPaused = Instant.MIN;
 
-  public CommandCell(JobCell cell) {
+  public CommandCell(JobCell cell, InstantSource clock) {
     this.cell = cell;
+    this.clock = clock;
   }
 
   /** Returns the commands as they were last read or written. Any thread may call this method. */
@@ -24,7 +29,19 @@ public final class CommandCell {
 
   /** A foreign cell has no commands, so the leader never overwrites it. */
   public void read() {
+    Instant before = clock.instant();
     commands = JobCommands.in(cell.read());
+    if (commands.paused().isPresent()) {
+      stillPaused = before;
+    }
+  }
+
+  /**
+   * Returns the last time at which a read has proved that the job was paused, by this leader's
+   * clock. The absence of a wake proves nothing, because a wake can be late or lost.
+   */
+  public Instant stillPaused() {
+    return stillPaused;
   }
 
   /**

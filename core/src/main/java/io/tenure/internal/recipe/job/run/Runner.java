@@ -1,7 +1,6 @@
 package io.tenure.internal.recipe.job.run;
 
 import io.tenure.JobRun;
-import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.job.rules.Action;
 import io.tenure.internal.recipe.job.rules.Cleanup;
 import io.tenure.internal.recipe.job.rules.Facts;
@@ -40,10 +39,6 @@ public final class Runner {
 
   private boolean mayAttempt;
   private boolean wasPaused;
-  private boolean idlesInPause;
-
-  /** A time at which the job was certainly still paused, by this leader's clock. */
-  private Instant stillPaused = Instant.MIN;
 
   public Runner(JobScope scope, ScheduleVersions versions) {
     this.scope = scope;
@@ -61,8 +56,6 @@ public final class Runner {
    */
   public Wait advance(boolean withAttempt) {
     mayAttempt = withAttempt;
-    stillPaused = idlesInPause ? stillPausedAt(scope.context()) : Instant.MIN;
-    idlesInPause = false;
     Optional<Wait> wait = Optional.empty();
     while (wait.isEmpty() && scope.term().isActive()) {
       known = cells.progress().read().map(JobProgress::decode);
@@ -110,7 +103,7 @@ public final class Runner {
     }
     cells.schedules().refreshUpcoming(progress);
     Facts facts = readFacts(progress, now);
-    List<Action> cleanup = Cleanup.next(facts, stillPaused);
+    List<Action> cleanup = Cleanup.next(facts, cells.commands().stillPaused());
     if (!cleanup.isEmpty()) {
       performAll(cleanup);
       return Optional.empty();
@@ -129,13 +122,23 @@ public final class Runner {
   private Optional<Wait> attemptOrWait(Facts facts) {
     Optional<OpenRun> open = facts.openRun();
     wasPaused = facts.pausedSince().isPresent();
-    idlesInPause = facts.commands().paused().isPresent() && facts.commands().request().isEmpty();
     host.showPause(facts.pausedSince());
     cells.journal().plan(facts.firstDue(), wasPaused, open, open.flatMap(retries::shownTime));
 
+    if (facts.commands().paused().isPresent() && facts.commands().request().isEmpty()) {
+      return Optional.of(new Wait.Paused(nextCheckOfPause(facts)));
+    }
     Step step = NextStep.of(facts, open.flatMap(retries::pending), mayAttempt && host.isWanted());
     performAll(step.actions());
     return step.waitsFor();
+  }
+
+  /** A pause matters only at a due time, and a frequent job checks it at most once per TTL. */
+  private Instant nextCheckOfPause(Facts facts) {
+    Instant now = facts.now();
+    Instant first = facts.firstDue();
+    Instant due = first.isAfter(now) ? first : JobProgress.next(facts.schedule(), now);
+    return JobProgress.later(due, now.plusNanos(scope.context().config.ttlNanos()));
   }
 
   /** Stops and returns false if a write finds that an operator has changed its cell. */
@@ -174,8 +177,10 @@ public final class Runner {
   /** Reads the commands before every attempt too, because an operator's wake may have failed. */
   private Facts readFacts(JobProgress progress, Instant now) {
     boolean mayStart = facts(progress, now).isRunWaiting() && mayAttempt;
-    if (mayStart || slot.isWoken()) {
+    if (mayStart || needsCommands()) {
       readCommands();
+      // The job may have been resumed during a slow read, and that must not seem to be the future.
+      return facts(progress, scope.now());
     }
     return facts(progress, now);
   }
@@ -187,10 +192,15 @@ public final class Runner {
   }
 
   private Pauses readPauses() {
-    if (slot.isWoken()) {
+    if (needsCommands()) {
       readCommands();
     }
     return pauses();
+  }
+
+  /** A pause skips due times without a report, so no step may rely on one that has ended. */
+  private boolean needsCommands() {
+    return slot.isWoken() || commands().paused().isPresent();
   }
 
   private Pauses pauses() {
@@ -214,11 +224,6 @@ public final class Runner {
                 progress.latest(),
                 now,
                 id.cell(CellKind.PROGRESS)));
-  }
-
-  /** An idle leader learns of a command within a renewal interval, and so well within a TTL. */
-  public static Instant stillPausedAt(QueueContext context) {
-    return context.config.clock().instant().minusNanos(context.config.ttlNanos());
   }
 
   /**

@@ -9,7 +9,7 @@ record RunnerCells(
   static RunnerCells of(JobScope scope, ScheduleVersions versions) {
     return new RunnerCells(
         scope.cell(CellKind.PROGRESS),
-        new CommandCell(scope.cell(CellKind.COMMANDS)),
+        new CommandCell(scope.cell(CellKind.COMMANDS), scope.context().config.clock()),
         new ScheduleCells(scope, versions),
         new RunJournal(scope.context(), scope.term().lease, scope.id(), scope.host().log()));
   }
