@@ -7,8 +7,11 @@ import io.tenure.Jobs;
 import io.tenure.OutcomeUnknownException;
 import io.tenure.Schedule;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Map;
+import java.util.Queue;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A pause ends when the operator resumes the job, however late the leader learns of that. */
@@ -23,6 +26,14 @@ class EndOfPauseTest extends KeysFixture {
 
   /** Starts the job, and pauses it before noon. Returns the view through which it was paused. */
   private Jobs pause(Paused paused) throws InterruptedException {
+    Jobs view = start(paused);
+    view.pause(JOB);
+    turns.settle();
+    return view;
+  }
+
+  /** Starts the job, and returns the view through which to pause it. */
+  private Jobs start(Paused paused) {
     if (paused == Paused.SINGLE_JOB) {
       client("one").jobs().named(JOB).scheduleFrom(() -> schedule, (lease, due) -> starts.add(due));
       turns.pass(RENEWAL.plusSeconds(1));
@@ -31,10 +42,7 @@ class EndOfPauseTest extends KeysFixture {
       works.put("a", (lease, due) -> starts.add(due));
       keyed("one");
     }
-    Jobs view = paused == Paused.ONE_KEY ? jobs.forKey("a") : jobs;
-    view.pause(JOB);
-    turns.settle();
-    return view;
+    return paused == Paused.ONE_KEY ? jobs.forKey("a") : jobs;
   }
 
   private void resumeWithoutWaking(Jobs view) {
@@ -128,5 +136,30 @@ class EndOfPauseTest extends KeysFixture {
     // With all keys paused, each answer of the function causes a read.
     assertThat(store.requests).isLessThanOrEqualTo(paused == Paused.ALL_KEYS ? 30 : 2 * 3);
     assertThat(store.cells).isEqualTo(cells);
+  }
+
+  /** Each of the reads before a run is the slow one in turn. */
+  @ParameterizedTest
+  @CsvSource({"SINGLE_JOB, 0", "SINGLE_JOB, 1", "ONE_KEY, 0", "ONE_KEY, 1", "ONE_KEY, 2"})
+  void aSlowReadStartsNoTimeOfAPause(Paused paused, int promptReads) throws Exception {
+    schedule = Schedule.every(Duration.ofSeconds(2));
+    Jobs view = start(paused);
+    passUntil(NOON.plusSeconds(9));
+    Queue<Runnable> answers = new ArrayDeque<>();
+    store.answersOfReads = answers::add;
+    passUntil(NOON.plusSeconds(10));
+    for (int i = 0; i < promptReads; i++) {
+      answers.remove().run();
+      turns.settle();
+    }
+    store.answersOfReads = Runnable::run;
+
+    passUntil(NOON.plusSeconds(11));
+    view.pause(JOB);
+    passUntil(NOON.plusSeconds(13));
+    answers.remove().run();
+    passUntil(at(1));
+
+    assertThat(starts).contains(NOON.plusSeconds(8)).doesNotContain(NOON.plusSeconds(12));
   }
 }

@@ -179,10 +179,10 @@ public final class Runner {
     boolean mayStart = facts(progress, now).isRunWaiting() && mayAttempt;
     if (mayStart || needsCommands()) {
       readCommands();
-      // The job may have been resumed during a slow read, and that must not seem to be the future.
-      return facts(progress, scope.now());
     }
-    return facts(progress, now);
+    // A resume during a slow read must not seem to lie in the future. A run is chosen by the time
+    // before the read, though, because a pause may have begun since.
+    return facts(progress, commands().resumed().isPresent() ? scope.now() : now);
   }
 
   private Facts facts(JobProgress progress, Instant now) {
