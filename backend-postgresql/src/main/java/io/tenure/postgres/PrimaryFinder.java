@@ -227,8 +227,9 @@ final class PrimaryFinder {
   }
 
   /**
-   * Returns whether the client may use a primary now. A race asks repeatedly, because the last
-   * connection to the home may fail meanwhile, and a renewal may be waiting for the result.
+   * Returns whether the client may use a primary now. A {@link HostRace} calls this repeatedly,
+   * because the last connection to the client's present server may fail meanwhile, and a renewal
+   * may be waiting for the result.
    */
   private boolean isEligible(Primary primary) {
     Home present = home;

@@ -132,8 +132,8 @@ final class RecentWrites {
     }
 
     /**
-     * Records that a queue has no entry below a revision, because the session stops checking for
-     * such entries.
+     * Records that a queue has no entry below a revision. The session relies on this, and stops
+     * checking for such entries.
      */
     void beginsAt(QueueName queue, long revision) {
       record(

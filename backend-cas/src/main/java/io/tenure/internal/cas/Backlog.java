@@ -91,10 +91,12 @@ final class Backlog {
   }
 
   /**
-   * Moves the postponed steps back to the waiting steps once a bucket's rest has ended. That has to
-   * wait while a running batch uses one of their reserved buckets, because only the reservation
-   * keeps that batch's later writes from overtaking them. In that case, this method returns the
-   * reserved buckets, which the next batch must leave alone.
+   * Moves the postponed steps back to the waiting steps when they are due. They stay postponed
+   * while a running batch uses a bucket that is reserved for them, because without the reservation
+   * the batch's later writes could overtake them.
+   *
+   * @return the reserved buckets if due steps stay postponed. The next batch must leave these
+   *     buckets alone
    */
   private Set<String> resumePostponed() {
     Set<String> barred = new HashSet<>();

@@ -125,8 +125,8 @@ final class BucketCache {
     boolean hasSwappedOften =
         swapsSinceRead >= MAX_SWAPS_WITHOUT_READ
             && context.ticker.read() - lastReadNanos >= MAX_NANOS_WITHOUT_READ;
-    // Limit the time too. On a slow store, another client's turn would be over before this client
-    // has reached the limit on swaps.
+    // Only a read shows that another client has asked for a turn. On a slow store, that turn would
+    // end before the limit on swaps is reached, so the time spent in swaps counts too.
     return hasSwappedOften || swapNanosSinceRead >= turns.maxNanos() / 4;
   }
 

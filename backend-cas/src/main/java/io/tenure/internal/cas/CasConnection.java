@@ -79,7 +79,7 @@ public final class CasConnection
     context.lane.execute(engine.layout::leaveStoreAlone);
   }
 
-  /** Returns this connection for a write, after which the client takes part in quarantines. */
+  /** Ends the ban on writes that {@link #leaveStoreAlone} has set, and returns this connection. */
   CasConnection writing() {
     context.lane.execute(engine.layout::beginToWrite);
     return this;

@@ -41,9 +41,9 @@ final class OldCopies {
   }
 
   /**
-   * Tells whether the driver may return a bucket's current content when a checked swap fails, which
-   * is assumed until the first such failure. That saves a read whenever other clients change the
-   * bucket, even if the copy is recent.
+   * Tells whether the driver may return a bucket's current content when a checked swap fails. The
+   * answer is optimistic until the first such failure. Returned content saves a read whenever other
+   * clients change the bucket, even if the copy is recent.
    */
   boolean mayReturnContent() {
     return driverChecks && (missIsFree || !hasMissed);

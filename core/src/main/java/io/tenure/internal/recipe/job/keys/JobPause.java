@@ -42,7 +42,9 @@ final class JobPause {
     return known.paused().isPresent();
   }
 
-  /** Returns how long it is until the next check of the pause, which is read once per TTL. */
+  /**
+   * Returns the time until the pause has to be read again, which is one TTL after the last read.
+   */
   long checkInNanos() {
     return lasts()
         ? context.config.ttlNanos() - (context.ticker.read() - readNanos)

@@ -63,8 +63,8 @@ public record Pauses(List<Pause> periods) {
   }
 
   /**
-   * Returns the due times after the progress in {@code record}, up to and including {@code end},
-   * except those in a pause. The list has at most {@link JobProgress#MAX_MISSED} times.
+   * Returns the due times after {@code record}, up to and including {@code end}, except those in a
+   * pause. The list has at most {@link JobProgress#MAX_MISSED} times.
    */
   List<Instant> timesOutside(Schedule schedule, JobProgress record, Instant end) {
     if (schedule instanceof FixedDelay) {

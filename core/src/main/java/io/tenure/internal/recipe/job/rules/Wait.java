@@ -12,7 +12,10 @@ public sealed interface Wait {
   /** An attempt can start at this time of the wall clock, which may have passed. */
   record Until(Instant due) implements Wait {}
 
-  /** The job is paused, and reads its commands again at this time of the wall clock. */
+  /**
+   * The job or key has a pause of its own, and reads its commands again at this time of the wall
+   * clock.
+   */
   record Paused(Instant check) implements Wait {}
 
   /** A run can be retried when the ticker shows this time. */

@@ -128,8 +128,8 @@ public final class Attempt {
   }
 
   /**
-   * Counts work as succeeded that has returned normally after an interrupt, and warns about it. The
-   * work may have finished, so it must not be repeated.
+   * Treats a normal return after an interrupt as a success, and warns about it. The work may have
+   * finished, so it must not be repeated.
    */
   private JobRun cutShort() {
     String line =

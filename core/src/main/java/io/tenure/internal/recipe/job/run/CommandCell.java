@@ -51,8 +51,7 @@ public final class CommandCell {
   boolean write(JobCommands next) {
     JobCommands before = commands;
     while (!next.equals(before) && !cell.write(next, this::adopt)) {
-      // An operator may have rewritten the same commands. Only the cell's version has changed then,
-      // so try again.
+      // Give up only if the commands differ, because an operator may have rewritten the same ones.
       if (!commands.equals(before)) {
         return false;
       }

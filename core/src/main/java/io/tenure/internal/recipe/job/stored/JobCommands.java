@@ -51,8 +51,8 @@ public record JobCommands(
   public record Request(OpenRun run, Instant at, boolean isCancelled) {
     /**
      * Compares the times of two requests. A leader with an earlier version of Tenure drops {@code
-     * at}, which then falls back to the due time. A request can therefore seem older than it is,
-     * but never newer.
+     * at}, which then falls back to the due time. The same request can therefore seem older in a
+     * later read, but never newer.
      */
     boolean isAfter(Request other) {
       return at.isAfter(other.at);
