@@ -3,6 +3,7 @@ package io.tenure.mongodb;
 import io.tenure.testkit.cas.DriverFixture;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
+import java.time.Duration;
 
 /** A replica set of one member. */
 final class MongoFixture extends DriverFixture {
@@ -19,6 +20,20 @@ final class MongoFixture extends DriverFixture {
 
   String address() {
     return server.url();
+  }
+
+  /**
+   * On a busy machine, writes that compete for the one document take about a second. They must fit
+   * into the request timeout, which is a third of the TTL.
+   */
+  @Override
+  public Duration ttl() {
+    return Duration.ofSeconds(6);
+  }
+
+  @Override
+  public Duration renewEvery() {
+    return Duration.ofMillis(1_500);
   }
 
   /** The tests leave their cells behind, and a large document would slow down all later tests. */

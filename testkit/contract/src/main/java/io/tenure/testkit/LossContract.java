@@ -332,7 +332,7 @@ abstract class LossContract extends ContractGroup {
     // Add unrelated clients so that there are many sessions. On Kubernetes, a waiter reads all
     // sessions at once only if there are few. The test must also pass without that shortcut.
     for (int i = 0; i < 6; i++) {
-      clients.joinWithFrequentRenewals("bystander-" + i).lock("y" + i).acquire();
+      clients.join("bystander-" + i).lock("y" + i).acquire();
     }
     // The test uses latches, because a candidate enqueues again if a busy machine makes its session
     // expire.
