@@ -55,6 +55,9 @@ final class CasSession implements StoreSession {
   /**
    * Creates the session's record, and then a {@link Row} that registers the session in a bucket.
    * Through that row, other clients can find and delete the record if this client crashes.
+   *
+   * <p>All steps share one request timeout. A slower opening would use so much of the TTL that the
+   * first heartbeat, which may have to open a connection, could come too late for a new lease.
    */
   void open(CompletableFuture<StoreSession> answer) {
     context.limit(answer, () -> Outcome.UNKNOWN);
