@@ -25,7 +25,7 @@ public interface StoreConnection extends AutoCloseable {
    * Opens a session. The core uses the newest session for new requests. Earlier sessions may stay
    * open until the core closes them, for example while leases still need them.
    *
-   * @return the session; if opening fails, anything left in the store expires within one TTL
+   * @return the session; if opening fails, leftovers must expire within one TTL or block no client
    */
   CompletionStage<StoreSession> openSession();
 
