@@ -1,6 +1,5 @@
 package io.tenure.internal.queue;
 
-import io.tenure.Versioned;
 import io.tenure.internal.crash.CrashWatcher;
 import io.tenure.internal.execution.ClientConfig;
 import io.tenure.internal.queue.QueueObserver.QueueReader;
@@ -8,11 +7,11 @@ import io.tenure.internal.session.SessionContext;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.Traits;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 /**
  * The state that all locks, elections and jobs of one client share. It adds the contenders and the
@@ -23,15 +22,6 @@ public final class QueueContext extends SessionContext {
   public final LocalQueues localQueues = new LocalQueues(ticker);
   public final PlannedLoads plannedLoads = new PlannedLoads(this);
   public final LeakDetector leaks = new LeakDetector(this);
-
-  /** The names of the jobs that this client has scheduled. */
-  public final Set<String> jobs = ConcurrentHashMap.newKeySet();
-
-  /** Whether this client has warned that it has very many jobs. */
-  public final AtomicBoolean hasWarnedOfManyJobs = new AtomicBoolean();
-
-  /** The index of all jobs, which the jobs that this client takes over read only once. */
-  public final SharedRead<Optional<Versioned>> jobIndex = new SharedRead<>(ticker);
 
   /** The number of held leases, which the contenders keep up to date. */
   public final AtomicInteger held = new AtomicInteger();
@@ -51,6 +41,8 @@ public final class QueueContext extends SessionContext {
    */
   public final Optional<CrashWatcher> crashWatcher;
 
+  private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
+
   public QueueContext(ClientConfig config, Traits traits, StoreConnection store) {
     this(config, traits, store, Optional.empty());
   }
@@ -61,6 +53,14 @@ public final class QueueContext extends SessionContext {
     queueReader = new QueueReader(this);
     resources.add(localQueues);
     crashWatcher = crashDirectory.flatMap(directory -> CrashWatcher.open(this, directory));
+  }
+
+  /**
+   * Returns this client's only instance of a class from a higher layer, and creates it on first
+   * use. Any thread may call this method.
+   */
+  public <T> T shared(Class<T> type, Function<QueueContext, T> create) {
+    return type.cast(shared.computeIfAbsent(type, any -> create.apply(this)));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.tenure.internal.recipe.job;
 
+import io.tenure.internal.recipe.job.run.ClientJobs;
 import io.tenure.JobDetails;
 import io.tenure.JobStatus;
 import io.tenure.SingletonTask;
@@ -15,7 +16,7 @@ record ScheduledTask(SingletonTask task, QueueContext context, String name)
     implements SingletonTask {
   @Override
   public Optional<JobStatus> jobStatus() throws InterruptedException {
-    return JobFinder.of(context)
+    return JobFinder.of(context, ClientJobs.of(context).names::contains)
         .details(JobId.of(name), context.config.clock())
         .map(JobDetails::status);
   }

@@ -1,5 +1,6 @@
 package io.tenure.internal.recipe.job;
 
+import io.tenure.internal.recipe.job.run.ClientJobs;
 import static java.util.Objects.requireNonNull;
 
 import io.tenure.JobBuilder;
@@ -190,8 +191,9 @@ public final class ScheduledWork implements TaskTerm.Work {
   /** Enters the election, with lines that tell operators which kind of job this is. */
   private SingletonTask enter(QueuedLatch own, String lines) {
     String name = own.name();
-    context.jobs.add(name);
-    own.closed().thenRun(() -> context.jobs.remove(name));
+    ClientJobs jobs = ClientJobs.of(context);
+    jobs.names.add(name);
+    own.closed().thenRun(() -> jobs.names.remove(name));
     warnAboutSettings(name);
     own.acceptCommands(lines, () -> present.ifPresent(JobLeader::wake));
     IsolatedCalls calls = stuckKeys.isPresent() ? stuckKeys.get() : IsolatedCalls.NONE;
@@ -200,7 +202,8 @@ public final class ScheduledWork implements TaskTerm.Work {
   }
 
   private void warnAboutSettings(String name) {
-    if (context.jobs.size() >= MANY_JOBS && !context.hasWarnedOfManyJobs.getAndSet(true)) {
+    ClientJobs jobs = ClientJobs.of(context);
+    if (jobs.names.size() >= MANY_JOBS && !jobs.hasWarnedOfMany.getAndSet(true)) {
       log.warn(
           "this client has {} jobs, each of which costs an election and a thread; for a schedule for each tenant, use one job with scheduleEach",
           MANY_JOBS);

@@ -1,5 +1,6 @@
 package io.tenure.internal.recipe.job;
 
+import io.tenure.internal.recipe.job.run.ClientJobs;
 import static java.util.Objects.requireNonNull;
 
 import io.tenure.JobBuilder;
@@ -82,8 +83,8 @@ public final class StoreJobs implements Jobs {
   }
 
   public static StoreJobs of(QueueContext context) {
-    return new StoreJobs(
-        JobFinder.of(context), context.config.clock(), Optional.empty(), Optional.empty());
+    JobFinder finder = JobFinder.of(context, ClientJobs.of(context).names::contains);
+    return new StoreJobs(finder, context.config.clock(), Optional.empty(), Optional.empty());
   }
 
   /** Returns a view that can also schedule jobs, with latches from the given function. */

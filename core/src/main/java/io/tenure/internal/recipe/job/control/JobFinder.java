@@ -30,11 +30,10 @@ public record JobFinder(
   }
 
   /** Returns a finder that uses a client's connection. */
-  public static JobFinder of(QueueContext context) {
+  public static JobFinder of(QueueContext context, Predicate<String> isOwn) {
     Duration timeout = Duration.ofNanos(context.config.requestTimeoutNanos());
     BlockingStore store = new BlockingStore(context.store, context.scheduler, timeout);
-    return new JobFinder(
-        new OperatorCells(store, context.names), context.ticker, context.jobs::contains);
+    return new JobFinder(new OperatorCells(store, context.names), context.ticker, isOwn);
   }
 
   /** Returns what users see of a job or key. A failed request throws an exception of the API. */

@@ -34,7 +34,7 @@ final class JobIndexWriter {
       return true;
     }
     List<JobIndex.Page> pages = JobIndex.continued(first, cells::get);
-    Set<String> missing = new TreeSet<>(context.jobs);
+    Set<String> missing = new TreeSet<>(ClientJobs.of(context).names);
     missing.add(name);
     pages.forEach(page -> missing.removeIf(page.names()::contains));
     if (!missing.contains(name)) {
@@ -71,12 +71,12 @@ final class JobIndexWriter {
   private static JobIndex.Page readFirst(QueueContext context, StoreCells cells, HeldLease lease)
       throws InterruptedException {
     Supplier<CompletableFuture<Optional<Versioned>>> read = () -> cells.read(JobIndex.KEY);
-    var shared = context.jobIndex.after(lease.entry().enqueuedAtNanos(), read);
+    SharedRead<Optional<Versioned>> index = ClientJobs.of(context).index;
+    var shared = index.after(lease.entry().enqueuedAtNanos(), read);
     JobIndex.Page page = new JobIndex.Page(JobIndex.KEY, context.await(shared.value()));
     return page.names().contains(lease.name()) || !shared.isShared()
         ? page
         : new JobIndex.Page(
-            JobIndex.KEY,
-            context.await(context.jobIndex.after(context.ticker.read(), read).value()));
+            JobIndex.KEY, context.await(index.after(context.ticker.read(), read).value()));
   }
 }

@@ -1,4 +1,4 @@
-package io.tenure.internal.queue;
+package io.tenure.internal.recipe.job.run;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tenure.spi.Ticker;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of the value
  */
-public final class SharedRead<T> {
+final class SharedRead<T> {
   private final Ticker ticker;
 
   @GuardedBy("this")
@@ -26,7 +26,7 @@ public final class SharedRead<T> {
    *
    * @param isShared whether the read was begun for an earlier caller
    */
-  public record Result<T>(CompletableFuture<T> value, boolean isShared) {}
+  record Result<T>(CompletableFuture<T> value, boolean isShared) {}
 
   SharedRead(Ticker ticker) {
     this.ticker = ticker;
@@ -38,7 +38,7 @@ public final class SharedRead<T> {
    *
    * @param read begins a read, and must not block
    */
-  public synchronized Result<T> after(long nanos, Supplier<CompletableFuture<T>> read) {
+  synchronized Result<T> after(long nanos, Supplier<CompletableFuture<T>> read) {
     if (latest != null && begunNanos - nanos > 0 && !latest.isCompletedExceptionally()) {
       return new Result<>(latest.copy(), true);
     }
