@@ -94,6 +94,7 @@ module io.tenure.core {
       io.tenure.mongodb,
       io.tenure.postgres,
       io.tenure.redis,
+      io.tenure.shedlock,
       io.tenure.spring,
       io.tenure.testkit;
   exports io.tenure.internal.recipe.job to

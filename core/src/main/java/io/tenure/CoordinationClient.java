@@ -24,10 +24,10 @@ import java.util.function.Consumer;
  *
  * <h2>Calls from your threads</h2>
  *
- * <p>All of Tenure's types except {@link ClientBuilder} are thread-safe. You may acquire a lease in
- * one thread and close it in another. Blocking methods do not pin a virtual thread to its carrier,
- * and you can interrupt them. A caller that has timed out, was cancelled or was interrupted never
- * gets the lock later.
+ * <p>All of Tenure's types are thread-safe, except for {@link ClientBuilder} and the builders of
+ * backends and verifiers. You may acquire a lease in one thread and close it in another. Blocking
+ * methods do not pin a virtual thread to its carrier, and you can interrupt them. A caller that has
+ * timed out, was cancelled or was interrupted never gets the lock later.
  *
  * <h2>Which thread runs your code</h2>
  *
@@ -263,10 +263,10 @@ public interface CoordinationClient extends AutoCloseable {
   /**
    * Closes this client. Its latches give their listeners and tasks up to the {@linkplain
    * LeaderLatch#drainWithin drain time} to stop, and then release their leases. Any other lease
-   * that is still held is lost with {@link LossReason#CLIENT_CLOSED}, and waiting calls fail with
-   * {@link ClientClosedException}. The client then closes its session in the store, so that
-   * successors need not wait for the TTL, and closes the connection. If the client has just given
-   * up a session because its renewals failed, this method also waits for the rest of the
+   * that is still held is lost with {@link LossReason#CLIENT_CLOSED} and a warning, and waiting
+   * calls fail with {@link ClientClosedException}. The client then closes its session in the store,
+   * so that successors need not wait for the TTL, and closes the connection. If the client has just
+   * given up a session because its renewals failed, this method also waits for the rest of the
    * {@linkplain ClientBuilder#safetyMargin safety margin} before it closes that session.
    *
    * <p>This method never throws. It blocks for at most the latches' drain time, the safety margin

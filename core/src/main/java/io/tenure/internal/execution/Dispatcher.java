@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * <p>If the user has set no executor, the dispatcher has three thread pools. The first completes
  * futures with results, such as acquired locks, and users may work there for a long time. The
  * second completes them with {@linkplain #report reports} of lost leases and timeouts, so that such
- * work cannot delay those. The third calls {@linkplain Serial listeners}, and grows so that none of
- * them waits for another.
+ * work cannot delay those. The third calls {@linkplain Serial listeners} and {@linkplain
+ * #executeBlocking code that may block}, and grows so that none of them waits for another.
  */
 public final class Dispatcher implements AutoCloseable {
   private static final ClientLog log = ClientLog.of("io.tenure.Dispatcher");
@@ -130,6 +130,13 @@ public final class Dispatcher implements AutoCloseable {
    */
   public void report(String where, Runnable call) {
     dispatch(reports, where, call);
+  }
+
+  /**
+   * Runs a call that may block. Unless the user has set an executor, no other call waits for it.
+   */
+  public void executeBlocking(String where, Runnable call) {
+    dispatch(listeners, where, call);
   }
 
   private void dispatch(Executor executor, String where, Runnable call) {

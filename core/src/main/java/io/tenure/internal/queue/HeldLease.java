@@ -82,6 +82,8 @@ public final class HeldLease implements Lease {
   /** Keeps the {@link LeakDetector}'s phantom reference alive for as long as this lease exists. */
   @Nullable Object leakReference;
 
+  private volatile boolean isIdle;
+
   HeldLease(QueueContext context, QueueEntry entry, FencingToken token) {
     this.context = context;
     this.entry = entry;
@@ -325,6 +327,16 @@ public final class HeldLease implements Lease {
       state = how;
       return true;
     }
+  }
+
+  /** Records that the lease's work has ended, although the lease is kept. */
+  public void markIdle() {
+    isIdle = true;
+  }
+
+  /** Returns whether this is the lease of a lock, and may still protect work. */
+  public boolean isLockInUse() {
+    return terms.recipe() == CoordinationEvent.Kind.LOCK && !isIdle;
   }
 
   public Duration heldFor() {

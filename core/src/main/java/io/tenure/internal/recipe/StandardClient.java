@@ -14,8 +14,12 @@ import io.tenure.LeaderElection;
 import io.tenure.LeaderLatch;
 import io.tenure.Lease;
 import io.tenure.Subscription;
+import io.tenure.internal.concurrent.BlockingCallbacks;
 import io.tenure.internal.crash.CrashWatcher;
 import io.tenure.internal.execution.ClientResource;
+import io.tenure.internal.queue.Contender;
+import io.tenure.internal.queue.HeldLease;
+import io.tenure.internal.queue.LeakDetector.LeaseHandle;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.cell.StoreCells;
 import io.tenure.internal.recipe.election.QueueElection;
@@ -26,6 +30,7 @@ import io.tenure.internal.session.Failures;
 import io.tenure.internal.session.LeaseDeadline;
 import io.tenure.internal.session.LiveSession;
 import io.tenure.internal.warning.Causes;
+import io.tenure.internal.warning.IdleLeases;
 import io.tenure.internal.warning.SetupWarnings;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.DaemonThread;
@@ -39,12 +44,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Creates locks, latches and cells that share one {@link QueueContext}, and closes that context.
  */
-public final class StandardClient implements CoordinationClient, SetupWarnings {
+public final class StandardClient
+    implements CoordinationClient, SetupWarnings, IdleLeases, BlockingCallbacks {
   private static final ClientLog log = ClientLog.of("io.tenure.StandardClient");
+  private static final int MAX_NAMES_IN_WARNING = 10;
 
   private final QueueContext context;
   private final StoreJobs jobs;
@@ -180,6 +188,18 @@ public final class StandardClient implements CoordinationClient, SetupWarnings {
     context.problems.report(sentence, sentence);
   }
 
+  @Override
+  public void markIdle(Lease lease) {
+    if (LeaseHandle.unwrap(lease) instanceof HeldLease held) {
+      held.markIdle();
+    }
+  }
+
+  @Override
+  public void runBlocking(String where, Runnable call) {
+    context.dispatcher.executeBlocking(where, call);
+  }
+
   private Health.Status status(Optional<LiveSession> session, Duration remaining, int waiting) {
     if (context.resources.isClosed()) {
       return Health.Status.CLOSED;
@@ -272,15 +292,38 @@ public final class StandardClient implements CoordinationClient, SetupWarnings {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     context.lane.execute(
         () -> {
+          List<String> inUse = locksInUse();
           // Close the session before the locks and latches. That deletes all the session's queue
           // entries at once, so they need not be removed one by one.
           CompletableFuture<Void> closed = context.sessions.close();
           context.resources.close();
+          warnAboutEnded(inUse);
           closed.whenComplete((done, error) -> ended.complete(null));
         });
     long reserveNanos =
         LeaseDeadline.reserveNanos(context.config.ttlNanos(), context.config.safetyMarginNanos());
     context.await(ended, reserveNanos + 2 * context.config.requestTimeoutNanos());
+  }
+
+  private List<String> locksInUse() {
+    return context.localQueues.leases().stream()
+        .filter(lease -> lease instanceof HeldLease held && held.isLockInUse())
+        .flatMap(lease -> Stream.of(lease.name().split(Contender.Terms.SEPARATOR)))
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private void warnAboutEnded(List<String> locks) {
+    if (!locks.isEmpty()) {
+      int shown = Math.min(locks.size(), MAX_NAMES_IN_WARNING);
+      log.warn(
+          "the client '{}' was closed while it held the locks {}{}, so another client can get them"
+              + " while their work still runs: stop that work and close its leases first",
+          candidate(),
+          locks.subList(0, shown),
+          shown < locks.size() ? " and " + (locks.size() - shown) + " more" : "");
+    }
   }
 
   @Override

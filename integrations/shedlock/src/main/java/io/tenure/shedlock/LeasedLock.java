@@ -2,6 +2,8 @@ package io.tenure.shedlock;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.tenure.CoordinationClient;
+import io.tenure.internal.warning.IdleLeases;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +26,7 @@ final class LeasedLock extends AbstractSimpleLock {
     AT_MOST_FOR_PASSED
   }
 
+  private final CoordinationClient client;
   private final Hold hold;
   private final long lockedAtNanos = System.nanoTime();
 
@@ -32,8 +35,9 @@ final class LeasedLock extends AbstractSimpleLock {
    */
   private final CompletableFuture<End> end = new CompletableFuture<>();
 
-  LeasedLock(LockConfiguration configuration, Hold hold) {
+  LeasedLock(CoordinationClient client, LockConfiguration configuration, Hold hold) {
     super(configuration);
+    this.client = client;
     this.hold = hold;
     end.thenAcceptAsync(this::ended);
     end.completeOnTimeout(
@@ -55,6 +59,9 @@ final class LeasedLock extends AbstractSimpleLock {
     hold.end();
     Duration rest = lockConfiguration.getLockAtLeastFor().minus(age());
     if (end.complete(End.UNLOCKED) && !rest.isNegative()) {
+      if (client instanceof IdleLeases idle) {
+        idle.markIdle(hold.lease());
+      }
       CompletableFuture.delayedExecutor(rest.toMillis() + 1, MILLISECONDS)
           .execute(hold.lease()::releaseAsync);
     } else {
@@ -68,7 +75,7 @@ final class LeasedLock extends AbstractSimpleLock {
     // fire late and would then let an expired lock be extended.
     boolean inTime = age().compareTo(lockConfiguration.getLockAtMostFor()) < 0;
     if (inTime && hold.lease().isHeld() && end.complete(End.EXTENDED)) {
-      return Optional.of(new LeasedLock(extended, hold));
+      return Optional.of(new LeasedLock(client, extended, hold));
     }
     // The extension has failed. ShedLock refuses to unlock a lock after a call of extend, so no
     // unlock will follow, and the lease must be unregistered from the job's thread here.

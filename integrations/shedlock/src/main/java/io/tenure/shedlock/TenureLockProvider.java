@@ -85,7 +85,7 @@ public final class TenureLockProvider implements ExtensibleLockProvider {
     // when it is running other work.
     CompletableFuture<Optional<Lease>> answer = client.lock(wanted.getName()).tryAcquireAsync();
     try {
-      return answer.get().map(lease -> new LeasedLock(wanted, new Hold(lease)));
+      return answer.get().map(lease -> new LeasedLock(client, wanted, new Hold(lease)));
     } catch (InterruptedException e) {
       answer.cancel(false);
       // The lock may have been granted just before the cancellation, in which case it must be
