@@ -8,14 +8,16 @@ import java.util.function.Consumer;
  * either choice. Both can be wrong, and Tenure cannot tell when. This class is thread-safe.
  */
 final class Refresh {
-  private static final String CAUSE =
-      "The caller or an earlier locked call has loaded the entity into the same persistence context. To avoid that, take all these locks before the first load, with one more @WithLock like this one on the outermost method";
+  private static final String CAUSE = "The caller or an earlier locked call has loaded the entity";
 
-  private static final String OPEN_IN_VIEW =
-      ". In a web request, open-in-view keeps that context even between transactions: set spring.jpa.open-in-view=false, provided that the application passes ids and needs no lazy loading outside transactions";
+  private static final String CURE =
+      ": lock before the first load, with one more @WithLock on the outermost method";
 
-  private static final String COST_OF_STALENESS =
-      "a change to a stale entity overwrites the previous holder's update, or with @Version fails whenever another holder came first";
+  private static final String CURE_WITH_OPEN_IN_VIEW =
+      ", and open-in-view keeps it for the whole web request: set spring.jpa.open-in-view=false";
+
+  private static final String REFERENCE =
+      ". For other cures, see 'JPA' in docs/reference/spring-boot.md";
 
   private final boolean isWanted;
   private final Optional<Boolean> property;
@@ -36,7 +38,7 @@ final class Refresh {
       Consumer<String> warnings) {
     this.isWanted = isWanted;
     this.property = property;
-    this.causeAndCure = CAUSE + (isOpenInView ? OPEN_IN_VIEW : "");
+    this.causeAndCure = CAUSE + (isOpenInView ? CURE_WITH_OPEN_IN_VIEW : CURE) + REFERENCE;
     this.warnings = warnings;
   }
 
@@ -63,15 +65,13 @@ final class Refresh {
 
   void changedVersioned(String entity) {
     warnAboutEffect(
-        "the method changes a %s that was loaded before the lock. The refresh gives it the newest @Version, which is right if the method computes the change itself. But if the caller has computed a value from the old state, that value silently overwrites a newer one: compute it inside the method"
+        "the method changes a %s that was loaded before the lock. The refresh gives it the newest @Version, so a value that the caller has computed from the old state silently overwrites a newer one"
             .formatted(entity));
   }
 
   private void warnAboutEffect(String effect) {
     if (!isIntended()) {
-      warnings.accept(
-          "%s. If no caller of a locked method relies on the old state, end these warnings with tenure.refresh-entities=true. %s. Set refresh = false only if the method uses none of those entities, because %s"
-              .formatted(effect, causeAndCure, COST_OF_STALENESS));
+      warnings.accept(effect + ". " + causeAndCure);
     }
   }
 
@@ -83,7 +83,7 @@ final class Refresh {
   void leftStale(String entity) {
     hasWarnedAboutStale = true;
     warnings.accept(
-        "a %s was loaded before the lock and may be stale, because tenure.refresh-entities is false, and %s. %s. If the method uses none of those entities, end this warning with refresh = false"
-            .formatted(entity, COST_OF_STALENESS, causeAndCure));
+        "a %s was loaded before the lock and may be stale, because tenure.refresh-entities is false. A change to it overwrites the previous holder's update, or with @Version fails. %s"
+            .formatted(entity, causeAndCure));
   }
 }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.internal.spring.job.LeaderScheduledTasks;
 import io.tenure.internal.spring.lock.Shop.Purchase;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.hibernate.Session;
@@ -21,7 +23,7 @@ import org.springframework.dao.OptimisticLockingFailureException;
 @Tag("full")
 class RefreshWarningsTest {
   private static final String[] CURES = {
-    "an earlier locked call", "with @Version fails", "tenure.refresh-entities=true"
+    "an earlier locked call", "one more @WithLock", "see 'JPA'"
   };
 
   private static Shop shop(String... properties) {
@@ -135,6 +137,18 @@ class RefreshWarningsTest {
       assertThat(warnings(shop)).singleElement().asString().contains("an earlier locked call");
       assertThat(shop.number("SELECT total FROM Purchase")).isEqualTo(4);
     }
+  }
+
+  @Test
+  void withOpenInViewTheOnlyCureIsToTurnItOff() {
+    List<String> warnings = new ArrayList<>();
+    new Refresh(true, Optional.empty(), /* isOpenInView= */ true, warnings::add)
+        .changedVersioned("Purchase");
+    assertThat(warnings)
+        .singleElement()
+        .asString()
+        .contains("spring.jpa.open-in-view=false")
+        .doesNotContain("one more @WithLock", "refresh-entities", "refresh = false");
   }
 
   @Test
