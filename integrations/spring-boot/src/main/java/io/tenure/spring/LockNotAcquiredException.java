@@ -1,6 +1,7 @@
 package io.tenure.spring;
 
 import io.tenure.CoordinationException;
+import io.tenure.internal.spring.lock.Timeouts;
 import io.tenure.spi.Printable;
 import java.time.Duration;
 import java.util.List;
@@ -11,10 +12,7 @@ import java.util.List;
 public final class LockNotAcquiredException extends CoordinationException {
   private static final long serialVersionUID = 1L;
 
-  private static final String NO_ANSWER =
-      ", although it may have been free: the store had not answered yet. Raise waitFor";
-
-  LockNotAcquiredException(List<String> names, Duration waited, boolean unanswered) {
+  LockNotAcquiredException(List<String> names, Duration waited, Timeouts.Cause cause) {
     super(
         Printable.line(
             "the lock "
@@ -22,6 +20,16 @@ public final class LockNotAcquiredException extends CoordinationException {
                 + " was not acquired within "
                 + waited.toMillis()
                 + " ms"
-                + (unanswered ? NO_ANSWER : "")));
+                + explain(cause)));
+  }
+
+  private static String explain(Timeouts.Cause cause) {
+    return switch (cause) {
+      case HOLDER -> "";
+      case NO_ANSWER ->
+          ", although it may have been free: the store had not answered yet. Raise waitFor";
+      case SIBLING ->
+          ", because another nested call under the same lease did not end in that time. Raise waitFor, unless that call waits for this one";
+    };
   }
 }

@@ -32,8 +32,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <p>{@link CurrentLease#get()} returns the lease. A nested call for the same name uses the same
  * lease, while the outer method is on the stack, within the same transaction, or as a part of the
- * outer method's {@code Mono} until that completes. As with every annotation that needs a proxy,
- * <b>a call from the same object takes no lock</b>.
+ * outer method's {@code Mono} until that completes. Nested asynchronous calls take turns under that
+ * lease, and the {@link #waitFor} of a waiting one restarts whenever another one ends. As with
+ * every annotation that needs a proxy, <b>a call from the same object takes no lock</b>.
  *
  * <p><b>Tenure cannot tell a nested call from unrelated code that the holder wakes on its own
  * thread</b>, for example by completing a future or by emitting to a sink. Such code shares the

@@ -3,7 +3,6 @@ package io.tenure.internal.spring.lock;
 import io.tenure.Lease;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -18,11 +17,10 @@ final class Hold {
   /** How many simultaneous holders the lock allows. */
   final int holders;
 
+  final Turn.Queue turns = new Turn.Queue();
+
   private final AtomicInteger users = new AtomicInteger(1);
   private final AtomicBoolean guarded = new AtomicBoolean();
-
-  /** The nested {@code Mono} calls that have borrowed the lease through Reactor's context. */
-  private final List<LockedCall> borrowers = new CopyOnWriteArrayList<>();
 
   Hold(Lease lease, List<String> names, int holders) {
     this.lease = lease;
@@ -40,14 +38,9 @@ final class Hold {
     return this;
   }
 
-  /** Returns whether a running call has borrowed the lease, other than one of the given calls. */
-  boolean isLentBeside(List<LockedCall> callers) {
-    borrowers.removeIf(LockedCall::isOver);
-    return !callers.containsAll(borrowers);
-  }
-
-  void lentTo(LockedCall call) {
-    borrowers.add(call);
+  /** Returns whether the lease is one of a limited number of permits. */
+  boolean isPermit() {
+    return holders > 1 && holders < LockedMethod.ANY_NUMBER;
   }
 
   /** Adds a reference from another thread. Returns false if the last user has just released it. */

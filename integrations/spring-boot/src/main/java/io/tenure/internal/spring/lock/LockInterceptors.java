@@ -4,8 +4,10 @@ import io.tenure.CoordinationClient;
 import io.tenure.CoordinationException;
 import io.tenure.DistributedLock;
 import io.tenure.Lease;
+import io.tenure.internal.concurrent.BlockingCallbacks;
 import io.tenure.internal.spring.Fencing;
 import io.tenure.internal.warning.NoAnswerReports;
+import io.tenure.spi.DaemonThread;
 import io.tenure.spring.LockNotAcquiredException;
 import io.tenure.spring.WithLock;
 import java.sql.SQLException;
@@ -13,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInvocation;
@@ -60,9 +63,7 @@ final class LockInterceptors {
     List<String> names = method.names().evaluate(invocation.getThis(), invocation.getArguments());
     if (method.result() == LockedMethod.Result.MONO) {
       return LockedMono.of(
-          (ProxyMethodInvocation) invocation,
-          lent -> new LockedCall(method, names, lent),
-          this::acquireAndRun);
+          (ProxyMethodInvocation) invocation, method, names, this::awaitTurnAndRun);
     }
     return runLocked(method, names, invocation::proceed);
   }
@@ -71,7 +72,8 @@ final class LockInterceptors {
   @Nullable Object runLocked(LockedMethod method, List<String> names, LockedCall.Body body)
       throws Throwable {
     LockedCall call =
-        new LockedCall(method, names, HAS_TRANSACTIONS ? LockTransactions.kept() : List.of());
+        new LockedCall(
+            method, names, HAS_TRANSACTIONS ? LockTransactions.kept() : List.of(), List.of());
     try {
       prepare(call);
     } catch (Throwable e) {
@@ -79,7 +81,7 @@ final class LockInterceptors {
       throw e;
     }
     if (method.result() == LockedMethod.Result.STAGE) {
-      return call.runAsync(body);
+      return call.runAsync(body, Runnable::run);
     }
     try {
       return call.run(body);
@@ -89,10 +91,11 @@ final class LockInterceptors {
   }
 
   private void prepare(LockedCall call) throws SQLException {
+    call.turn.filter(turn -> !turn.hasBegun()).ifPresent(turn -> awaitTurn(call, turn));
     if (!call.missing.isEmpty()) {
       if (HAS_TRANSACTIONS) {
         if (LockTransactions.wouldWaitForItself(call)) {
-          throw timeouts.create(call.missing, Duration.ZERO, /* unanswered= */ false);
+          throw timeouts.create(call.missing, Duration.ZERO, Timeouts.Cause.HOLDER);
         }
         LockTransactions.checkAcquire(call);
       }
@@ -104,6 +107,28 @@ final class LockInterceptors {
     if (call.method.fenced()) {
       call.fence = LockTransactions.explained(call, fencing.guard(call.leases()));
     }
+  }
+
+  private void awaitTurn(LockedCall call, Turn turn) {
+    try {
+      if (!turn.await(call.method.waitFor()).get()) {
+        throw noTurn(call);
+      }
+    } catch (InterruptedException e) {
+      throw interrupted(e);
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("a turn never fails", e);
+    }
+  }
+
+  private LockNotAcquiredException noTurn(LockedCall call) {
+    return timeouts.create(call.borrowed(), call.method.waitFor(), Timeouts.Cause.SIBLING);
+  }
+
+  private static CoordinationException interrupted(InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    return new CoordinationException(
+        "the thread was interrupted while it waited for a lock", cause);
   }
 
   private Lease acquire(LockedCall call) {
@@ -121,8 +146,7 @@ final class LockInterceptors {
           .tryAcquire(waitFor)
           .orElseThrow(() -> notAcquired(call, unanswered.get()));
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CoordinationException("the thread was interrupted while it waited for a lock", e);
+      throw interrupted(e);
     }
   }
 
@@ -135,42 +159,89 @@ final class LockInterceptors {
   }
 
   private LockNotAcquiredException notAcquired(LockedCall call, boolean unanswered) {
-    return timeouts.create(call.missing, call.method.waitFor(), unanswered);
+    return timeouts.create(
+        call.missing,
+        call.method.waitFor(),
+        unanswered ? Timeouts.Cause.NO_ANSWER : Timeouts.Cause.HOLDER);
+  }
+
+  /**
+   * Continues a {@code Mono} that had to wait. Its code may block, so it must use neither the
+   * client's few callback threads nor the thread of a sibling or a timer.
+   */
+  private void resume(Runnable next) {
+    if (client.get() instanceof BlockingCallbacks callbacks) {
+      callbacks.runBlocking("@WithLock", next);
+    } else {
+      DaemonThread.of("tenure-locked-call", next).start();
+    }
+  }
+
+  /** Waits for a call's turn without blocking. Cancelling the result ends the wait. */
+  private CompletableFuture<@Nullable Object> awaitTurnAndRun(
+      LockedCall call, LockedCall.Body body) {
+    Turn turn = call.turn.orElseThrow();
+    CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
+    if (turn.hasBegun()) {
+      acquireAndRun(call, body, result);
+      return result;
+    }
+    CompletableFuture<Boolean> waiting = turn.await(call.method.waitFor()).copy();
+    result.whenComplete((value, error) -> waiting.complete(false));
+    waiting.thenAcceptAsync(
+        hasBegun -> {
+          if (hasBegun && !result.isDone()) {
+            acquireAndRun(call, body, result);
+          } else {
+            fail(call, result, noTurn(call));
+          }
+        },
+        this::resume);
+    return result;
+  }
+
+  private static void fail(LockedCall call, CompletableFuture<?> result, Throwable error) {
+    call.releaseAsync();
+    result.completeExceptionally(error);
+  }
+
+  private void run(
+      LockedCall call, LockedCall.Body body, CompletableFuture<@Nullable Object> result) {
+    call.runAsync(body, this::resume)
+        .whenComplete((value, failure) -> LockedCall.complete(result, value, failure));
   }
 
   /**
    * Acquires the lock without blocking, and then runs the method. Cancelling the result before the
    * grant withdraws the request.
    */
-  private CompletableFuture<@Nullable Object> acquireAndRun(LockedCall call, LockedCall.Body body) {
+  private void acquireAndRun(
+      LockedCall call, LockedCall.Body body, CompletableFuture<@Nullable Object> result) {
     if (call.missing.isEmpty()) {
-      return call.runAsync(body);
+      run(call, body, result);
+      return;
     }
-    CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
     CompletableFuture<Optional<Lease>> request;
     AtomicBoolean unanswered = new AtomicBoolean();
     try {
       request = lock(call, unanswered).tryAcquireAsync(call.method.waitFor());
     } catch (RuntimeException e) {
-      request = CompletableFuture.failedFuture(e);
+      fail(call, result, e);
+      return;
     }
-    CompletableFuture<Optional<Lease>> pending = request;
-    result.whenComplete((value, error) -> pending.cancel(false));
-    pending.whenComplete(
+    result.whenComplete((value, error) -> request.cancel(false));
+    request.whenCompleteAsync(
         (lease, error) -> {
           if (error == null) {
             lease.ifPresent(call::acquired);
           }
           if (error == null && lease.isPresent() && !result.isDone()) {
-            call.runAsync(body)
-                .whenComplete((value, failure) -> LockedCall.complete(result, value, failure));
+            run(call, body, result);
           } else {
-            call.releaseAsync();
-            result.completeExceptionally(
-                error == null ? notAcquired(call, unanswered.get()) : error);
+            fail(call, result, error == null ? notAcquired(call, unanswered.get()) : error);
           }
-        });
-    return result;
+        },
+        this::resume);
   }
 
   @Nullable Object inner(LockedMethod method, MethodInvocation invocation) throws Throwable {

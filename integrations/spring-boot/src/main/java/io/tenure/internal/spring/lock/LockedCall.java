@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.tenure.Lease;
 import io.tenure.LeaseLostException;
 import io.tenure.spi.Printable;
+import io.tenure.spi.Ticker;
 import io.tenure.spring.WithLock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +42,8 @@ public final class LockedCall {
    */
   Runnable fence = () -> {};
 
-  /** Whether an asynchronous call has ended. */
-  private volatile boolean isOver;
+  /** The turn of an asynchronous call. A blocking call needs none, because its caller waits. */
+  final Optional<Turn> turn;
 
   interface Body {
     @Nullable Object run() throws Throwable;
@@ -52,12 +54,15 @@ public final class LockedCall {
    *
    * @param kept the leases that the current transaction keeps, or that the calls around a {@code
    *     Mono} have lent
+   * @param around the turns of the calls around a {@code Mono}
    */
-  LockedCall(LockedMethod method, List<String> names, List<Hold> kept) {
+  LockedCall(LockedMethod method, List<String> names, List<Hold> kept, List<Turn> around) {
     this.method = method;
     List<Hold> available = new ArrayList<>(kept);
+    List<Turn> callers = new ArrayList<>(around);
     for (Frame frame = INNERMOST.get(); frame != null; frame = frame.outer()) {
       available.addAll(frame.call().holds());
+      frame.call().turn.ifPresent(callers::add);
     }
     for (String name : names) {
       available.stream()
@@ -66,6 +71,10 @@ public final class LockedCall {
           .ifPresentOrElse(hold -> share(name, hold), () -> missing.add(name));
     }
     holds().forEach(Hold::retain);
+    turn =
+        method.result() == LockedMethod.Result.VALUE
+            ? Optional.empty()
+            : Optional.of(new Turn(method.kind(), holds, callers, Ticker.system()));
   }
 
   private void share(String name, Hold hold) {
@@ -84,14 +93,16 @@ public final class LockedCall {
   void acquired(Lease lease) {
     Hold hold = new Hold(lease, List.copyOf(missing), method.holders());
     missing.forEach(name -> holds.put(name, hold));
+    turn.ifPresent(running -> running.add(hold));
   }
 
   List<Hold> holds() {
     return holds.values().stream().distinct().toList();
   }
 
-  boolean isOver() {
-    return isOver;
+  /** Returns the lock names whose leases belong to an outer call or to the transaction. */
+  List<String> borrowed() {
+    return holds.keySet().stream().filter(name -> !missing.contains(name)).toList();
   }
 
   /**
@@ -167,8 +178,10 @@ public final class LockedCall {
   /**
    * Runs an asynchronous method, and releases the leases when its stage has completed. Completing
    * the returned future from outside has no effect on the work or the leases.
+   *
+   * @param afterRelease completes the returned future, if the release had to ask the store
    */
-  CompletableFuture<@Nullable Object> runAsync(Body body) {
+  CompletableFuture<@Nullable Object> runAsync(Body body, Executor afterRelease) {
     CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
     CompletionStage<?> work;
     try {
@@ -182,7 +195,12 @@ public final class LockedCall {
               return value;
             })
         .whenComplete(
-            (value, error) -> releaseAsync().thenRun(() -> complete(result, value, error)));
+            (value, error) -> {
+              CompletableFuture<Void> released = releaseAsync();
+              released.thenRunAsync(
+                  () -> complete(result, value, error),
+                  released.isDone() ? Runnable::run : afterRelease);
+            });
     return result;
   }
 
@@ -198,11 +216,12 @@ public final class LockedCall {
   }
 
   void release() {
+    turn.ifPresent(Turn::end);
     holds().forEach(Hold::release);
   }
 
   CompletableFuture<Void> releaseAsync() {
-    isOver = true;
+    turn.ifPresent(Turn::end);
     return CompletableFuture.allOf(
         holds().stream().map(Hold::releaseAsync).toArray(CompletableFuture<?>[]::new));
   }

@@ -3,6 +3,7 @@ package io.tenure.internal.spring.lock;
 import io.tenure.CoordinationClient;
 import io.tenure.DistributedLock;
 import io.tenure.internal.address.SettingText;
+import io.tenure.internal.queue.GrantRule;
 import io.tenure.internal.spring.AsyncResults;
 import io.tenure.internal.spring.KotlinMethods;
 import io.tenure.spring.WithLock;
@@ -34,7 +35,7 @@ record LockedMethod(
     Result result,
     Joining joining,
     Consumer<String> warnings) {
-  private static final int ANY_NUMBER = Integer.MAX_VALUE;
+  static final int ANY_NUMBER = Integer.MAX_VALUE;
 
   /** The bean that Spring Boot defines while {@code spring.jpa.open-in-view} is in force. */
   private static final String OPEN_IN_VIEW = "openEntityManagerInViewInterceptor";
@@ -106,6 +107,11 @@ record LockedMethod(
           "asynchronous work must return a CompletableFuture, a CompletionStage or a Mono");
     }
     return Result.VALUE;
+  }
+
+  /** Returns the kind of lock, as {@link GrantRule} names it. */
+  String kind() {
+    return holders == ANY_NUMBER ? GrantRule.READER : GrantRule.sharedBy(holders);
   }
 
   DistributedLock lock(CoordinationClient client, List<String> wanted) {

@@ -6,7 +6,6 @@ import io.tenure.Lease;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
@@ -24,7 +23,7 @@ import reactor.util.context.ContextView;
 final class LockedMono {
   private LockedMono() {}
 
-  /** Acquires the lock, and then runs the body. */
+  /** Waits for the turn and the lock, and then runs the body. */
   interface Starter {
     CompletableFuture<@Nullable Object> start(LockedCall call, LockedCall.Body body);
   }
@@ -39,25 +38,23 @@ final class LockedMono {
       return calls.get(calls.size() - 1);
     }
 
-    /**
-     * Creates a call that shares the leases of those calls that are still running. A lease goes to
-     * one nested call at a time, so that nested calls still exclude each other.
-     */
-    LockedCall nest(Function<List<Hold>, LockedCall> newCall) {
+    /** Creates a call that shares the leases of those calls that are still running. */
+    LockedCall nest(LockedMethod method, List<String> names) {
       if (calls.isEmpty()) {
-        return newCall.apply(List.of());
+        return new LockedCall(method, names, List.of(), List.of());
       }
+      List<Turn> turns = calls.stream().map(caller -> caller.turn.orElseThrow()).toList();
       List<Hold> lent = new ArrayList<>();
       try {
         synchronized (calls.get(0)) {
           calls.stream()
-              .filter(caller -> !caller.isOver())
+              .filter(caller -> !caller.turn.orElseThrow().isOver())
               .flatMap(caller -> caller.holds().stream())
-              .filter(hold -> !hold.isLentBeside(calls) && hold.tryRetain())
+              // A permit stands for one running call, and a further one can get its own.
+              .filter(hold -> !(hold.isPermit() && Turn.isTakenBeside(hold, turns)))
+              .filter(Hold::tryRetain)
               .forEach(lent::add);
-          LockedCall call = newCall.apply(lent);
-          call.holds().forEach(hold -> hold.lentTo(call));
-          return call;
+          return new LockedCall(method, names, lent, turns);
         }
       } finally {
         lent.forEach(Hold::releaseAsync);
@@ -66,11 +63,11 @@ final class LockedMono {
   }
 
   static Object of(
-      ProxyMethodInvocation invocation, Function<List<Hold>, LockedCall> newCall, Starter starter) {
+      ProxyMethodInvocation invocation, LockedMethod method, List<String> names, Starter starter) {
     return Mono.deferContextual(
         context -> {
           Nesting outer = context.<Nesting>getOrEmpty(Nesting.class).orElse(new Nesting(List.of()));
-          LockedCall call = apartIfSuspending(invocation, () -> outer.nest(newCall));
+          LockedCall call = apartIfSuspending(invocation, () -> outer.nest(method, names));
           if (!call.missing.isEmpty()) {
             warnAboutCallersTransaction(call.method, context);
           }

@@ -7,10 +7,12 @@ import java.util.List;
 /** The constructor of {@link LockNotAcquiredException}, which is not public. */
 @FunctionalInterface
 public interface Timeouts {
-  /**
-   * Creates the exception.
-   *
-   * @param unanswered whether the call gave up before the store had answered
-   */
-  LockNotAcquiredException create(List<String> names, Duration waited, boolean unanswered);
+  /** What a call was waiting for when it gave up. */
+  enum Cause {
+    HOLDER,
+    NO_ANSWER,
+    SIBLING
+  }
+
+  LockNotAcquiredException create(List<String> names, Duration waited, Cause cause);
 }
