@@ -9,8 +9,10 @@ import io.tenure.internal.spring.AnnotatedMethods;
 import io.tenure.internal.spring.Fencing;
 import io.tenure.internal.spring.Libraries;
 import io.tenure.internal.spring.SetupException;
+import io.tenure.internal.spring.ShutdownOrder;
 import io.tenure.internal.spring.job.Candidacies;
 import io.tenure.internal.spring.job.FencedJobProcessor;
+import io.tenure.internal.spring.job.JobsEndFirst;
 import io.tenure.internal.spring.job.LeaderBean;
 import io.tenure.internal.spring.job.LeaderScheduledTasks;
 import io.tenure.internal.spring.lock.WithLockProcessor;
@@ -63,7 +65,8 @@ import org.springframework.util.function.SingletonSupplier;
  * Creates one {@link CoordinationClient} for the application, and runs the methods that are
  * annotated with {@link LeaderScheduled}. The store comes from a bean of type {@link Backend}, from
  * the property {@code tenure.store}, or from the application's database, Redis or MongoDB. The
- * client is closed after the web server has stopped.
+ * client is closed after the application's other beans, and before the pool or driver that it
+ * borrows.
  *
  * <pre>{@code
  * # application.properties
@@ -120,12 +123,22 @@ public class TenureAutoConfiguration {
   }
 
   @Bean
+  static ShutdownOrder tenureShutdownOrder(ConfigurableApplicationContext context) {
+    return new ShutdownOrder(context);
+  }
+
+  @Bean
   static LeaderScheduledTasks leaderScheduledTasks(
       ConfigurableApplicationContext context,
       ObjectProvider<CoordinationClient> client,
       Mentions mentions) {
     return new LeaderScheduledTasks(
         context, client, fencing(context, mentions), Duration.ofMinutes(1));
+  }
+
+  @Bean
+  static JobsEndFirst tenureJobsEndFirst(LeaderScheduledTasks jobs) {
+    return new JobsEndFirst(jobs);
   }
 
   @Bean

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,8 @@ import org.springframework.beans.factory.BeanNameAware;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
+import org.springframework.beans.factory.support.MergedBeanDefinitionPostProcessor;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationEvent;
@@ -38,6 +40,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.EmbeddedValueResolverAware;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextStartedEvent;
+import org.springframework.core.Ordered;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.StringValueResolver;
@@ -48,7 +51,8 @@ import org.springframework.util.StringValueResolver;
  * created later, its jobs start with the bean and stop before the bean is destroyed.
  */
 public final class LeaderScheduledTasks
-    implements DestructionAwareBeanPostProcessor,
+    implements MergedBeanDefinitionPostProcessor,
+        Ordered,
         EmbeddedValueResolverAware,
         BeanNameAware,
         ApplicationListener<ApplicationEvent>,
@@ -74,6 +78,7 @@ public final class LeaderScheduledTasks
   private final boolean spreadsAll;
   private final JobRegistry jobs;
   private final CountDownLatch ready = new CountDownLatch(1);
+  private final AtomicBoolean hasSeenBean = new AtomicBoolean();
   private final Set<String> withJobs = new ConcurrentSkipListSet<>();
   private final Set<String> present = new ConcurrentSkipListSet<>();
   private final Set<String> mistakes = new ConcurrentSkipListSet<>();
@@ -121,6 +126,25 @@ public final class LeaderScheduledTasks
   @Override
   public void setEmbeddedValueResolver(StringValueResolver resolver) {
     placeholders = resolver;
+  }
+
+  /** Spring registers an ordered processor before it creates the beans that others need. */
+  @Override
+  public int getOrder() {
+    return LOWEST_PRECEDENCE;
+  }
+
+  /** Spring moves a processor with this method behind the others, where it sees the final proxy. */
+  @Override
+  public void postProcessMergedBeanDefinition(
+      RootBeanDefinition definition, Class<?> type, String beanName) {}
+
+  @Override
+  public Object postProcessBeforeInitialization(Object bean, String beanName) {
+    if (!hasSeenBean.getAndSet(true)) {
+      EarlyBeans.warnings(context.getBeanFactory()).forEach(this::warn);
+    }
+    return bean;
   }
 
   @Override
@@ -226,13 +250,12 @@ public final class LeaderScheduledTasks
     }
   }
 
-  @Override
-  public boolean requiresDestruction(Object bean) {
+  boolean hasWorkOf(Object bean) {
     return jobs.anyMatch(work -> work.isOf(bean));
   }
 
-  @Override
-  public void postProcessBeforeDestruction(Object bean, String beanName) {
+  /** Removes the work of a bean, and waits for runs in progress. */
+  void remove(Object bean, String beanName) {
     present.remove(beanName);
     jobs.remove(bean);
   }

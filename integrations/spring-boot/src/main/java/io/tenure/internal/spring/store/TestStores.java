@@ -17,7 +17,7 @@ import org.springframework.beans.factory.BeanFactory;
  */
 public final class TestStores {
   /** The name of a bean that exists only under Spring's test framework. */
-  static final String MARKER = "tenureUnderTest";
+  public static final String MARKER = "tenureUnderTest";
 
   private static final Pattern IN_MEMORY =
       Pattern.compile("(?i)jdbc:(h2:mem:|hsqldb:mem:|derby:memory:|sqlite:.*memory)");
