@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
@@ -59,6 +60,7 @@ public final class ClientBuilder {
   private Names names = new Names("default");
   private Optional<String> namespaceWarning = Optional.empty();
   private final Timing timing = new Timing();
+  private OptionalInt maxWaitingInOutage = OptionalInt.empty();
   private Optional<Executor> executor = Optional.empty();
   private @Nullable ThreadFactory threadFactory;
   private LossPolicy lossPolicy = LossPolicy.report();
@@ -165,6 +167,31 @@ public final class ClientBuilder {
    */
   public ClientBuilder requestTimeout(Duration timeout) {
     timing.requestTimeout = requireNonNull(timeout, "timeout");
+    return this;
+  }
+
+  /**
+   * Limits how many threads wait for locks during an outage of the store, so that the application
+   * keeps threads for its other work. The client knows of an outage when it has been asking the
+   * store for a {@linkplain #requestTimeout request timeout} without any answer. If this many
+   * threads are blocked in calls for locks by then, a further call waits for about 100 ms, checks
+   * again, and throws a {@link BackendUnavailableException}.
+   *
+   * <p>Only calls that block a thread and have a timeout give up in this way: {@code tryAcquire}
+   * and {@code tryLock}, with or without an argument. Calls that began before the outage was known
+   * keep their timeouts. {@code acquire()}, {@code lock()}, asynchronous calls, elections and jobs
+   * never give up early.
+   *
+   * @param threads 1 or more; by default there is no limit
+   * @return this builder
+   * @throws IllegalArgumentException if {@code threads} is less than 1
+   */
+  public ClientBuilder maxWaitingInOutage(int threads) {
+    if (threads < 1) {
+      throw new IllegalArgumentException(
+          "maxWaitingInOutage must be at least 1 thread, but is " + threads);
+    }
+    maxWaitingInOutage = OptionalInt.of(threads);
     return this;
   }
 
@@ -351,6 +378,7 @@ public final class ClientBuilder {
             spec.safetyMargin().toNanos(),
             spec.renewEvery().toNanos(),
             spec.requestTimeout().toNanos(),
+            maxWaitingInOutage,
             executor,
             threadFactory == null ? ApplicationThreads.ofCaller(id).named("task") : threadFactory,
             lossPolicy,

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
@@ -23,6 +24,7 @@ public record ClientConfig(
     long safetyMarginNanos,
     long renewEveryNanos,
     long requestTimeoutNanos,
+    OptionalInt maxWaitingInOutage,
     Optional<Executor> executor,
     ThreadFactory threadFactory,
     LossPolicy lossPolicy,

@@ -20,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
@@ -66,6 +67,7 @@ public final class Script {
             MARGIN.toNanos(),
             RENEW_EVERY.toNanos(),
             REQUEST_TIMEOUT.toNanos(),
+            OptionalInt.empty(),
             Optional.of(callbacks::add),
             threads,
             LossPolicy.report(),

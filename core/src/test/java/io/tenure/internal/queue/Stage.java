@@ -15,6 +15,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -59,6 +60,7 @@ public final class Stage implements Scheduler {
             MARGIN_NANOS,
             RENEW_EVERY_NANOS,
             3_000,
+            OptionalInt.empty(),
             Optional.of(callbacks::add),
             task -> threads.newThread(task),
             LossPolicy.report(),
