@@ -55,7 +55,8 @@ public @interface LeaderScheduled {
    * not the host's zone, so that all replicas agree. If you set no zone and the host is not in UTC,
    * the log has a warning.
    *
-   * @return a zone's id
+   * @return a zone that {@code @Scheduled} accepts, such as {@code Europe/Berlin}, but not an empty
+   *     one
    */
   String zone() default "UTC";
 

@@ -1,13 +1,17 @@
 package io.tenure.internal.spring.job;
 
 import io.tenure.Schedule;
+import io.tenure.spi.Printable;
 import io.tenure.spring.LeaderScheduled;
+import java.time.DateTimeException;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.Optional;
+import java.util.TimeZone;
 import java.util.function.UnaryOperator;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.support.CronExpression;
+import org.springframework.util.StringUtils;
 
 /** Reads the cron expressions of {@link LeaderScheduled}. */
 final class CronSchedule {
@@ -32,7 +36,7 @@ final class CronSchedule {
       return Schedule.never();
     }
     CronExpression expression = CronExpression.parse(cron);
-    ZoneId place = ZoneId.of(zone);
+    ZoneId place = zone(zone);
     try {
       // Spring evaluates the expression without a time zone, and Schedule.inZone applies the zone.
       // If Spring applied the zone, it would run a nightly job twice when daylight saving time
@@ -40,6 +44,36 @@ final class CronSchedule {
       return Schedule.inZone(place, new Times(cron, expression));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("cron = \"" + cron + "\": " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Reads a zone as {@code @Scheduled} does, which also knows {@code GMT+8:00} and {@code IST}.
+   *
+   * @throws IllegalArgumentException if the text is empty or names no zone
+   */
+  static ZoneId zone(String text) {
+    try {
+      return ZoneId.of(text);
+    } catch (DateTimeException e) {
+      return legacyZone(text)
+          .orElseThrow(
+              () ->
+                  new IllegalArgumentException(
+                      "zone = \"%s\" is no time zone: write a region such as Europe/Berlin, an offset such as GMT+08:00, or UTC"
+                          .formatted(Printable.line(text)),
+                      e));
+    }
+  }
+
+  private static Optional<ZoneId> legacyZone(String text) {
+    try {
+      // Spring's parser answers with GMT for any text that begins with GMT and is no zone.
+      return Optional.of(StringUtils.parseTimeZoneString(text))
+          .filter(zone -> !zone.getID().equals("GMT"))
+          .map(TimeZone::toZoneId);
+    } catch (IllegalArgumentException | DateTimeException e) {
+      return Optional.empty();
     }
   }
 }

@@ -6,7 +6,6 @@ import io.tenure.Schedule;
 import io.tenure.spring.LeaderScheduled;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +41,7 @@ record SchedulesFunction(Object bean, Method method, String zone, ClassLoader cl
               .formatted(name, result));
     }
     // A bad zone would otherwise fail each key, and only in the leader.
-    String place = ZoneId.of(zone).getId();
+    String place = CronSchedule.zone(zone).getId();
     Method method = AopUtils.selectInvocableMethod(found, bean.getClass());
     ReflectionUtils.makeAccessible(method);
     return new SchedulesFunction(bean, method, place, classLoader);

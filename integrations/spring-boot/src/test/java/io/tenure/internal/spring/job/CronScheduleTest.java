@@ -1,6 +1,7 @@
 package io.tenure.internal.spring.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.Schedule;
@@ -12,8 +13,31 @@ import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CronScheduleTest {
+  @ParameterizedTest
+  @CsvSource({
+    "GMT+8:00, GMT+08:00",
+    "GMT-0:00, GMT",
+    "IST, Asia/Kolkata",
+    "PST, America/Los_Angeles",
+    "UTC+2, UTC+02:00"
+  })
+  void aZoneOfScheduledIsAccepted(String written, String meant) {
+    assertThat(CronSchedule.zone(written).getRules()).isEqualTo(ZoneId.of(meant).getRules());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", " ", "GMT 8", "GMT+25", "GMT+19", "GMT+8:0", "Berlin"})
+  void textThatIsNoZoneIsRefusedWithAdvice(String written) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> CronSchedule.of("0 0 2 * * *", written))
+        .withMessageContainingAll('"' + written + '"', "Europe/Berlin");
+  }
+
   @Test
   void schedulesWithTheSameExpressionAndZoneAreEqual() {
     for (String cron : List.of("0 0 2 1 * *", "0 0 2 L,15W * *", "0 0 2 ? * FRI#2", "@daily")) {
