@@ -69,8 +69,9 @@ public final class LeakDetector {
     }
     for (Contender waiting : context.localQueues.takeStalledLongerThan(context.config.ttlNanos())) {
       log.warn(
-          "{} is held by this client, and another caller has been waiting for {}; locks are not"
-              + " reentrant, so this is a deadlock if that caller holds it",
+          "{} is held by this client, and another caller has been waiting for {}; this is a"
+              + " deadlock if the holder has missed its close() or unlock(), or waits for that"
+              + " caller, or is that caller and does not use asLock() for both calls",
           waiting.terms.what(),
           Durations.format(waiting.waitedNanos()));
     }

@@ -81,7 +81,9 @@ abstract class LockAdapterContract extends SpiGroup {
     revoke(queue);
     answer(lost.lost());
 
-    assertThatThrownBy(lock::tryLock).isInstanceOf(LeaseLostException.class);
+    assertThatThrownBy(lock::tryLock)
+        .isInstanceOf(LeaseLostException.class)
+        .hasMessageContainingAll("REVOKED", "still has to call unlock()");
     lock.unlock();
     assertThatThrownBy(lock::unlock).isInstanceOf(LeaseLostException.class);
 

@@ -1,6 +1,7 @@
 package io.tenure.internal.recipe.lock;
 
 import io.tenure.Lease;
+import io.tenure.LeaseLostException;
 import io.tenure.internal.queue.GrantRule;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.spi.QueueName;
@@ -59,8 +60,26 @@ final class Hold {
               + "' with more holders than the inner call allows, and a lock cannot be upgraded."
               + " Unlock first, or take the stricter lock in the outer call");
     }
-    lease.ensureHeld(Duration.ZERO);
+    try {
+      lease.ensureHeld(Duration.ZERO);
+    } catch (LeaseLostException e) {
+      throw notUnlocked(e);
+    }
     count = Math.incrementExact(count);
+  }
+
+  /** The earlier call may belong to another task of a pooled thread, so the message names it. */
+  private static LeaseLostException notUnlocked(LeaseLostException cause) {
+    LeaseLostException explained =
+        new LeaseLostException(
+            cause.name(),
+            cause.token(),
+            cause.reason(),
+            cause.reason().map(why -> "was lost: " + why).orElse("was released")
+                + ". An earlier call in this thread has locked it, and the thread still has to call"
+                + " unlock() before it can lock again. Always unlock, even after a loss");
+    explained.initCause(cause);
+    return explained;
   }
 
   void exit() {
