@@ -39,6 +39,7 @@ import org.springframework.core.env.Environment;
  * @param safetyMargin how much earlier than the store this client ends a lease
  * @param renewEvery the interval between two renewals
  * @param requestTimeout the time after which an unanswered request has an unknown outcome
+ * @param maxWaitingInOutage how many threads may wait for locks while the store is down
  * @param crashDirectory the directory through which other clients on this machine notice a crash
  * @param allowTwoHoldersAfterDataLoss whether to turn off the quarantine of Redis, MySQL and
  *     MariaDB
@@ -62,6 +63,7 @@ record TenureProperties(
     @Nullable String safetyMargin,
     @Nullable String renewEvery,
     @Nullable String requestTimeout,
+    @Nullable Integer maxWaitingInOutage,
     @Nullable String crashDirectory,
     @DefaultValue("false") boolean allowTwoHoldersAfterDataLoss,
     @Nullable Boolean refreshEntities,
@@ -109,6 +111,7 @@ record TenureProperties(
     duration("safety-margin", safetyMargin, warnings).ifPresent(builder::safetyMargin);
     duration("renew-every", renewEvery, warnings).ifPresent(builder::renewEvery);
     duration("request-timeout", requestTimeout, warnings).ifPresent(builder::requestTimeout);
+    Optional.ofNullable(maxWaitingInOutage).ifPresent(builder::maxWaitingInOutage);
     Optional.ofNullable(crashDirectory)
         .map(SettingText::strip)
         .filter(not(String::isEmpty))
