@@ -138,6 +138,11 @@
         </dependency>
         <dependency>
           <groupId>org.apache.curator</groupId>
+          <artifactId>curator-recipes</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.curator</groupId>
           <artifactId>curator-test</artifactId>
           <scope>test</scope>
         </dependency>

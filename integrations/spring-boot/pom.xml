@@ -2,6 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <!-- do_not_remove: published-with-gradle-metadata -->
   <modelVersion>4.0.0</modelVersion>
 
   <parent>
@@ -18,6 +19,7 @@
 
   <properties>
     <module.name>io.tenure.spring</module.name>
+    <gradle-metadata.phase>package</gradle-metadata.phase>
     <!-- Spring Boot takes the names of an endpoint's parameters from the class file. -->
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <activemq.version>6.1.7</activemq.version>
@@ -492,6 +494,18 @@
           <groupId>jakarta.jms</groupId>
           <artifactId>jakarta.jms-api</artifactId>
           <version>3.1.0</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>net.javacrumbs.shedlock</groupId>
+          <artifactId>shedlock-provider-jdbc-template</artifactId>
+          <version>${shedlock.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>net.javacrumbs.shedlock</groupId>
+          <artifactId>shedlock-spring</artifactId>
+          <version>${shedlock.version}</version>
           <scope>test</scope>
         </dependency>
         <dependency>

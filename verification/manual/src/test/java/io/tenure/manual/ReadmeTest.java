@@ -63,6 +63,8 @@ final class ReadmeTest {
         + " integrations/micrometer/src/test/java/io/tenure/micrometer/MetricsGuideTest.java",
     "docs/guides/migration.md,"
         + " integrations/shedlock/src/test/java/io/tenure/shedlock/MigratedApplicationTest.java"
+        + " integrations/shedlock/src/test/java/io/tenure/shedlock/BothProviders.java"
+        + " backend-zookeeper/src/test/java/io/tenure/zookeeper/FromLeaderSelectorTest.java"
         + " integrations/spring-boot/src/test/java/io/tenure/spring/LockRegistryTest.java",
     "docs/guides/spring-boot.md,"
         + " integrations/spring-boot/src/test/java/io/tenure/spring/NightlyReports.java"

@@ -1,0 +1,182 @@
+package io.tenure.zookeeper;
+
+import static io.tenure.testkit.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.CoordinationClient;
+import io.tenure.LeaderLatch;
+import io.tenure.Lease;
+import io.tenure.SingletonTask;
+import io.tenure.testkit.server.NeedsStore;
+import io.tenure.testkit.server.Servers;
+import io.tenure.testkit.server.StoreServer;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.recipes.leader.LeaderSelector;
+import org.apache.curator.framework.recipes.leader.LeaderSelectorListenerAdapter;
+import org.apache.curator.retry.RetryForever;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** The two deployments from another library's election, as the migration guide has them. */
+@NeedsStore("zookeeper")
+class FromLeaderSelectorTest {
+  @AutoClose private final StoreServer server = Servers.zookeeper().unsafeNoFsync().start();
+  private final AtomicInteger working = new AtomicInteger();
+  private final AtomicInteger mostAtOnce = new AtomicInteger();
+
+  /** A replica works until it is interrupted or its lease has ended. */
+  private final class Replica implements AutoCloseable {
+    final CoordinationClient client =
+        CoordinationClient.builder(ZooKeeperBackend.connect(server.address()))
+            .leaseTtl(Duration.ofSeconds(30))
+            .build();
+    final CuratorFramework curator =
+        CuratorFrameworkFactory.newClient(server.address(), new RetryForever(100));
+    final AtomicInteger steps = new AtomicInteger();
+    AutoCloseable election = () -> {};
+
+    void step() throws InterruptedException {
+      mostAtOnce.accumulateAndGet(working.incrementAndGet(), Math::max);
+      try {
+        Thread.sleep(10); // the work
+        steps.incrementAndGet();
+      } finally {
+        working.decrementAndGet();
+      }
+    }
+
+    void work(Lease lease) throws InterruptedException {
+      step();
+    }
+
+    Replica old() {
+      return inOldElection(
+          () -> {
+            while (true) {
+              step();
+            }
+          });
+    }
+
+    Replica mixed() {
+      return inOldElection(
+          () -> {
+            try (LeaderLatch latch = client.leaderLatch("reports").start()) {
+              Optional<Lease> lease = latch.await(Duration.ofMinutes(1));
+              while (lease.isPresent() && lease.get().isHeld()) {
+                work(lease.get());
+              }
+            }
+          });
+    }
+
+    Replica onlyTenure() {
+      election =
+          SingletonTask.start(
+              client.leaderLatch("reports"),
+              lease -> {
+                while (lease.isHeld()) {
+                  work(lease);
+                }
+              });
+      return this;
+    }
+
+    private Replica inOldElection(Leading leading) {
+      curator.start();
+      LeaderSelector selector =
+          new LeaderSelector(
+              curator,
+              "/reports",
+              new LeaderSelectorListenerAdapter() {
+                @Override
+                public void takeLeadership(CuratorFramework same) throws InterruptedException {
+                  leading.run();
+                }
+              });
+      selector.autoRequeue();
+      selector.start();
+      election =
+          () -> {
+            selector.close();
+            eventually(() -> assertThat(selector.hasLeadership()).isFalse());
+          };
+      return this;
+    }
+
+    int candidatesOfOldElection() {
+      try {
+        return curator.getChildren().forPath("/reports").size();
+      } catch (Exception e) {
+        throw new AssertionError(e);
+      }
+    }
+
+    void assertWorks() {
+      int before = steps.get();
+      eventually(() -> assertThat(steps).hasValueGreaterThan(before));
+    }
+
+    void leaveElection() throws Exception {
+      AutoCloseable open = election;
+      election = () -> {};
+      open.close();
+    }
+
+    @Override
+    public void close() throws Exception {
+      try (curator;
+          client) {
+        leaveElection();
+      }
+    }
+  }
+
+  private interface Leading {
+    void run() throws InterruptedException;
+  }
+
+  @AfterEach
+  void onlyOneReplicaHasWorkedAtATime() {
+    assertThat(mostAtOnce).hasValue(1);
+  }
+
+  @Test
+  void theWorkMovesFromAnOldReplicaOverAMixedOneToANewOne() throws Exception {
+    try (Replica old = new Replica().old();
+        Replica mixed = new Replica();
+        Replica next = new Replica()) {
+      old.assertWorks();
+      mixed.mixed();
+      eventually(() -> assertThat(old.candidatesOfOldElection()).isEqualTo(2));
+      assertThat(mixed.client.latches()).isEmpty();
+      old.leaveElection();
+      mixed.assertWorks();
+
+      next.onlyTenure();
+      eventually(() -> assertThat(next.client.health().waiting()).isOne());
+      mixed.assertWorks();
+      mixed.leaveElection();
+      next.assertWorks();
+    }
+  }
+
+  @Test
+  void aMixedReplicaThatLosesItsLeaseLeavesTheOldElectionToo() throws Exception {
+    try (Replica mixed = new Replica().mixed();
+        Replica old = new Replica()) {
+      mixed.assertWorks();
+      old.old();
+      eventually(() -> assertThat(old.candidatesOfOldElection()).isEqualTo(2));
+
+      mixed.client.leases().forEach(Lease::close);
+
+      old.assertWorks();
+    }
+  }
+}
