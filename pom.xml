@@ -73,6 +73,7 @@
     <netty.version>4.2.22.Final</netty.version>
     <postgres-client.version>42.7.13</postgres-client.version>
     <protobuf.version>3.25.9</protobuf.version>
+    <shedlock.version>7.6.0</shedlock.version>
     <slf4j.version>2.0.20</slf4j.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <sqlite.version>3.55.0.0</sqlite.version>
@@ -135,6 +136,9 @@
 
     <!-- The phase in which some modules repeat their tests on older versions of Spring Boot and Micrometer. -->
     <older-libraries.phase>none</older-libraries.phase>
+
+    <!-- The phase in which a module generates its metadata for Gradle. Most modules need none. -->
+    <gradle-metadata.phase>none</gradle-metadata.phase>
 
     <!-- The phase in which the availability measurement or the chaos test runs. -->
     <drills.phase>none</drills.phase>
@@ -699,6 +703,20 @@
           </execution>
         </executions>
       </plugin>
+      <!-- This plugin translates the POM for Gradle. It has to come before the execution "gradle-prefers". -->
+      <plugin>
+        <groupId>org.gradlex</groupId>
+        <artifactId>gradle-module-metadata-maven-plugin</artifactId>
+        <version>1.2</version>
+        <executions>
+          <execution>
+            <phase>${gradle-metadata.phase}</phase>
+            <goals>
+              <goal>gmm</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
       <!--
         This step finds the commit that the jars name, and yields "unknown" if Git or the repository is missing. The plugin
         git-commit-id fails the build without Git, or else downloads 16 MB and names the wrong commit in a worktree.
@@ -739,6 +757,25 @@
                 <condition property="commit.date" value="${git.date}" else="unknown">
                   <matches string="${git.date}" pattern="^[0-9a-f-]+$"/>
                 </condition>
+              </target>
+            </configuration>
+          </execution>
+          <!--
+            Gradle takes the newest version that any library requires, and so would upgrade a part of the application's
+            framework. A preferred version applies only if the application names none that is supported.
+          -->
+          <execution>
+            <id>gradle-prefers</id>
+            <phase>${gradle-metadata.phase}</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <property name="json" value="${project.build.directory}/publications/maven/module.json"/>
+                <replaceregexp file="${json}" flags="g" match='("org\.springframework[^}]*)"requires"' replace='\1"prefers"'/>
+                <replaceregexp file="${json}" flags="g" match='("io\.micrometer"[^}]*)"requires"' replace='\1"requires": "[1.15,)", "prefers"'/>
+                <replaceregexp file="${json}" flags="g" match='("org\.mongodb"[^}]*)"requires"' replace='\1"requires": "[5.2,)", "prefers"'/>
               </target>
             </configuration>
           </execution>

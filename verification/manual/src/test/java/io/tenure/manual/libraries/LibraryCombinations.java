@@ -48,7 +48,7 @@ final class LibraryCombinations {
   private static final String QUARKUS =
       "io.quarkus:quarkus-bom:"
           + Maven.read("examples/frameworks/quarkus/pom.xml", "quarkus.version");
-  private static final String MICRONAUT =
+  static final String MICRONAUT =
       "io.micronaut.platform:micronaut-platform:"
           + Maven.read("examples/frameworks/micronaut/pom.xml", "version");
   private static final List<String> FRAMEWORKS =
@@ -187,7 +187,7 @@ final class LibraryCombinations {
         arguments(with(ZOOKEEPER, ETCD), "netty.version"));
   }
 
-  private static Stream<String> backends() {
+  static Stream<String> backends() {
     return Artifacts.PUBLISHED.stream()
         .filter(artifact -> artifact.startsWith("tenure-backend-") && !artifact.endsWith("-cas"))
         .map(artifact -> artifact.substring("tenure-backend-".length()));

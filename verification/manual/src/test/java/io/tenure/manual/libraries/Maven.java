@@ -3,7 +3,6 @@ package io.tenure.manual.libraries;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,7 +10,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Resolves the class paths of many applications in one run of Maven. */
 final class Maven {
@@ -42,7 +40,7 @@ final class Maven {
       throws IOException, InterruptedException {
     Maven maven = new Maven(root, applications);
     maven.writeProjects();
-    maven.run();
+    BuildTool.run(root, "mvn", "-B", "-q", RESOLVE, "-Dmdep.outputFile=classpath.txt");
     return maven;
   }
 
@@ -64,13 +62,11 @@ final class Maven {
   }
 
   String classPath(Application application) throws IOException {
-    return Files.readString(folder(application).resolve("classpath.txt"));
+    return BuildTool.classPath(folder(application));
   }
 
   List<String> jars(Application application) throws IOException {
-    return Stream.of(classPath(application).split(File.pathSeparator))
-        .map(jar -> Path.of(jar).getFileName().toString())
-        .toList();
+    return BuildTool.jars(folder(application));
   }
 
   private void writeProjects() throws IOException {
@@ -110,21 +106,5 @@ final class Maven {
 
   private static String element(String name, Object content) {
     return "<" + name + ">" + content + "</" + name + ">\n";
-  }
-
-  private void run() throws IOException, InterruptedException {
-    Path log = root.resolve("maven.log");
-    Process maven =
-        new ProcessBuilder("mvn", "-B", "-q", RESOLVE, "-Dmdep.outputFile=classpath.txt")
-            .directory(root.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
-    try {
-      int exitCode = maven.waitFor();
-      assertThat(exitCode).as("Maven printed: %s", Files.readString(log)).isZero();
-    } finally {
-      maven.destroyForcibly();
-    }
   }
 }

@@ -1,0 +1,131 @@
+package io.tenure.manual.libraries;
+
+import static io.tenure.manual.libraries.BuildTool.classPath;
+import static io.tenure.manual.libraries.BuildTool.jars;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.testkit.server.NeedsStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Checks that Tenure changes no version in a Gradle build. Like {@link LibraryCombinations}, this
+ * class needs the installed artifacts. The projects and their logs stay in {@code target/gradle}.
+ */
+@NeedsStore({
+  "consul",
+  "etcd",
+  "kubernetes",
+  "mariadb",
+  "mongodb",
+  "postgresql",
+  "redis",
+  "zookeeper"
+})
+final class GradleBuilds {
+  private static final String VERSION = Maven.read("bom/pom.xml", "version");
+  private static final String NEWEST_BOOT =
+      Maven.read("integrations/spring-boot/pom.xml", "spring-boot.version");
+
+  /** These starters bring the libraries that Tenure's artifacts have too. */
+  private static final String APPLICATION =
+      dependencies(
+          Stream.of("actuator", "data-mongodb-reactive", "data-redis", "webflux")
+              .map(starter -> "org.springframework.boot:spring-boot-starter-" + starter));
+
+  @AutoClose private static final RunningStores stores = new RunningStores();
+
+  @BeforeAll
+  static void startServers(@TempDir Path folder) throws Exception {
+    stores.start(folder);
+  }
+
+  static Stream<String> versionsOfSpringBoot() {
+    return Stream.of(Maven.read("pom.xml", "spring-boot-3.version"), NEWEST_BOOT);
+  }
+
+  @ParameterizedTest
+  @MethodSource("versionsOfSpringBoot")
+  void theManualsFileKeepsAllVersionsWithEachBackend(String boot) throws Exception {
+    String page = Files.readString(Path.of("../../docs/getting-started.md"));
+    String file =
+        page.split("```groovy\n", 2)[1].split("```", 2)[0].replace(NEWEST_BOOT, boot)
+            + APPLICATION
+            + dependencies(Stream.of("org.mariadb.jdbc:mariadb-java-client"));
+    Map<String, String> projects = new LinkedHashMap<>();
+    projects.put("without", file.replaceAll(".*'io.tenure:.*", ""));
+    LibraryCombinations.backends()
+        .forEach(name -> projects.put(name, file.replace("backend-postgresql", "backend-" + name)));
+
+    Path root = Gradle.resolve("manual-" + boot, projects);
+
+    for (String name : LibraryCombinations.backends().toList()) {
+      Path folder = root.resolve(name);
+      assertThat(jars(folder)).as(name).containsAll(jars(root.resolve("without")));
+      Application application = Application.with(Library.backend(name));
+      assertThat(application.failures(folder, classPath(folder), stores.addresses())).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("versionsOfSpringBoot")
+  void aPlatformKeepsItsSpringMicrometerAndMongoDriver(String boot) throws Exception {
+    String without =
+        plain("org.springframework.boot:spring-boot-dependencies:" + boot) + APPLICATION;
+    String with = without + tenure("spring-boot", "micrometer", "backend-mongodb");
+
+    Path root = Gradle.resolve("platform-" + boot, Map.of("without", without, "with", with));
+
+    assertThat(jars(root.resolve("without")))
+        .filteredOn(jar -> jar.matches("(spring|micrometer|mongodb|bson)-.*"))
+        .isNotEmpty()
+        .isSubsetOf(jars(root.resolve("with")));
+  }
+
+  @Test
+  void anApplicationWithoutASupportedDriverGetsOurs() throws Exception {
+    String mongodb = tenure("backend-mongodb");
+    Map<String, String> projects =
+        Map.of(
+            "none", plain("io.tenure:tenure-bom:" + VERSION) + mongodb,
+            "too-old", plain(LibraryCombinations.MICRONAUT) + mongodb);
+
+    Path root = Gradle.resolve("drivers", projects);
+
+    for (String project : projects.keySet()) {
+      assertThat(jars(root.resolve(project)))
+          .contains("mongodb-driver-sync-" + Maven.read("pom.xml", "mongodb.version") + ".jar");
+    }
+  }
+
+  private static String plain(String platform) {
+    return """
+        plugins { id 'java' }
+        repositories {
+          mavenCentral()
+          mavenLocal { content { includeGroup 'io.tenure' } }
+        }
+        dependencies { implementation platform('%s') }
+        """
+        .formatted(platform);
+  }
+
+  private static String tenure(String... artifacts) {
+    return dependencies(
+        Stream.of(artifacts).map(name -> "io.tenure:tenure-" + name + ":" + VERSION));
+  }
+
+  private static String dependencies(Stream<String> coordinates) {
+    return coordinates.map("dependencies { implementation '%s' }\n"::formatted).collect(joining());
+  }
+}
