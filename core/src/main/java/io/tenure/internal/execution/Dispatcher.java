@@ -58,6 +58,7 @@ public final class Dispatcher implements AutoCloseable {
    */
   private final Map<Thread, Runnable> waitedFor = new ConcurrentHashMap<>();
 
+  private volatile boolean hasLeftExecutor;
   private volatile BiConsumer<String, Throwable> onFailure = (where, cause) -> {};
 
   /** Creates a dispatcher that uses the user's executor, and never shuts that executor down. */
@@ -119,6 +120,11 @@ public final class Dispatcher implements AutoCloseable {
     onFailure = listener;
   }
 
+  /** Runs all later calls on the fallback thread, if the user has set an executor. */
+  public void leaveExecutor() {
+    hasLeftExecutor = true;
+  }
+
   /** Runs a call on the user's executor; successive calls may run concurrently. */
   public void execute(String where, Runnable call) {
     dispatch(results, where, call);
@@ -157,8 +163,8 @@ public final class Dispatcher implements AutoCloseable {
 
   private void submit(Executor executor, String where, Runnable call) {
     HandOver handOver = new HandOver(where, call);
-    if (!own.isEmpty() && own.get(0).isShutdown()) {
-      // The client is closed and its pools accept no more calls. The call may complete a future
+    if (own.isEmpty() ? hasLeftExecutor : own.get(0).isShutdown()) {
+      // The executor or the client's pools accept no more calls. The call may complete a future
       // that a user waits for, so it still has to run.
       fallback.execute(handOver::callOnce);
       return;

@@ -14,7 +14,7 @@ import io.tenure.LeaderElection;
 import io.tenure.LeaderLatch;
 import io.tenure.Lease;
 import io.tenure.Subscription;
-import io.tenure.internal.concurrent.BlockingCallbacks;
+import io.tenure.internal.concurrent.CallbackThreads;
 import io.tenure.internal.crash.CrashWatcher;
 import io.tenure.internal.execution.ClientResource;
 import io.tenure.internal.queue.Contender;
@@ -50,7 +50,7 @@ import java.util.stream.Stream;
  * Creates locks, latches and cells that share one {@link QueueContext}, and closes that context.
  */
 public final class StandardClient
-    implements CoordinationClient, SetupWarnings, IdleLeases, BlockingCallbacks {
+    implements CoordinationClient, SetupWarnings, IdleLeases, CallbackThreads {
   private static final ClientLog log = ClientLog.of("io.tenure.StandardClient");
   private static final int MAX_NAMES_IN_WARNING = 10;
 
@@ -198,6 +198,11 @@ public final class StandardClient
   @Override
   public void runBlocking(String where, Runnable call) {
     context.dispatcher.executeBlocking(where, call);
+  }
+
+  @Override
+  public void leaveExecutor() {
+    context.dispatcher.leaveExecutor();
   }
 
   private Health.Status status(Optional<LiveSession> session, Duration remaining, int waiting) {

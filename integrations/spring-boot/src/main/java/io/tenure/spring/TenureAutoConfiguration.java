@@ -123,8 +123,8 @@ public class TenureAutoConfiguration {
   }
 
   @Bean
-  static ShutdownOrder tenureShutdownOrder(ConfigurableApplicationContext context) {
-    return new ShutdownOrder(context);
+  static ShutdownOrder tenureShutdownOrder() {
+    return new ShutdownOrder();
   }
 
   @Bean

@@ -1,62 +1,58 @@
 package io.tenure.internal.spring;
 
+import static java.util.Objects.requireNonNull;
+
 import io.tenure.CoordinationClient;
-import io.tenure.internal.spring.store.MongoEventLoops;
-import io.tenure.spi.Backend;
+import io.tenure.internal.concurrent.CallbackThreads;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationContextAware;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.PriorityOrdered;
-import org.springframework.util.ClassUtils;
 
 /**
- * Makes the clients close last, followed only by the beans that they may borrow. Spring does not
- * know that a bean with an annotation needs a client, and would end the lock of a task for which an
+ * Makes the clients close last, followed only by the {@link BorrowedBeans}. Spring does not know
+ * that a bean with an annotation needs a client, and would end the lock of a task for which an
  * executor or a {@code @PreDestroy} method still waits.
  *
  * <p>When Spring is about to close a client, this processor first destroys the remaining beans in
  * Spring's own order, which is the reverse of their creation.
  */
-public final class ShutdownOrder implements DestructionAwareBeanPostProcessor, PriorityOrdered {
-  /**
-   * What a client or its driver may use although Spring knows of no dependency, for example after a
-   * lookup through an {@code ObjectProvider}.
-   */
-  private static final List<String> STORE_TYPES =
-      List.of(
-          Backend.class.getName(),
-          MongoEventLoops.class.getName(),
-          "javax.sql.DataSource",
-          "com.mongodb.client.MongoClient",
-          "io.etcd.jetcd.Client",
-          "org.apache.curator.framework.CuratorFramework",
-          "org.springframework.boot.autoconfigure.mongo.MongoClientSettingsBuilderCustomizer",
-          "org.springframework.boot.mongodb.autoconfigure.MongoClientSettingsBuilderCustomizer",
-          "org.testcontainers.lifecycle.Startable");
-
-  private final ConfigurableApplicationContext context;
-  private final ConfigurableListableBeanFactory beans;
+public final class ShutdownOrder
+    implements DestructionAwareBeanPostProcessor, ApplicationContextAware, PriorityOrdered {
   private final Set<String> created = Collections.synchronizedSet(new LinkedHashSet<>());
+  private @Nullable ConfigurableApplicationContext context;
 
   /** The beans that are still to be destroyed. Only the closing thread uses this field. */
   private @Nullable Queue<String> remaining;
 
-  public ShutdownOrder(ConfigurableApplicationContext context) {
-    this.context = context;
-    this.beans = context.getBeanFactory();
+  /**
+   * The context is no argument of the constructor, because Spring would create factory beans in its
+   * search for it, before it can inject their fields.
+   */
+  @Override
+  public void setApplicationContext(ApplicationContext own) {
+    context = (ConfigurableApplicationContext) own;
+  }
+
+  private ConfigurableListableBeanFactory beans() {
+    return requireNonNull(context).getBeanFactory();
   }
 
   /** This processor has to see the beans that other processors need, too. */
@@ -67,7 +63,7 @@ public final class ShutdownOrder implements DestructionAwareBeanPostProcessor, P
 
   @Override
   public Object postProcessAfterInitialization(Object bean, String beanName) {
-    if (beans.containsBeanDefinition(beanName)) {
+    if (beans().containsBeanDefinition(beanName)) {
       created.add(beanName);
     }
     return bean;
@@ -80,7 +76,8 @@ public final class ShutdownOrder implements DestructionAwareBeanPostProcessor, P
 
   @Override
   public void postProcessBeforeDestruction(Object client, String beanName) {
-    if (context.isClosed() && beans instanceof DefaultSingletonBeanRegistry registry) {
+    if (requireNonNull(context).isClosed()
+        && beans() instanceof DefaultSingletonBeanRegistry registry) {
       if (remaining == null) {
         remaining = inOrderOfDestruction();
       }
@@ -95,55 +92,32 @@ public final class ShutdownOrder implements DestructionAwareBeanPostProcessor, P
   /** Returns the clients and the beans that they do not borrow. */
   private Queue<String> inOrderOfDestruction() {
     List<String> names = new ArrayList<>(created);
-    names.removeIf(name -> !beans.containsSingleton(name));
-    Collections.reverse(names);
-    List<String> clients =
-        names.stream().filter(name -> is(name, CoordinationClient.class)).toList();
-    Set<String> borrowed = borrowedBy(clients, names);
-    names.removeIf(name -> borrowed.contains(name) && !clients.contains(name));
-    return new ArrayDeque<>(names);
-  }
-
-  /**
-   * Returns the stores' beans, the clients' dependencies, and all that those depend on. A client's
-   * own executor does not count, because its tasks may hold locks.
-   */
-  private Set<String> borrowedBy(List<String> clients, List<String> all) {
-    List<Class<?>> storeTypes = storeTypes();
-    Set<String> borrowed = new HashSet<>();
-    all.stream()
-        .filter(name -> storeTypes.stream().anyMatch(type -> is(name, type)))
-        .forEach(name -> addWithDependencies(name, borrowed));
-    for (String client : clients) {
-      // The client's configuration class may own a driver, and may have been given the executor.
-      List<String> owners = new ArrayList<>(List.of(client));
-      Optional.ofNullable(beans.getBeanDefinition(client).getFactoryBeanName())
-          .ifPresent(owners::add);
-      borrowed.addAll(owners);
-      owners.stream()
-          .flatMap(owner -> Stream.of(beans.getDependenciesForBean(owner)))
-          .filter(name -> !is(name, Executor.class))
-          .forEach(name -> addWithDependencies(name, borrowed));
+    names.removeIf(name -> !beans().containsSingleton(name));
+    Set<String> borrowed = BorrowedBeans.among(beans(), names);
+    Deque<String> newestFirst = new ArrayDeque<>();
+    Set<String> older = new HashSet<>();
+    for (String name : names) {
+      Object bean = beans().getSingleton(name);
+      if (bean instanceof CallbackThreads client) {
+        client.leaveExecutor();
+      }
+      // Destroying a bean destroys its dependents. With @Lazy these can be older, and Spring takes
+      // them out of their order only for a bean that has something to destroy.
+      boolean reorders = Stream.of(beans().getDependentBeans(name)).anyMatch(older::contains);
+      if (bean instanceof CoordinationClient
+          || (!borrowed.contains(name) && (!reorders || hasDestroyMethod(name, bean)))) {
+        newestFirst.addFirst(name);
+      }
+      older.add(name);
     }
-    return borrowed;
+    return newestFirst;
   }
 
-  private void addWithDependencies(String name, Set<String> found) {
-    if (found.add(name)) {
-      Stream.of(beans.getDependenciesForBean(name))
-          .forEach(dependency -> addWithDependencies(dependency, found));
-    }
-  }
-
-  private List<Class<?>> storeTypes() {
-    ClassLoader loader = beans.getBeanClassLoader();
-    return STORE_TYPES.stream()
-        .filter(type -> ClassUtils.isPresent(type, loader))
-        .<Class<?>>map(type -> ClassUtils.resolveClassName(type, loader))
-        .toList();
-  }
-
-  private boolean is(String name, Class<?> type) {
-    return BeanTypes.of(beans, name).filter(type::isAssignableFrom).isPresent();
+  private boolean hasDestroyMethod(String name, @Nullable Object bean) {
+    return bean instanceof DisposableBean
+        || bean instanceof AutoCloseable
+        || bean instanceof Executor
+        || (beans().getMergedBeanDefinition(name) instanceof RootBeanDefinition definition
+            && !definition.getExternallyManagedDestroyMethods().isEmpty());
   }
 }

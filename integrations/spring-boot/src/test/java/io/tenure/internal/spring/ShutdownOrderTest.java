@@ -1,11 +1,16 @@
 package io.tenure.internal.spring;
 
 import static io.tenure.testkit.Eventually.answer;
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
 import io.tenure.Health;
+import io.tenure.Lease;
+import io.tenure.LossReason;
 import io.tenure.inmemory.InMemoryBackend;
+import io.tenure.internal.spring.store.DatabaseStore;
+import io.tenure.spi.Backend;
 import io.tenure.spring.TenureAutoConfiguration;
 import io.tenure.spring.WithLock;
 import jakarta.annotation.PreDestroy;
@@ -14,14 +19,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor.CallerRunsPolicy;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.FactoryBean;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.BeanDefinitionCustomizer;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.core.env.Environment;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 
@@ -189,13 +201,94 @@ class ShutdownOrderTest {
         .containsExactly("executor", "worker", "other driver*", "driver*", "loops*");
   }
 
-  @Test
-  void aPoolClosesAfterTheClientEvenIfSpringKnowsOfNoDependency() {
+  @ParameterizedTest
+  @ValueSource(strings = {"a client", "a backend", "the starter"})
+  void aPoolThatMayBeBorrowedClosesAfterTheClient(String borrower) {
     part("worker");
     part("tunnel");
     context.registerBean("pool", DataSource.class, Pool::new, needs("tunnel"));
+    switch (borrower) {
+      case "a client" -> client("client");
+      case "a backend" -> context.registerBean(Backend.class, () -> InMemoryBackend.create());
+      default -> {}
+    }
+    start();
+    if (borrower.equals("the starter")) {
+      context.getBean(DatabaseStore.class);
+    }
 
-    assertThat(startAndClose()).containsExactly("worker", "pool*", "tunnel*");
+    context.close();
+
+    assertThat(destroyed).containsExactly("worker", "pool*", "tunnel*");
+  }
+
+  @Test
+  void aPoolThatTheStarterDoesNotUseKeepsItsPlace() {
+    part("tunnel");
+    context.registerBean("pool", DataSource.class, Pool::new);
+
+    assertThat(startAndClose()).containsExactly("pool", "tunnel");
+  }
+
+  @Test
+  void aLazyReferenceChangesNoOrder() {
+    part("first");
+    part("second");
+    context.registerBean("plain", Object.class, Object::new);
+    context.getBeanFactory().registerDependentBean("plain", "first");
+
+    assertThat(startAndClose()).containsExactly("second", "first");
+  }
+
+  @Test
+  void aClientWhoseExecutorHasEndedStillReportsItsEnd() throws InterruptedException {
+    // After its shutdown, a pool with this policy drops tasks silently.
+    var executor =
+        new ThreadPoolExecutor(
+            1, 1, 0, SECONDS, new LinkedBlockingQueue<>(), new CallerRunsPolicy());
+    context.registerBean(
+        "executor",
+        ExecutorService.class,
+        () -> executor,
+        definition -> definition.setDestroyMethodName("shutdown"));
+    context.registerBean(
+        CoordinationClient.class,
+        () -> CoordinationClient.builder(InMemoryBackend.create()).executor(executor).build(),
+        needs("executor"));
+    start();
+    Lease lease = clients.get(0).lock("a").acquire();
+
+    context.close();
+
+    assertThat(answer(lease.lost())).isEqualTo(LossReason.CLIENT_CLOSED);
+  }
+
+  static class Configured {
+    @Autowired Environment environment;
+  }
+
+  /** Spring has to create this factory in order to learn the type of its product. */
+  @SuppressWarnings("rawtypes")
+  record Untyped(Configured configured) implements FactoryBean {
+    @Override
+    public Object getObject() {
+      return "product";
+    }
+
+    @Override
+    public Class<?> getObjectType() {
+      return String.class;
+    }
+  }
+
+  @Test
+  void theProcessorMakesSpringCreateNoBeanEarly() {
+    context.registerBean(Configured.class);
+    context.registerBean(Untyped.class);
+    start();
+
+    assertThat(context.getBean(Configured.class).environment).isNotNull();
+    context.close();
   }
 
   @Test

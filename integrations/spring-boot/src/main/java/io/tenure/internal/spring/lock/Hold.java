@@ -1,7 +1,9 @@
 package io.tenure.internal.spring.lock;
 
 import io.tenure.Lease;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -17,7 +19,8 @@ final class Hold {
   /** How many simultaneous holders the lock allows. */
   final int holders;
 
-  final Turn.Queue turns = new Turn.Queue();
+  /** The turns of the asynchronous calls, by lock name. Only {@link Turn} uses this map. */
+  final Map<String, Turn.Queue> turns = new HashMap<>();
 
   private final AtomicInteger users = new AtomicInteger(1);
   private final AtomicBoolean guarded = new AtomicBoolean();

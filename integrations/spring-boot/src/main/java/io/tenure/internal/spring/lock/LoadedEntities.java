@@ -63,8 +63,10 @@ final class LoadedEntities {
    * run after the method, which warns if the method has changed a refreshed entity with
    * {@code @Version}.
    */
-  static Runnable afterLock(HibernateSupport support, LockedMethod method) {
-    Refresh refresh = method.refresh();
+  static Runnable afterLock(HibernateSupport support, LockedCall call) {
+    LockedMethod method = call.method;
+    Refresh refresh =
+        call.isInCallersTransaction ? method.refresh().inTransaction : method.refresh();
     List<VersionedEntity> versioned = new ArrayList<>();
     for (SessionImplementor session : BoundSessions.ofThisThread()) {
       LoadedEntities entities = new LoadedEntities(session, support, refresh);

@@ -4,7 +4,7 @@ import io.tenure.CoordinationClient;
 import io.tenure.CoordinationException;
 import io.tenure.DistributedLock;
 import io.tenure.Lease;
-import io.tenure.internal.concurrent.BlockingCallbacks;
+import io.tenure.internal.concurrent.CallbackThreads;
 import io.tenure.internal.spring.Fencing;
 import io.tenure.internal.warning.NoAnswerReports;
 import io.tenure.spi.DaemonThread;
@@ -91,7 +91,8 @@ final class LockInterceptors {
   }
 
   private void prepare(LockedCall call) throws SQLException {
-    call.turn.filter(turn -> !turn.hasBegun()).ifPresent(turn -> awaitTurn(call, turn));
+    call.turn.ifPresent(turn -> awaitTurn(call, turn));
+    call.isInCallersTransaction = HAS_TRANSACTIONS && LockTransactions.isOpen();
     if (!call.missing.isEmpty()) {
       if (HAS_TRANSACTIONS) {
         if (LockTransactions.wouldWaitForItself(call)) {
@@ -170,18 +171,30 @@ final class LockInterceptors {
    * client's few callback threads nor the thread of a sibling or a timer.
    */
   private void resume(Runnable next) {
-    if (client.get() instanceof BlockingCallbacks callbacks) {
+    if (client.get() instanceof CallbackThreads callbacks) {
       callbacks.runBlocking("@WithLock", next);
     } else {
       DaemonThread.of("tenure-locked-call", next).start();
     }
   }
 
-  /** Waits for a call's turn without blocking. Cancelling the result ends the wait. */
+  /**
+   * Waits for a call's turn. Inside a blocking method it waits in the calling thread, which has
+   * that method's transaction and leases. Otherwise it does not block, and cancelling the result
+   * ends the wait.
+   */
   private CompletableFuture<@Nullable Object> awaitTurnAndRun(
       LockedCall call, LockedCall.Body body) {
     Turn turn = call.turn.orElseThrow();
     CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
+    if (call.mayBlockCaller) {
+      try {
+        awaitTurn(call, turn);
+      } catch (CoordinationException e) {
+        fail(call, result, e);
+        return result;
+      }
+    }
     if (turn.hasBegun()) {
       acquireAndRun(call, body, result);
       return result;
@@ -270,7 +283,7 @@ final class LockInterceptors {
     if (support.entities()) {
       LockedCall.onReturn(MovedVersions.beginCall());
       if (mayBeStale) {
-        checkChanges = LoadedEntities.afterLock(support, call.method);
+        checkChanges = LoadedEntities.afterLock(support, call);
       }
     }
     Object result = invocation.proceed();

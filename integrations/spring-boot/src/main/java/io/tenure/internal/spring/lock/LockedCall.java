@@ -45,6 +45,12 @@ public final class LockedCall {
   /** The turn of an asynchronous call. A blocking call needs none, because its caller waits. */
   final Optional<Turn> turn;
 
+  /** Whether a locked method that may block is on the caller's stack. */
+  final boolean mayBlockCaller;
+
+  /** Whether a transaction was open before the call. It is set before the method runs. */
+  boolean isInCallersTransaction;
+
   interface Body {
     @Nullable Object run() throws Throwable;
   }
@@ -60,10 +66,13 @@ public final class LockedCall {
     this.method = method;
     List<Hold> available = new ArrayList<>(kept);
     List<Turn> callers = new ArrayList<>(around);
+    boolean mayBlock = false;
     for (Frame frame = INNERMOST.get(); frame != null; frame = frame.outer()) {
       available.addAll(frame.call().holds());
       frame.call().turn.ifPresent(callers::add);
+      mayBlock |= frame.call().method.result() != LockedMethod.Result.MONO;
     }
+    mayBlockCaller = mayBlock;
     for (String name : names) {
       available.stream()
           .filter(hold -> hold.names.contains(name))

@@ -19,6 +19,9 @@ final class Refresh {
   private static final String REFERENCE =
       ". For other cures, see 'JPA' in docs/reference/spring-boot.md";
 
+  /** The variant for a call in its caller's transaction, which keeps the entities in any case. */
+  final Refresh inTransaction;
+
   private final boolean isWanted;
   private final Optional<Boolean> property;
   private final String causeAndCure;
@@ -40,6 +43,8 @@ final class Refresh {
     this.property = property;
     this.causeAndCure = CAUSE + (isOpenInView ? CURE_WITH_OPEN_IN_VIEW : CURE) + REFERENCE;
     this.warnings = warnings;
+    this.inTransaction =
+        isOpenInView ? new Refresh(isWanted, property, /* isOpenInView= */ false, warnings) : this;
   }
 
   boolean isOn() {

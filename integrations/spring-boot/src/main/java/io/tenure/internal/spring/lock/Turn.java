@@ -7,14 +7,13 @@ import io.tenure.spi.Ticker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 /**
  * The time during which an asynchronous call may use its holds. A turn begins when the lock's
@@ -28,24 +27,22 @@ final class Turn {
   /** Guards all turns and queues, because a call takes its turn on several holds at once. */
   private static final Object MONITOR = new Object();
 
-  /** The turns on one hold. */
+  /** The turns on one lock name of one hold. */
   static final class Queue {
     private final Set<Turn> running = new HashSet<>();
     private final Set<Turn> waiting = new LinkedHashSet<>();
+    private OptionalLong lastEndNanos = OptionalLong.empty();
   }
 
   private final String kind;
   private final Ticker ticker;
-  private final Map<String, Hold> holds;
+  private final long askedAtNanos;
+  private final List<Queue> queues = new ArrayList<>();
 
   /** The turns of the calls that enclose this one. They wait for it, and so cannot block it. */
   private final Set<Turn> enclosing;
 
   private final CompletableFuture<Boolean> begun = new CompletableFuture<>();
-
-  /** When the call began to wait, or a sibling ended since. */
-  private volatile long progressNanos;
-
   private volatile boolean isOver;
 
   /**
@@ -57,15 +54,20 @@ final class Turn {
   Turn(String kind, Map<String, Hold> borrowed, Collection<Turn> callers, Ticker ticker) {
     this.kind = kind;
     this.ticker = ticker;
-    this.progressNanos = ticker.read();
+    this.askedAtNanos = ticker.read();
     synchronized (MONITOR) {
-      this.holds = new HashMap<>(borrowed);
       this.enclosing = withEnclosing(callers);
-      queues().forEach(queue -> queue.waiting.add(this));
+      borrowed.forEach((name, hold) -> queues.add(queueOf(hold, name)));
       if (tryBegin()) {
         begun.complete(true);
+      } else {
+        queues.forEach(queue -> queue.waiting.add(this));
       }
     }
+  }
+
+  private static Queue queueOf(Hold hold, String name) {
+    return hold.turns.computeIfAbsent(name, any -> new Queue());
   }
 
   private static Set<Turn> withEnclosing(Collection<Turn> turns) {
@@ -79,33 +81,31 @@ final class Turn {
   static boolean isTakenBeside(Hold hold, Collection<Turn> callers) {
     synchronized (MONITOR) {
       Set<Turn> own = withEnclosing(callers);
-      return !own.containsAll(hold.turns.running) || !own.containsAll(hold.turns.waiting);
+      return hold.turns.values().stream()
+          .anyMatch(queue -> !own.containsAll(queue.running) || !queue.waiting.isEmpty());
     }
   }
 
-  private Stream<Queue> queues() {
-    return holds.values().stream().map(hold -> hold.turns).distinct();
-  }
-
   private boolean tryBegin() {
-    for (Map.Entry<String, Hold> held : holds.entrySet()) {
-      List<Turn> siblings = new ArrayList<>(held.getValue().turns.running);
-      siblings.removeIf(
-          other -> enclosing.contains(other) || other.holds.get(held.getKey()) != held.getValue());
+    for (Queue queue : queues) {
+      List<Turn> siblings = new ArrayList<>(queue.running);
+      siblings.removeAll(enclosing);
       if (!GrantRule.grants(kind, siblings, other -> other.kind)) {
         return false;
       }
     }
-    queues().forEach(queue -> queue.waiting.remove(this));
-    queues().forEach(queue -> queue.running.add(this));
+    queues.forEach(queue -> queue.running.add(this));
     return true;
   }
 
   /** Extends the running turn to a hold that the call has acquired itself. */
   void add(Hold hold) {
     synchronized (MONITOR) {
-      hold.names.forEach(name -> holds.put(name, hold));
-      hold.turns.running.add(this);
+      for (String name : hold.names) {
+        Queue queue = queueOf(hold, name);
+        queue.running.add(this);
+        queues.add(queue);
+      }
     }
   }
 
@@ -119,13 +119,25 @@ final class Turn {
    * so its dependents must not block.
    */
   CompletableFuture<Boolean> await(Duration waitFor) {
-    long leftNanos = NANOSECONDS.convert(waitFor) - (ticker.read() - progressNanos);
-    if (leftNanos <= 0) {
-      begun.complete(false);
-    } else if (!begun.isDone()) {
-      begun.copy().completeOnTimeout(false, leftNanos, NANOSECONDS).thenRun(() -> await(waitFor));
+    if (!begun.isDone()) {
+      long leftNanos = NANOSECONDS.convert(waitFor) - waitedNanos();
+      if (leftNanos > 0) {
+        begun.copy().completeOnTimeout(false, leftNanos, NANOSECONDS).thenRun(() -> await(waitFor));
+      } else {
+        begun.complete(false);
+      }
     }
     return begun;
+  }
+
+  private long waitedNanos() {
+    synchronized (MONITOR) {
+      long nowNanos = ticker.read();
+      return queues.stream()
+          .flatMapToLong(queue -> queue.lastEndNanos.stream())
+          .map(endNanos -> nowNanos - endNanos)
+          .reduce(nowNanos - askedAtNanos, Math::min);
+    }
   }
 
   boolean isOver() {
@@ -136,22 +148,35 @@ final class Turn {
   void end() {
     List<Turn> admitted = new ArrayList<>();
     synchronized (MONITOR) {
-      boolean wasRunning = queues().anyMatch(queue -> queue.running.contains(this));
       isOver = true;
       enclosing.clear();
-      queues().forEach(queue -> queue.running.remove(this));
-      queues().forEach(queue -> queue.waiting.remove(this));
-      if (wasRunning) {
-        long nowNanos = ticker.read();
-        for (Turn next : queues().flatMap(queue -> queue.waiting.stream()).distinct().toList()) {
-          next.progressNanos = nowNanos;
-          if (next.tryBegin()) {
-            admitted.add(next);
-          }
-        }
+      stopWaiting();
+      List<Queue> left = new ArrayList<>(queues);
+      left.removeIf(queue -> !queue.running.remove(this));
+      for (Queue queue : left) {
+        queue.lastEndNanos = OptionalLong.of(ticker.read());
+        admitted.addAll(admit(queue));
       }
     }
     begun.complete(false);
     admitted.forEach(next -> next.begun.complete(true));
+  }
+
+  private static List<Turn> admit(Queue queue) {
+    List<Turn> admitted = new ArrayList<>();
+    for (Turn next : queue.waiting) {
+      if (next.tryBegin()) {
+        admitted.add(next);
+        if (next.kind.equals(GrantRule.EXCLUSIVE)) {
+          break; // Thousands may wait, and none of them can run beside this one.
+        }
+      }
+    }
+    admitted.forEach(Turn::stopWaiting);
+    return admitted;
+  }
+
+  private void stopWaiting() {
+    queues.forEach(queue -> queue.waiting.remove(this));
   }
 }

@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.internal.spring.job.LeaderScheduledTasks;
 import io.tenure.internal.spring.lock.Shop.Purchase;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.hibernate.Session;
@@ -140,15 +138,22 @@ class RefreshWarningsTest {
   }
 
   @Test
-  void withOpenInViewTheOnlyCureIsToTurnItOff() {
-    List<String> warnings = new ArrayList<>();
-    new Refresh(true, Optional.empty(), /* isOpenInView= */ true, warnings::add)
-        .changedVersioned("Purchase");
-    assertThat(warnings)
-        .singleElement()
-        .asString()
-        .contains("spring.jpa.open-in-view=false")
-        .doesNotContain("one more @WithLock", "refresh-entities", "refresh = false");
+  void withOpenInViewTheCureIsToTurnItOffUnlessTheCallerHasATransaction() {
+    try (Shop shop = shop()) {
+      shop.context.getBeanFactory().registerSingleton("openEntityManagerInViewInterceptor", "on");
+      Shop.Service service =
+          shop.context.getAutowireCapableBeanFactory().createBean(Shop.Service.class);
+
+      shop.inView(purchase -> service.locked(() -> purchase.total++));
+      assertThat(warnings(shop))
+          .singleElement()
+          .asString()
+          .contains("spring.jpa.open-in-view=false")
+          .doesNotContain("one more @WithLock", "refresh-entities", "refresh = false");
+
+      shop.withPurchase(purchase -> service.locked(() -> purchase.total++));
+      assertThat(warnings(shop)).hasSize(2).anyMatch(it -> it.contains("one more @WithLock"));
+    }
   }
 
   @Test

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.LeaseLostException;
-import io.tenure.spring.CurrentLease;
 import io.tenure.spring.LockNotAcquiredException;
 import io.tenure.spring.TenureAutoConfiguration;
 import io.tenure.spring.WithLock;
@@ -214,14 +213,17 @@ class SiblingsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"a blocking method", "a transaction"})
-  void aFuturesCallerWaitsInItsOwnThread(String around) {
+  @ValueSource(
+      strings = {"a future in a method", "a future in a transaction", "a Mono in a method"})
+  void aBlockingCallerWaitsInItsOwnThread(String call) {
     Supplier<Thread> twoCalls =
         () -> {
           accounts.future(this::begin);
-          return accounts
-              .future(() -> CompletableFuture.completedFuture(Thread.currentThread()))
-              .join();
+          return call.contains("Mono")
+              ? accounts.mono("a", Mono.fromCallable(Thread::currentThread)).block()
+              : accounts
+                  .future(() -> CompletableFuture.completedFuture(Thread.currentThread()))
+                  .join();
         };
     var transaction = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
     CompletableFuture<Thread> threadOfSecond = new CompletableFuture<>();
@@ -229,7 +231,7 @@ class SiblingsTest {
         new Thread(
             () ->
                 threadOfSecond.complete(
-                    around.equals("a transaction")
+                    call.endsWith("transaction")
                         ? transaction.execute(status -> twoCalls.get())
                         : accounts.blocking(twoCalls)));
     caller.start();
@@ -258,14 +260,16 @@ class SiblingsTest {
 
   @Test
   void aWaitingSiblingKeepsTheLeaseAfterTheOuterCallAndACancelledOneDoesNot() {
-    Lease lease =
-        accounts.blocking(
-            () -> {
-              accounts.mono("a", work).subscribe();
-              accounts.mono("a", work).subscribe().dispose();
-              accounts.mono("a", work).subscribe();
-              return CurrentLease.get();
+    Mono<Lease> outer =
+        Mono.deferContextual(
+            view -> {
+              Mono<String> sibling = accounts.mono("a", work).contextWrite(view);
+              sibling.subscribe();
+              sibling.subscribe().dispose();
+              sibling.subscribe();
+              return Mono.just(view.get(Lease.class));
             });
+    Lease lease = accounts.mono("a", outer).block();
 
     begun.get(0).complete("done");
     eventually(() -> assertThat(begun).hasSize(2));
