@@ -125,8 +125,7 @@
       These settings configure the JVMs that run the tests. A module may use more forks if its tests mostly wait and
       share no servers.
     -->
-    <surefire.argLine>-Xmx1g -XX:+UseSerialGC ${surefire.compiler} ${surefire.memory}</surefire.argLine>
-    <surefire.memory/>
+    <surefire.argLine>-Xmx1g -XX:+UseSerialGC ${surefire.compiler}</surefire.argLine>
     <surefire.forks>1</surefire.forks>
     <!--
       The JVM's optimizing compiler is off, because it would take half of a quick run's CPU time and pays off only in
@@ -597,6 +596,10 @@
               </goals>
               <configuration>
                 <groups>safety &amp; !consul-api</groups>
+                <!-- The stage "oldest" of .ci/release runs these classes in full. -->
+                <excludes>
+                  <exclude>**/*AssumptionsTest, **/*ClusterTest, **/*ContractTest, **/*FencingTest</exclude>
+                </excludes>
                 <reportNameSuffix>oldest</reportNameSuffix>
                 <systemPropertyVariables>
                   <tenure.servers.version>oldest</tenure.servers.version>
@@ -968,7 +971,7 @@
       </properties>
     </profile>
 
-    <!-- mvn -Pfull,older-versions verify: only the tests with the tag "safety", which the backends' modules run on every older version. -->
+    <!-- mvn -Pfull,older-versions verify: only the tests with the tag "safety", on the older versions, except those of the stage "oldest". -->
     <profile>
       <id>older-versions</id>
       <build>
@@ -1108,23 +1111,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-
-    <!-- .ci/suites.sh uses this profile to find the linters' jars. -->
-    <profile>
-      <id>linters-class-path</id>
-      <dependencies>
-        <dependency>
-          <groupId>com.google.errorprone</groupId>
-          <artifactId>error_prone_core</artifactId>
-          <version>${error-prone.version}</version>
-        </dependency>
-        <dependency>
-          <groupId>com.uber.nullaway</groupId>
-          <artifactId>nullaway</artifactId>
-          <version>${nullaway.version}</version>
-        </dependency>
-      </dependencies>
     </profile>
 
     <!-- mvn -Pdocs verify: the Javadoc, where a broken link or tag is an error. -->

@@ -3,6 +3,7 @@
 
 readonly test_command=(mvn -B -ntp -T 2C verify)
 readonly newer_jdk=25
+readonly packaged_gradle=9.3.1
 readonly packaged_kubernetes=1.34.3
 readonly packaged_minio=2025.01.20.14.49.07
 readonly packaged_mongodb=8.3.7
@@ -37,49 +38,40 @@ check_tools() {
     die "JDK $newer_jdk or newer is missing and could not be installed; install it, or name its directory in TENURE_JDK25."
 }
 
-# Puts conda-forge's kube-apiserver on the PATH. Without micromamba, the test kit builds the server with Go instead.
+# from_conda PACKAGE VERSION PROGRAM: installs a package of conda-forge once, and prints a directory with only the given program,
+# so that the package's other programs hide nothing on the PATH.
+from_conda() {
+  local home=$cache/tools/${1%-server}-$2
+  [[ -x $home/bin/$3 ]] || micromamba create -q -y -p "$home" -c conda-forge "$1=$2" >&2 ||
+    die "$1 $2 could not be installed; put micromamba on the PATH."
+  mkdir -p "$home/only-$3"
+  ln -sf "../bin/$3" "$home/only-$3/$3"
+  echo "$home/only-$3"
+}
+
+# Without micromamba, the test kit builds the server with Go instead.
 provide_kube_apiserver() {
-  local home=$cache/tools/kubernetes-$packaged_kubernetes
-  if command -v kube-apiserver >/dev/null || ! command -v micromamba >/dev/null; then
-    return 0
+  if ! command -v kube-apiserver >/dev/null && command -v micromamba >/dev/null; then
+    PATH=$PATH:$(from_conda kubernetes-server "$packaged_kubernetes" kube-apiserver)
   fi
-  [[ -x $home/bin/kube-apiserver ]] ||
-    micromamba create -q -y -p "$home" -c conda-forge "kubernetes-server=$packaged_kubernetes" ||
-    die "kubernetes-server $packaged_kubernetes could not be installed; put kube-apiserver on the PATH."
-  PATH=$PATH:$home/bin
 }
 
-# Puts a version of conda-forge's MongoDB first on the PATH.
 provide_mongodb() {
-  local home=$cache/tools/mongodb-$1
-  [[ -x $home/bin/mongod ]] ||
-    micromamba create -q -y -p "$home" -c conda-forge "mongodb=$1" ||
-    die "mongodb $1 could not be installed; put micromamba on the PATH."
-  # A directory with only this program, so that the package's other programs hide nothing.
-  mkdir -p "$home/server"
-  ln -sf ../bin/mongod "$home/server/mongod"
-  PATH=$home/server:$PATH
+  PATH=$(from_conda mongodb "$1" mongod):$PATH
 }
 
-# Puts conda-forge's MySQL on the PATH. It comes first, because MariaDB also installs a program named mysqld.
+# MySQL comes first, because MariaDB also installs a program named mysqld.
 provide_mysql() {
-  local home=$cache/tools/mysql-$packaged_mysql
-  [[ -x $home/bin/mysqld ]] ||
-    micromamba create -q -y -p "$home" -c conda-forge "mysql-server=$packaged_mysql" ||
-    die "mysql-server $packaged_mysql could not be installed; put micromamba on the PATH."
-  # A directory with only this program, so that the package's other programs hide nothing.
-  mkdir -p "$home/server"
-  ln -sf ../bin/mysqld "$home/server/mysqld"
-  PATH=$home/server:$PATH
+  PATH=$(from_conda mysql-server "$packaged_mysql" mysqld):$PATH
 }
 
-# Puts conda-forge's MinIO on the PATH, for the test of the recipe for S3.
+# The test of the recipe for S3 needs this server.
 provide_minio() {
-  local home=$cache/tools/minio-$packaged_minio
-  [[ -x $home/bin/minio ]] ||
-    micromamba create -q -y -p "$home" -c conda-forge "minio-server=$packaged_minio" ||
-    die "minio-server $packaged_minio could not be installed; put micromamba on the PATH."
-  PATH=$PATH:$home/bin
+  PATH=$PATH:$(from_conda minio-server "$packaged_minio" minio)
+}
+
+provide_gradle() {
+  command -v gradle >/dev/null || PATH=$PATH:$(from_conda gradle "$packaged_gradle" gradle)
 }
 
 # Fails unless the JDBC backend was tested on each of the given databases.
