@@ -35,11 +35,14 @@ final class Bank implements AutoCloseable {
 
   static final int ACCOUNTS = 24;
   private static final long OPENING_BALANCE = 10_000;
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
+  static final HttpClient HTTP = HttpClient.newHttpClient();
 
   private final Deque<Runnable> closers = new ArrayDeque<>();
   private final List<String> settings = new ArrayList<>();
   final JdbcTemplate jdbc;
+
+  /** The server that keeps the leases. */
+  final StoreServer leases;
 
   /** Starts the servers. Redis is a separate store, with the data in PostgreSQL. */
   Bank(String store, String ttl) {
@@ -56,8 +59,9 @@ final class Bank implements AutoCloseable {
             "--spring.datasource.url=" + database.url(),
             "--statements.cron=* * * * * *",
             "--tenure.lease-ttl=" + ttl));
+    leases = store.equals("redis") ? closing(Servers.redis().start()) : database;
     if (store.equals("redis")) {
-      settings.add("--tenure.store=redis://" + closing(Servers.redis().start()).address());
+      settings.add("--tenure.store=redis://" + leases.address());
       settings.add("--tenure.allow-two-holders-after-data-loss=true");
       // A frozen replica must not keep the guard's rows.
       settings.add(
@@ -81,8 +85,10 @@ final class Bank implements AutoCloseable {
 
   record Process(ChildProgram program, int port) {}
 
-  Process startProcess() {
-    ChildProgram program = ChildProgram.start(BankApplication.class, settings);
+  Process startProcess(String... moreSettings) {
+    List<String> arguments = new ArrayList<>(settings);
+    arguments.addAll(List.of(moreSettings));
+    ChildProgram program = ChildProgram.start(BankApplication.class, arguments);
     closers.push(program::close);
     Pattern started = Pattern.compile("Tomcat started on port ([0-9]+)");
     eventually(Duration.ofMinutes(5), () -> assertThat(program.output()).containsPattern(started));

@@ -1,0 +1,138 @@
+package io.tenure.examples.bank;
+
+import io.tenure.CoordinationClient;
+import io.tenure.CoordinationEvent;
+import io.tenure.CoordinationException;
+import io.tenure.JobEvent;
+import io.tenure.spring.LeaderScheduled;
+import io.tenure.spring.WithLock;
+import jakarta.annotation.PreDestroy;
+import java.time.Instant;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.springframework.boot.context.event.ApplicationStartedEvent;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Profile;
+import org.springframework.context.event.EventListener;
+import org.springframework.http.HttpStatus;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import org.springframework.stereotype.Service;
+import org.springframework.web.bind.annotation.ExceptionHandler;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.ResponseStatus;
+import org.springframework.web.bind.annotation.RestController;
+
+/**
+ * What {@link ApplicationLifeTest} adds to the bank. It prints the lines of a {@link Ledger}. No
+ * bean is given the client, so Spring cannot know that they need it.
+ */
+@Profile(BackOffice.PROFILE)
+@Configuration(proxyBeanMethods = false)
+class BackOffice {
+  static final String PROFILE = "back-office";
+  static final String DESTROYED = "the back office is closed";
+
+  @Bean
+  ThreadPoolTaskExecutor exports() {
+    ThreadPoolTaskExecutor executor = new ThreadPoolTaskExecutor();
+    executor.setMaxPoolSize(1);
+    executor.setQueueCapacity(0);
+    executor.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+    executor.setWaitForTasksToCompleteOnShutdown(true);
+    executor.setAwaitTerminationSeconds(60);
+    return executor;
+  }
+
+  @EventListener
+  void recordReports(ApplicationStartedEvent started) {
+    CoordinationClient client = started.getApplicationContext().getBean(CoordinationClient.class);
+    client.onEvent(
+        event -> {
+          if (event instanceof CoordinationEvent.RunsMissed missed) {
+            missed.missed().forEach(due -> Ledger.printDue(missed.name(), due));
+          } else if (event instanceof CoordinationEvent.RunSkipped skipped) {
+            Ledger.printDue(skipped.name(), skipped.due());
+          }
+        });
+    client.onJobEvent(
+        event -> {
+          if (event instanceof JobEvent.RunsDropped dropped) {
+            dropped.dropped().forEach(due -> Ledger.printDue(dropped.name(), due));
+          }
+        });
+  }
+
+  @PreDestroy
+  void close() {
+    System.out.println(DESTROYED);
+  }
+
+  @Profile(PROFILE)
+  @Service
+  static class Work {
+    @WithLock(name = "export")
+    public void export() {
+      Ledger.printBody("export", 5_000);
+    }
+
+    @WithLock(name = "counter")
+    public void count() {
+      Ledger.printBody("counter", 5);
+    }
+
+    @WithLock(name = "offer", waitFor = "100ms")
+    public void order() {
+      Ledger.printBody("offer", 5);
+    }
+
+    @LeaderScheduled(name = "interest", every = "1s")
+    public void addInterest(Instant due) {
+      Ledger.printDue("interest", due);
+      Ledger.printBody("interest", 100);
+    }
+  }
+
+  @Profile(PROFILE)
+  @RestController
+  static class Requests {
+    private final Work work;
+    private final ThreadPoolTaskExecutor exports;
+    private final AtomicInteger counting = new AtomicInteger();
+
+    Requests(Work work, ThreadPoolTaskExecutor exports) {
+      this.work = work;
+      this.exports = exports;
+    }
+
+    @PostMapping("/export")
+    void export() {
+      exports.execute(work::export);
+    }
+
+    @PostMapping("/counter")
+    void count() {
+      counting.incrementAndGet();
+      try {
+        work.count();
+      } finally {
+        counting.decrementAndGet();
+      }
+    }
+
+    @GetMapping("/counter/threads")
+    int threadsInLockedCalls() {
+      return counting.get();
+    }
+
+    @PostMapping("/offer")
+    void order() {
+      work.order();
+    }
+
+    @ExceptionHandler(CoordinationException.class)
+    @ResponseStatus(HttpStatus.SERVICE_UNAVAILABLE)
+    void noLock() {}
+  }
+}
