@@ -13,6 +13,7 @@ import io.tenure.testkit.server.StoreServer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.leader.LeaderSelector;
@@ -40,24 +41,22 @@ class FromLeaderSelectorTest {
     final AtomicInteger steps = new AtomicInteger();
     AutoCloseable election = () -> {};
 
-    void step() throws InterruptedException {
+    /** Like a query, a step does not throw at an interrupt. */
+    void step() {
       mostAtOnce.accumulateAndGet(working.incrementAndGet(), Math::max);
-      try {
-        Thread.sleep(10); // the work
-        steps.incrementAndGet();
-      } finally {
-        working.decrementAndGet();
-      }
+      LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+      steps.incrementAndGet();
+      working.decrementAndGet();
     }
 
-    void work(Lease lease) throws InterruptedException {
+    void work(Lease lease) {
       step();
     }
 
     Replica old() {
       return inOldElection(
           () -> {
-            while (true) {
+            while (!Thread.currentThread().isInterrupted()) {
               step();
             }
           });
@@ -68,7 +67,9 @@ class FromLeaderSelectorTest {
           () -> {
             try (LeaderLatch latch = client.leaderLatch("reports").start()) {
               Optional<Lease> lease = latch.await(Duration.ofMinutes(1));
-              while (lease.isPresent() && lease.get().isHeld()) {
+              while (lease.isPresent()
+                  && lease.get().isHeld()
+                  && !Thread.currentThread().isInterrupted()) {
                 work(lease.get());
               }
             }
@@ -80,7 +81,7 @@ class FromLeaderSelectorTest {
           SingletonTask.start(
               client.leaderLatch("reports"),
               lease -> {
-                while (lease.isHeld()) {
+                while (lease.isHeld() && !Thread.currentThread().isInterrupted()) {
                   work(lease);
                 }
               });

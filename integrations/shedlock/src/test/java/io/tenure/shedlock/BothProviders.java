@@ -35,9 +35,12 @@ record BothProviders(LockProvider old, LockProvider tenure) implements Extensibl
 
     @Override
     public Optional<SimpleLock> extend(Duration atMost, Duration atLeast) {
-      Optional<SimpleLock> first = old.extend(atMost, atLeast);
       Optional<SimpleLock> second = tenure.extend(atMost, atLeast);
-      return first.flatMap(held -> second.map(other -> new Both(held, other)));
+      Optional<SimpleLock> first = second.flatMap(held -> old.extend(atMost, atLeast));
+      if (first.isEmpty()) {
+        second.ifPresent(SimpleLock::unlock);
+      }
+      return first.map(held -> new Both(held, second.get()));
     }
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.CoordinationClient;
+import io.tenure.Lease;
 import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.testkit.FaultyBackend;
@@ -42,10 +43,14 @@ class TwoDeploymentsTest {
   @BeforeEach
   void createTable() throws SQLException {
     database.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+    execute(
+        "CREATE TABLE shedlock (name VARCHAR(64) PRIMARY KEY, lock_until TIMESTAMP(3), locked_at TIMESTAMP(3), locked_by VARCHAR(255))");
+  }
+
+  private void execute(String sql) throws SQLException {
     try (Connection connection = database.getConnection();
         Statement statement = connection.createStatement()) {
-      statement.execute(
-          "CREATE TABLE shedlock (name VARCHAR(64) PRIMARY KEY, lock_until TIMESTAMP(3), locked_at TIMESTAMP(3), locked_by VARCHAR(255))");
+      statement.execute(sql);
     }
   }
 
@@ -104,6 +109,23 @@ class TwoDeploymentsTest {
     held.extend(AN_HOUR, AN_HOUR).orElseThrow().unlock();
 
     assertThat(lock(replica(other))).as("within the extension's lockAtLeastFor").isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"old", "new"})
+  void aFailedExtensionLeavesNeitherLockBehind(String lost) throws SQLException {
+    SimpleLock held = lock(replica("mixed")).orElseThrow();
+    if (lost.equals("old")) {
+      execute("DELETE FROM shedlock");
+    } else {
+      clients.get(0).leases().forEach(Lease::close);
+    }
+
+    assertThat(held.extend(AN_HOUR, Duration.ZERO)).isEmpty();
+
+    // ShedLock calls every lock invalid after an extension, even after a failed one.
+    assertThatThrownBy(held::unlock).isInstanceOf(IllegalStateException.class);
+    assertGetsTheLock(replica("mixed"));
   }
 
   @ParameterizedTest
