@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +24,10 @@ import org.jspecify.annotations.Nullable;
  * the first primary. A host that is read-only by default comes last. For a new client, the order of
  * the hosts decides nothing, and a {@link Tie} has no winner. Each host has a thread until it has
  * answered or timed out.
+ *
+ * <p>While the race waits for a host that does not answer, it keeps asking the hosts that have
+ * failed, because one of them may have come back or been promoted. It never has two attempts
+ * pending for one host.
  */
 final class HostRace {
   private static final ClientLog log = ClientLog.of(HostRace.class);
@@ -37,8 +42,20 @@ final class HostRace {
   /** How often the race checks again, because a host can become eligible between two answers. */
   private static final long LOOK_AGAIN_MILLIS = 100;
 
+  /** How old a host's failure is at least when a race that is still waiting asks it again. */
+  private static final long ASK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  private final List<String> hosts;
   private final Client client;
-  private final List<CompletableFuture<Answer>> answers = new ArrayList<>();
+  private final Attempt attempt;
+  private final ThreadFactory threads;
+
+  /** Each host's first answer. No host is asked again once they are all in, so the race ends. */
+  private final List<CompletableFuture<Answer>> firstAnswers;
+
+  /** Each host's latest answer, which may be pending. Only a failure is ever replaced. */
+  private final List<CompletableFuture<Answer>> answers = new CopyOnWriteArrayList<>();
+
   private final Semaphore arrivals = new Semaphore(0);
 
   /**
@@ -95,7 +112,12 @@ final class HostRace {
     Primary connect(String host) throws SQLException;
   }
 
-  private record Answer(@Nullable Primary primary, @Nullable Throwable failure) {}
+  private record Answer(@Nullable Primary primary, @Nullable Throwable failure, long atNanos) {
+    /** A refused login is not repeated, because a server may block a role that keeps trying. */
+    boolean mayChange() {
+      return failure instanceof SQLException refusal && !Failures.isRefusedLogin(refusal);
+    }
+  }
 
   /**
    * Starts the race.
@@ -103,37 +125,54 @@ final class HostRace {
    * @param hosts in the order of preference
    */
   HostRace(List<String> hosts, Client client, Attempt attempt, ThreadFactory threads) {
+    this.hosts = hosts;
     this.client = client;
-    for (String host : hosts) {
-      boolean isExpected =
-          client == Client.UNDECIDED || (client == Client.AT_HOME && answers.isEmpty());
-      CompletableFuture<Answer> answer = new CompletableFuture<>();
-      answers.add(answer);
-      threads
-          .newThread(
-              () -> {
-                answer.complete(isExpected ? askTwice(attempt, host) : ask(attempt, host));
-                arrivals.release();
-              })
-          .start();
+    this.attempt = attempt;
+    this.threads = threads;
+    for (int i = 0; i < hosts.size(); i++) {
+      answers.add(start(i));
+    }
+    this.firstAnswers = List.copyOf(answers);
+  }
+
+  private CompletableFuture<Answer> start(int position) {
+    String host = hosts.get(position);
+    boolean isExpected = client == Client.UNDECIDED || (client == Client.AT_HOME && position == 0);
+    CompletableFuture<Answer> answer = new CompletableFuture<>();
+    threads
+        .newThread(
+            () -> {
+              answer.complete(isExpected ? askTwice(host) : ask(host));
+              arrivals.release();
+            })
+        .start();
+    return answer;
+  }
+
+  private void askFailedHostsAgain() {
+    for (int i = 0; i < hosts.size(); i++) {
+      Answer latest = answers.get(i).getNow(null);
+      if (latest != null
+          && latest.mayChange()
+          && System.nanoTime() - latest.atNanos() >= ASK_AGAIN_NANOS) {
+        answers.set(i, start(i));
+      }
     }
   }
 
-  private static Answer ask(Attempt attempt, String host) {
+  private Answer ask(String host) {
     try {
-      return new Answer(attempt.connect(host), null);
+      return new Answer(attempt.connect(host), null, System.nanoTime());
     } catch (SQLException | RuntimeException | Error e) {
-      return new Answer(null, e);
+      return new Answer(null, e, System.nanoTime());
     }
   }
 
   /** One refused connection is no reason to leave a server. */
-  private static Answer askTwice(Attempt attempt, String host) {
+  private Answer askTwice(String host) {
     long begunNanos = System.nanoTime();
-    Answer first = ask(attempt, host);
-    if (!(first.failure() instanceof SQLException refusal)
-        || Failures.isRefusedLogin(refusal)
-        || hasTimedOut(begunNanos)) {
+    Answer first = ask(host);
+    if (!first.mayChange() || hasTimedOut(begunNanos)) {
       return first;
     }
     try {
@@ -141,7 +180,7 @@ final class HostRace {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    return ask(attempt, host);
+    return ask(host);
   }
 
   /** Distinguishes a timeout from a refusal by the elapsed time. No timeout is below a second. */
@@ -151,15 +190,15 @@ final class HostRace {
 
   /** Completes when all hosts have answered, with one host for each primary's identity. */
   CompletableFuture<Map<String, String>> primaries() {
-    return Stages.all(answers).thenApply(done -> hostsByIdentity(any -> true));
+    return Stages.all(firstAnswers).thenApply(done -> hostsByIdentity(any -> true));
   }
 
   private Map<String, String> hostsByIdentity(Predicate<Primary> counts) {
-    Map<String, String> hosts = new LinkedHashMap<>();
+    Map<String, String> found = new LinkedHashMap<>();
     for (CompletableFuture<Answer> answer : answers) {
-      primary(answer).filter(counts).ifPresent(it -> hosts.putIfAbsent(it.identity(), it.host()));
+      primary(answer).filter(counts).ifPresent(it -> found.putIfAbsent(it.identity(), it.host()));
     }
-    return hosts;
+    return found;
   }
 
   private static Optional<Primary> primary(CompletableFuture<Answer> answer) {
@@ -198,6 +237,7 @@ final class HostRace {
     while (true) {
       Optional<Primary> best = Optional.empty();
       boolean mayImprove = false;
+      boolean haveAllAnswered = firstAnswers.stream().allMatch(CompletableFuture::isDone);
       boolean isHomeOpen = client == Client.AT_HOME && !answers.get(0).isDone();
       for (CompletableFuture<Answer> answer : answers) {
         mayImprove |= !answer.isDone();
@@ -209,13 +249,16 @@ final class HostRace {
           break;
         }
       }
-      if (!mayImprove) {
+      if (!mayImprove || (best.isEmpty() && haveAllAnswered)) {
         return best;
       }
       if (best.isEmpty()
           || client == Client.UNDECIDED
           || (isHomeOpen && !best.get().hasLiveSessions())) {
         // A home that is merely slow must not lose to a server that no client uses.
+        if (!haveAllAnswered) {
+          askFailedHostsAgain();
+        }
         boolean unused = arrivals.tryAcquire(LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
         continue;
       }
@@ -240,8 +283,8 @@ final class HostRace {
    */
   private SQLException failure() {
     List<SQLException> failures = new ArrayList<>();
-    for (CompletableFuture<Answer> future : answers) {
-      Answer answer = future.join();
+    for (int i = 0; i < hosts.size(); i++) {
+      Answer answer = answers.get(i).getNow(firstAnswers.get(i).join());
       Primary other = answer.primary();
       if (other != null) {
         failures.add(

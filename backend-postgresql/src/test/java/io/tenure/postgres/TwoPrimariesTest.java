@@ -42,6 +42,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two of the listed hosts accept writes, because a former primary has started again. */
@@ -262,30 +263,39 @@ class TwoPrimariesTest extends WithDatabase {
     return asked;
   }
 
-  @Test
-  void aLateAnswerIsNotComparedWithOutdatedOnes() throws Exception {
+  /** Beside a silent host, the late answer is that to a repeated attempt. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLateAnswerIsNotComparedWithOutdatedOnes(boolean besideSilentHost) throws Exception {
     bringFormerPrimaryBack();
-    AtomicInteger attempts = new AtomicInteger();
-    CompletableFuture<Boolean> asked = new CompletableFuture<>();
+    AtomicInteger refusals = new AtomicInteger(besideSilentHost ? 1 : 0);
+    CompletableFuture<Connection> late = new CompletableFuture<>();
+    CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    List<String> names = List.of(PROMOTED.address(), former.address(), "silent");
     PrimaryFinder.Hosts hosts =
         new PrimaryFinder.Hosts(
-            List.of(PROMOTED.address(), former.address()),
+            names.subList(0, besideSilentHost ? 3 : 2),
             false,
             host -> {
-              if (host.equals(PROMOTED.address()) && asked.complete(true)) {
-                throw new SQLException("still a standby", "08001");
-              }
-              if (host.equals(former.address()) && attempts.getAndIncrement() > 0) {
-                throw new SQLException("stopped again", "08001");
-              }
-              if (host.equals(former.address())) {
+              if (host.equals("silent")) {
+                ended.join();
+              } else if (host.equals(PROMOTED.address())) {
+                // It is a standby until the client has given up the late answer.
+                if (late.isDone() && late.join().isClosed()) {
+                  return Database.connect(url);
+                }
+              } else if (!late.isDone() && refusals.getAndDecrement() <= 0) {
                 new CompletableFuture<Boolean>().completeOnTimeout(true, 600, MILLISECONDS).join();
+                late.complete(Database.connect(at(host)));
+                return late.join();
               }
-              return Database.connect(at(host));
+              throw new SQLException("no primary", "08001");
             });
 
     try (Connection connection = finder().open(hosts)) {
       assertThat(connection.getMetaData().getURL()).contains(PROMOTED.address());
+    } finally {
+      ended.complete(true);
     }
   }
 
@@ -329,12 +339,15 @@ class TwoPrimariesTest extends WithDatabase {
     }
   }
 
-  @Test
-  void aSlowAnswerDoesNotBreakATieThatTheClientHasSeen() {
+  @ParameterizedTest
+  @CsvSource({"1000, 0", "0, 1"})
+  void aSlowAnswerOrOneRefusalDoesNotBreakATieThatTheClientHasSeen(
+      int laterDelayMillis, int laterRefusals) {
     bringFormerPrimaryBack();
     answer(patient.store(url).openSession());
     answer(patient.store(at(former.address())).openSession());
     AtomicInteger delayMillis = new AtomicInteger();
+    AtomicInteger refusals = new AtomicInteger();
     PrimaryFinder finder = finder(task -> delayMillis.get() == 0 ? inline(task) : new Thread(task));
     PrimaryFinder.Hosts hosts =
         new PrimaryFinder.Hosts(
@@ -342,6 +355,9 @@ class TwoPrimariesTest extends WithDatabase {
             false,
             host -> {
               if (host.equals(PROMOTED.address())) {
+                if (refusals.getAndDecrement() > 0) {
+                  throw new SQLException("too many clients", "53300");
+                }
                 new CompletableFuture<Boolean>()
                     .completeOnTimeout(true, delayMillis.get(), MILLISECONDS)
                     .join();
@@ -350,7 +366,8 @@ class TwoPrimariesTest extends WithDatabase {
             });
     assertThatThrownBy(() -> finder.open(hosts)).hasMessageContaining("cannot tell");
 
-    delayMillis.set(1_000);
+    delayMillis.set(laterDelayMillis);
+    refusals.set(laterRefusals);
     assertThatThrownBy(() -> finder.open(hosts)).hasMessageContaining("cannot tell");
   }
 
