@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A session ends when it is not renewed any more, whatever the server's clock says. */
@@ -31,17 +32,24 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ExpiryTest extends WithDatabase {
   private static final Duration TTL = Duration.ofSeconds(2);
 
-  /** Its last renewal seems to be long ago, or still to come. */
+  /**
+   * Its last renewal seems to be long ago, or still to come. After a refused {@code tryLock}, a
+   * client follows the holder's session without waiting for the lock.
+   */
   @ParameterizedTest
-  @ValueSource(strings = {"-1 day", "1 day"})
-  void aJumpOfTheClockEndsADeadSessionNoEarlierAndALiveOneNever(String jump)
+  @CsvSource({"-1 day, false", "1 day, false", "-1 day, true", "1 day, true"})
+  void aJumpOfTheClockEndsADeadSessionNoEarlierAndALiveOneNever(String jump, boolean triesFirst)
       throws InterruptedException {
     patient.unaware(PostgresBackend.connect(url)).lock("live").acquire();
     database.execute("UPDATE tenure_session SET renewed = renewed + '" + jump + "'");
     long begun = System.nanoTime();
     plantDeadHolder(jump);
+    CoordinationClient client = patient.client(url);
+    if (triesFirst) {
+      assertThat(client.lock("live").asLock().tryLock()).isFalse();
+    }
 
-    assertThat(answer(patient.client(url).lock("x").acquireAsync()).isHeld()).isTrue();
+    assertThat(answer(client.lock("x").acquireAsync()).isHeld()).isTrue();
     assertThat(System.nanoTime() - begun).isGreaterThanOrEqualTo(TTL.toNanos());
     assertThat(database.number("SELECT count(*) FROM tenure_entry WHERE queue LIKE '%/live'"))
         .isOne();
