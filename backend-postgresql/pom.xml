@@ -88,6 +88,7 @@
         <configuration>
           <!-- This order starts PostgresContractTest, the slowest test, early. -->
           <runOrder>alphabetical</runOrder>
+          <excludedGroups>${tests.excluded},safety-only &amp; !safety</excludedGroups>
         </configuration>
       </plugin>
     </plugins>

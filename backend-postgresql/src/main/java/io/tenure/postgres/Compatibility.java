@@ -23,7 +23,7 @@ final class Compatibility {
 
   static void checkServer(Db db) throws SQLException {
     try (Statement statement = db.connection().createStatement();
-        ResultSet version = statement.executeQuery("SELECT version()")) {
+        ResultSet version = statement.executeQuery(Routing.preferPrimary("SELECT version()"))) {
       version.next();
       checkServer(version.getString(1));
     }

@@ -45,10 +45,17 @@ final class Enqueuing {
         ORDER BY revision OFFSET 0) e"""
           .formatted(FLOORS, ExpiryQueries.isLate(1));
 
-  private static final String IS_NOT_WITHDRAWN =
+  /**
+   * An SQL condition that is true if the entry has not been withdrawn, and the transaction holds
+   * the queue's lock. It normally holds that lock already, but a proxy may have {@linkplain Routing
+   * sent} that statement to a standby, and revisions must grow in commit order even then.
+   */
+  private static final String MAY_JOIN =
       """
       NOT EXISTS (SELECT FROM tenure_withdrawn
-        WHERE session = :session AND queue = n.queue AND id = n.id OFFSET 0)""";
+        WHERE session = :session AND queue = n.queue AND id = n.id OFFSET 0)
+      AND pg_try_advisory_xact_lock(%s)"""
+          .formatted(Entries.lockKey("n.queue"));
 
   /**
    * An SQL condition that is true if the entry to be added is not yet in its queue, and has not
@@ -60,7 +67,7 @@ final class Enqueuing {
         WHERE queue = n.queue AND revision >= n.floor AND id = n.id OFFSET 0)
       AND
       """
-          + IS_NOT_WITHDRAWN;
+          + MAY_JOIN;
 
   /** Like {@link #IS_NEW}, but also requires that the queue is empty. */
   private static final String IS_FIRST =
@@ -68,7 +75,7 @@ final class Enqueuing {
       NOT EXISTS (SELECT FROM tenure_entry WHERE queue = n.queue AND revision >= n.floor OFFSET 0)
       AND
       """
-          + IS_NOT_WITHDRAWN;
+          + MAY_JOIN;
 
   /**
    * Adds independent entries to different queues, each with its own revision. The queues are read

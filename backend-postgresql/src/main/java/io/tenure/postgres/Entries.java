@@ -29,7 +29,8 @@ final class Entries {
   static final String LOCK =
       """
       SELECT pg_advisory_xact_lock(key) FROM (
-        SELECT hashtextextended(each(:queues), 74656) AS key ORDER BY key) keys""";
+        SELECT %s AS key ORDER BY key) keys"""
+          .formatted(lockKey("each(:queues)"));
 
   /**
    * Notifies the waiters behind a deleted row, to which the statement must give the alias {@code
@@ -101,6 +102,11 @@ final class Entries {
   }
 
   private Entries() {}
+
+  /** Returns an SQL expression for the key of a queue's {@link #LOCK}. */
+  static String lockKey(String queue) {
+    return "hashtextextended(%s, 74656)".formatted(queue);
+  }
 
   static QueueView read(Db db, QueueName queue, Detail detail) throws SQLException {
     Map<String, ?> values =

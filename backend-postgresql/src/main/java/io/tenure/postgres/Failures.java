@@ -41,6 +41,10 @@ final class Failures {
 
   private static final String RESOLUTION_UNKNOWN = "08007";
 
+  private static final String MISROUTED =
+      "a proxy has sent a query to a standby of PostgreSQL, and Tenure needs the primary: connect"
+          + " to the primary, or turn off the proxy's load balancing for Tenure";
+
   private Failures() {}
 
   /**
@@ -52,6 +56,10 @@ final class Failures {
     if (isLockTimeout(e)) {
       return new StoreException.InUse(
           "another transaction holds a lock on Tenure's tables: " + e.getMessage());
+    }
+    if (Routing.hasReachedStandby(e)) {
+      // The primary may have committed the rest of the transaction.
+      return new StoreException(sent ? Outcome.UNKNOWN : Outcome.NOT_DONE, MISROUTED, e);
     }
     String state = e.getSQLState() == null ? "" : e.getSQLState();
     return new StoreException(
@@ -80,13 +88,13 @@ final class Failures {
   }
 
   /**
-   * Returns whether a standby has refused a read-write transaction. The SQL state alone stands for
-   * any unsupported feature, and the message may be translated, so the check uses the name of the
-   * server routine that raised the error.
+   * Returns whether a standby has refused a query or a read-write transaction. The latter's SQL
+   * state stands for any unsupported feature, and the message may be translated, so the check uses
+   * the name of the server routine that raised the error.
    */
   static boolean isStandby(SQLException e) {
     if (!"0A000".equals(e.getSQLState())) {
-      return false;
+      return Routing.hasReachedStandby(e);
     }
     ServerErrorMessage details =
         e instanceof PSQLException driver ? driver.getServerErrorMessage() : null;

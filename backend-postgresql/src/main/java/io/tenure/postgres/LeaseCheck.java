@@ -38,7 +38,8 @@ final class LeaseCheck {
    * so the TTL is taken from the entry instead of the session.
    */
   private static final String LOCK_ROWS =
-      """
+      Routing.requirePrimary(
+          """
       SELECT count(*) = max(together), pg_advisory_xact_lock_shared(max(session)),
         CASE WHEN count(*) > 0 THEN set_config('idle_in_transaction_session_timeout', least(
           max(substring(encode(payload, 'escape') FROM E'\\nttl=([0-9]+)')::bigint), nullif(1000 *
@@ -54,9 +55,13 @@ final class LeaseCheck {
         AND id = (SELECT max(session + 0) FROM tenure_entry WHERE revision + 0 = ?);
       ROLLBACK TO SAVEPOINT tenure_require;
       RELEASE SAVEPOINT tenure_require"""
-          .formatted(History.CURRENT);
+              .formatted(History.CURRENT));
 
-  private static final String FIND = "SELECT FROM tenure_entry WHERE revision + 0 = ?";
+  /** A standby may answer, because {@link #isStoredIn} accepts any connection. */
+  private static final String FIND =
+      Routing.preferPrimary("SELECT FROM tenure_entry WHERE revision + 0 = ?");
+
+  private static final String SCHEMAS = Routing.preferPrimary(SchemaChoice.WRITABLE);
 
   private final SchemaChoice choice;
 
@@ -113,7 +118,7 @@ final class LeaseCheck {
   }
 
   private static List<Schema> schemas(Connection connection) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(SchemaChoice.WRITABLE)) {
+    try (PreparedStatement statement = connection.prepareStatement(SCHEMAS)) {
       statement.execute();
       return Row.all(statement, 0).get(0).stream().map(row -> new Schema(row.text(0))).toList();
     }

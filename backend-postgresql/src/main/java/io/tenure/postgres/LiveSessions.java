@@ -47,7 +47,7 @@ final class LiveSessions {
   static boolean exist(Connection connection, Optional<Schema> known) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       for (Schema schema : known.isPresent() ? List.of(known.get()) : schemas(statement)) {
-        statement.execute(schema.qualify(LIVE));
+        statement.execute(schema.qualify(Routing.preferPrimary(LIVE)));
         statement.getMoreResults();
         try (ResultSet live = statement.getResultSet()) {
           if (live.next()) {
@@ -67,7 +67,7 @@ final class LiveSessions {
 
   private static List<Schema> schemas(Statement statement) throws SQLException {
     List<Schema> schemas = new ArrayList<>();
-    try (ResultSet names = statement.executeQuery(SCHEMAS)) {
+    try (ResultSet names = statement.executeQuery(Routing.preferPrimary(SCHEMAS))) {
       while (names.next()) {
         schemas.add(new Schema(names.getString(1)));
       }

@@ -93,7 +93,7 @@ final class OwnConnections implements Connector {
       throws SQLException {
     try (Connection connection = open(name, timeout, finder);
         Statement statement = connection.createStatement();
-        ResultSet schemas = statement.executeQuery(SchemaChoice.WRITABLE)) {
+        ResultSet schemas = statement.executeQuery(Routing.preferPrimary(SchemaChoice.WRITABLE))) {
       return schemas.next();
     } catch (SQLException e) {
       if (UNUSABLE_DATABASE.contains(String.valueOf(e.getSQLState()))) {

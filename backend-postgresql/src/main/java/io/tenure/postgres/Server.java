@@ -17,7 +17,8 @@ record Server(String identity, boolean isStandby, ReadOnlyDefault.Value readOnly
       "extract(epoch FROM pg_postmaster_start_time()) || '/' || current_database()";
 
   private static final String QUERY =
-      "SELECT %s, pg_is_in_recovery(), %s".formatted(IDENTITY, ReadOnlyDefault.VALUE);
+      Routing.preferPrimary(
+          "SELECT %s, pg_is_in_recovery(), %s".formatted(IDENTITY, ReadOnlyDefault.VALUE));
 
   /** Returns whether the server would accept the transactions of a client. */
   boolean isUsable(ReadOnlyDefault client) {

@@ -13,7 +13,7 @@ import org.postgresql.util.PGobject;
 
 /**
  * One or more statements with named parameters such as {@code :queue}, which are sent together in
- * one round trip.
+ * one round trip. {@link Routing} makes sure that no standby answers any of them.
  *
  * <p>In a select list, {@code each(:queues)} yields a row for each element of an array. If all such
  * arrays have exactly one element, the statements are sent with plain parameters instead. The
@@ -25,7 +25,7 @@ final class Sql {
    * Begins each transaction, and overrides the settings of the connection and its role.
    *
    * <ul>
-   *   <li>A standby refuses READ WRITE, so even a read cannot return stale data.
+   *   <li>READ WRITE overrides a read-only default, and a standby refuses it.
    *   <li>{@link ReadOnlyDefault} refuses a database that has been made read-only.
    *   <li>At a stricter isolation, a statement that follows a lock would not see what was committed
    *       before the lock was free.
@@ -93,7 +93,7 @@ final class Sql {
   }
 
   private Sql(String text, int skipped) {
-    Matcher found = PARAMETER.matcher(text);
+    Matcher found = PARAMETER.matcher(Routing.requirePrimary(text));
     this.parameters =
         found.results().map(one -> new Parameter(one.group(2), one.group(1) != null)).toList();
     this.forMany = found.replaceAll(one -> one.group(1) == null ? "?" : "unnest(?");

@@ -112,7 +112,9 @@ final class Store implements StoreConnection, ReportsHeartbeats {
     this.requests = threads("request", abandoned, false, () -> false);
     this.keeper = threads("keeper", abandoned, true, this::needsKeeper);
     this.expiry = new Expiry(requests, tables, warnings);
-    this.watches = new Watches(keeper, tables, expiry, this::mayListen, settings.pollEvery());
+    PgpoolCheck pgpool = new PgpoolCheck(settings.threads().apply("check"));
+    this.watches =
+        new Watches(keeper, tables, expiry, this::mayListen, pgpool, settings.pollEvery());
     this.sweeper = new Sweeper(expiry, watches);
     this.sessions = new OwnSessions(spec, tables, finder, requests, keeper);
   }

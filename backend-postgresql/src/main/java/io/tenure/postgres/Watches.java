@@ -52,7 +52,8 @@ final class Watches {
   private final Tables tables;
   private final Expiry expiry;
   private final BooleanSupplier mayListen;
-  private final long everyNanos;
+  private final PgpoolCheck pgpool;
+  private final Duration every;
   private final Set<EntryWatch> entries = ConcurrentHashMap.newKeySet();
   private final Set<QueueWatch> queues = ConcurrentHashMap.newKeySet();
 
@@ -83,15 +84,30 @@ final class Watches {
    * @param keeper runs the loop, on one thread and one connection
    * @param mayListen returns whether the loop may use LISTEN, which it may not if the user has
    *     chosen polling or the pool cannot spare a connection
-   * @param every how often to poll everything
+   * @param pgpool is asked before the loop first uses LISTEN
+   * @param every how often to poll everything, unless the loop finds that it is behind Pgpool
    */
   Watches(
-      Requests keeper, Tables tables, Expiry expiry, BooleanSupplier mayListen, Duration every) {
+      Requests keeper,
+      Tables tables,
+      Expiry expiry,
+      BooleanSupplier mayListen,
+      PgpoolCheck pgpool,
+      Duration every) {
     this.keeper = keeper;
     this.tables = tables;
     this.expiry = expiry;
     this.mayListen = mayListen;
-    this.everyNanos = every.toNanos();
+    this.pgpool = pgpool;
+    this.every = every;
+  }
+
+  private boolean mayListen() {
+    return mayListen.getAsBoolean() && !pgpool.hasDetected();
+  }
+
+  private Duration every() {
+    return pgpool.hasDetected() ? PgpoolCheck.POLL_INTERVAL : every;
   }
 
   Subscription entry(PostgresSession session, Entry entry, boolean own, EntryListener listener) {
@@ -159,11 +175,11 @@ final class Watches {
         start();
       }
     } else if (isListening()
-        || (hasWatches() && (mayListen.getAsBoolean() || !fresh.isEmpty() || isDue(nowNanos)))
+        || (hasWatches() && (mayListen() || !fresh.isEmpty() || isDue(nowNanos)))
         || expiry.isDue(nowNanos)) {
       keeper.ask((Requests.IdempotentWork<Boolean>) this::step).whenComplete(this::stepped);
     } else {
-      nextAfter(Math.min(STEP_MILLIS, TimeUnit.NANOSECONDS.toMillis(everyNanos)));
+      nextAfter(Math.min(STEP_MILLIS, every().toMillis()));
     }
   }
 
@@ -186,7 +202,7 @@ final class Watches {
   }
 
   private boolean isDue(long nowNanos) {
-    return nowNanos - lookedAtNanos >= everyNanos;
+    return nowNanos - lookedAtNanos >= every().toNanos();
   }
 
   /**
@@ -199,7 +215,11 @@ final class Watches {
     if (hasWatches()) {
       usedAtNanos = nowNanos;
     }
-    boolean listens = !closed && mayListen.getAsBoolean() && nowNanos - usedAtNanos <= LINGER_NANOS;
+    boolean listens =
+        !closed
+            && mayListen()
+            && nowNanos - usedAtNanos <= LINGER_NANOS
+            && !pgpool.detects(db.connection());
     boolean mayHaveMissed = listens && notifications.listen(db.connection());
     if (!listens) {
       notifications.stop(db.connection());

@@ -145,7 +145,14 @@ class FailOverTest {
     CoordinationClient client = patient.client(standby.url());
     CompletableFuture<Lease> waiting = client.lock("x").acquireAsync();
     patient.awaitRetry("a read-only standby");
-    patient.client(url).lock("first").acquire().close();
+    PostgresBackend backend = PostgresBackend.connect(url);
+    try (Lease first = patient.client(backend).lock("first").acquire();
+        Connection reader = Database.connect(standby.url())) {
+      servers.awaitReplication();
+      // An application may ask these questions on any connection.
+      assertThat(backend.isStoredIn(reader, first)).isTrue();
+      assertThat(Server.of(reader).isStandby()).isTrue();
+    }
     servers.awaitReplication();
 
     // It could be behind.

@@ -19,7 +19,7 @@ import java.util.Map;
  * A real PostgreSQL server under test. It does not vacuum, since that would count as writes. A
  * heartbeat is a write here; a trigger counts them.
  */
-final class PostgresFixture implements BackendFixture {
+class PostgresFixture implements BackendFixture {
   private static final String COUNT_HEARTBEATS =
       """
       CREATE TABLE heartbeat ();
@@ -33,20 +33,33 @@ final class PostgresFixture implements BackendFixture {
   private static final String ALLOW_FOREIGN =
       "ALTER TABLE tenure_entry ALTER COLUMN session DROP NOT NULL";
 
-  private final StoreServer server =
-      Servers.postgresql()
-          .arguments("--max_connections=700", "--autovacuum=off", "--shared_buffers=64MB")
-          .unsafeNoFsync()
-          .start();
-  private final Database database = new Database(server.url());
+  private final StoreServer server;
+  private final int clientsPort;
+  private final Database database;
 
   PostgresFixture() {
+    this(
+        Servers.postgresql()
+            .arguments("--max_connections=700", "--autovacuum=off", "--shared_buffers=64MB")
+            .unsafeNoFsync()
+            .start());
+  }
+
+  private PostgresFixture(StoreServer server) {
+    this(server, server.port());
+  }
+
+  /** Takes over a server that the clients reach through another port of its host. */
+  PostgresFixture(StoreServer server, int clientsPort) {
+    this.server = server;
+    this.clientsPort = clientsPort;
+    this.database = new Database(server.url());
     database.execute(Tables.sql() + COUNT_HEARTBEATS + ALLOW_FOREIGN);
   }
 
   /** The server's URL for other processes. */
   String url() {
-    return server.url();
+    return server.url().replace(server.address(), server.host() + ":" + clientsPort);
   }
 
   @Override
@@ -56,13 +69,13 @@ final class PostgresFixture implements BackendFixture {
 
   @Override
   public Backend newBackend() {
-    return PostgresBackend.connect(server.url());
+    return PostgresBackend.connect(url());
   }
 
   /** Idle threads end, for which every test would wait. */
   @Override
   public Backend newProbe() {
-    return PostgresBackend.builder(server.url())
+    return PostgresBackend.builder(url())
         .threads(job -> task -> DaemonThread.of("probe-" + job, task))
         .build();
   }
@@ -70,7 +83,7 @@ final class PostgresFixture implements BackendFixture {
   @Override
   public Link newLink() {
     try {
-      TcpProxy proxy = TcpProxy.to(server.host(), server.port());
+      TcpProxy proxy = TcpProxy.to(server.host(), clientsPort);
       return Link.through(
           proxy, PostgresBackend.connect(server.url().replace(server.address(), proxy.address())));
     } catch (IOException e) {

@@ -2,6 +2,7 @@ package io.tenure.fencing;
 
 import io.tenure.FencingToken;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLIntegrityConstraintViolationException;
@@ -9,7 +10,6 @@ import java.sql.SQLTransactionRollbackException;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -80,7 +80,7 @@ final class FenceTable {
   }
 
   void createUnlessExists(Connection connection) throws SQLException {
-    String product = product(connection);
+    String product = Sql.product(connection);
     if (product.contains("oracle")) {
       throw new SQLFeatureNotSupportedException(
           "the guard's table needs the column RESOURCE, which is a reserved word in Oracle: use"
@@ -97,10 +97,6 @@ final class FenceTable {
     } finally {
       H2_ALTER_LOCK.unlock();
     }
-  }
-
-  private static String product(Connection connection) throws SQLException {
-    return connection.getMetaData().getDatabaseProductName().toLowerCase(Locale.ROOT);
   }
 
   private static boolean isMySql(String product) {
@@ -160,7 +156,7 @@ final class FenceTable {
    * @return whether the database is one of these
    */
   boolean avoidGapLock(Connection tx, String resource) throws SQLException {
-    boolean isMySql = isMySql(product(tx));
+    boolean isMySql = isMySql(Sql.product(tx));
     if (isMySql) {
       Sql.update(
           tx,
@@ -315,8 +311,9 @@ final class FenceTable {
   }
 
   private Optional<SQLException> failureToRead(Connection connection, String columns) {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute("SELECT " + columns + " FROM " + name + " WHERE 1 = 0");
+    String sql = "SELECT " + columns + " FROM " + name + " WHERE 1 = 0";
+    try {
+      Sql.query(connection, sql, List.of(), ResultSet::next);
       return Optional.empty();
     } catch (SQLException e) {
       return Optional.of(e);

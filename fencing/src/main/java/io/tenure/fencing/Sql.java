@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -23,6 +24,12 @@ final class Sql {
    * holds the write lock, or has written since this transaction took its snapshot.
    */
   private static final int SQLITE_BUSY = 5;
+
+  /**
+   * Keeps Pgpool-II from sending a query to a standby. Where a standby answers all the same, its
+   * outdated row admits no token, because only a write or a locking read does that.
+   */
+  private static final String TO_PRIMARY = "/*NO LOAD BALANCE*/ ";
 
   private static final String NAME = "[A-Za-z_][A-Za-z0-9_]*";
   private static final Pattern COLUMN = Pattern.compile(NAME);
@@ -93,9 +100,15 @@ final class Sql {
     }
   }
 
+  /** Returns the database's name in lower case. */
+  static String product(Connection connection) throws SQLException {
+    return connection.getMetaData().getDatabaseProductName().toLowerCase(Locale.ROOT);
+  }
+
   static <T> T query(Connection connection, String sql, List<?> parameters, Reader<T> reader)
       throws SQLException {
-    try (PreparedStatement statement = prepare(connection, sql, parameters);
+    String routed = product(connection).equals("postgresql") ? TO_PRIMARY + sql : sql;
+    try (PreparedStatement statement = prepare(connection, routed, parameters);
         ResultSet rows = statement.executeQuery()) {
       return reader.read(rows);
     } catch (SQLException e) {
