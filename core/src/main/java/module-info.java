@@ -62,6 +62,7 @@ module io.tenure.core {
       io.tenure.zookeeper;
   exports io.tenure.internal.queue to
       io.tenure.fencing,
+      io.tenure.shedlock,
       io.tenure.spring;
   exports io.tenure.internal.tls to
       io.tenure.consul,

@@ -173,7 +173,8 @@ public final class ClientBuilder {
   /**
    * Limits how many threads wait for locks during an outage of the store, so that the application
    * keeps threads for its other work. The client knows of an outage when it has been asking the
-   * store for a {@linkplain #requestTimeout request timeout} without any answer. If this many
+   * store for a {@linkplain #requestTimeout request timeout} without any answer, or has failed to
+   * open a session for that long, as in a quarantine that it does not wait out. If this many
    * threads are blocked in calls for locks by then, a further call waits for about 100 ms, checks
    * again, and throws a {@link BackendUnavailableException}.
    *

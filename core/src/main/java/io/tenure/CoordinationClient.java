@@ -270,11 +270,12 @@ public interface CoordinationClient extends AutoCloseable {
    * {@linkplain ClientBuilder#safetyMargin safety margin} before it closes that session.
    *
    * <p>This method never throws. It blocks for at most the latches' drain time, the safety margin
-   * and a few request timeouts. A second call waits for the first call. An interrupt ends the wait
-   * and leaves the thread's interrupt flag set, while closing continues in another thread. If the
-   * process exits before closing has finished, the session ends when its TTL expires. When called
-   * from one of this client's own callbacks or tasks, this method does not wait, to avoid a
-   * deadlock.
+   * and a few request timeouts. A store that is down is waited for only once, for about one request
+   * timeout, and the connection may then finish closing in another thread. A second call waits for
+   * the first call. An interrupt ends the wait and leaves the thread's interrupt flag set, while
+   * closing continues in another thread. If the process exits before closing has finished, the
+   * session ends when its TTL expires. When called from one of this client's own callbacks or
+   * tasks, this method does not wait, to avoid a deadlock.
    */
   @Override
   void close();

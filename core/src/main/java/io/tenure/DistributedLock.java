@@ -32,8 +32,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An uncontended acquire takes one round trip and one quorum write. On etcd, ZooKeeper and
  * Consul, the store notifies waiters. On the other servers, they poll, either instead of
- * notifications or in addition to them. A waiter that gives up, for any reason, leaves the queue
- * and is never granted the lock later.
+ * notifications or in addition to them. A waiter that gives up, for any reason, is never granted
+ * the lock later. Its entry in the store's queue is removed in the background, or passes to its
+ * client's next caller if that one waits for the same kind of lease. An overloaded lock therefore
+ * keeps granting. Readers, single attempts and calls for several names pass nothing on.
  *
  * <p>Instances are thread-safe, come from {@link CoordinationClient#lock}, and need not be closed.
  */
@@ -69,7 +71,7 @@ public interface DistributedLock {
    * calls this method again deadlocks.
    *
    * @return the lease, held at the moment of return
-   * @throws InterruptedException if the thread is interrupted; nothing is held and no entry is left
+   * @throws InterruptedException if the thread is interrupted; the call then holds nothing
    * @throws BackendRefusedException if the store refuses permanently, for example for missing
    *     permissions
    * @throws ClientClosedException if the client is or becomes closed
@@ -83,8 +85,9 @@ public interface DistributedLock {
    * therefore waits for about one TTL to find out.
    *
    * @return the lease, or empty if another holder or waiter is ahead in the queue
-   * @throws InterruptedException if the thread is interrupted; nothing is held and no entry is left
-   * @throws BackendUnavailableException if the store did not answer within the request timeout
+   * @throws InterruptedException if the thread is interrupted; the call then holds nothing
+   * @throws BackendUnavailableException if the store did not answer within the request timeout, or
+   *     sooner because of {@link ClientBuilder#maxWaitingInOutage}
    * @throws BackendRefusedException if the store refuses permanently
    * @throws ClientClosedException if the client is or becomes closed
    */
@@ -95,10 +98,10 @@ public interface DistributedLock {
    *
    * <p>The timeout may be shorter than one round trip to a healthy store, so a missing answer is
    * not always a failure. If the store has not answered when the timeout expires, this method
-   * throws in two cases: a request has failed, or {@code timeout} is at least as long as the
-   * client's request timeout. In all other cases it returns empty, <b>even if the lock is free</b>,
-   * and the client logs that once. {@link LeaseLock#tryLock(long, java.util.concurrent.TimeUnit)
-   * asLock().tryLock} waits for the answer instead.
+   * throws in two cases: a request has failed, or both {@code timeout} and the store's silence have
+   * lasted for the client's request timeout. In all other cases it returns empty, <b>even if the
+   * lock is free</b>, and the client logs that once. {@link LeaseLock#tryLock(long,
+   * java.util.concurrent.TimeUnit) asLock().tryLock} waits for the answer instead.
    *
    * <p>This method returns on time even if the holder seems to be dead, and the client logs that
    * case once. On the SQL databases, Redis, MongoDB and Kubernetes, a program that lives for less
@@ -107,9 +110,9 @@ public interface DistributedLock {
    *
    * @param timeout how long to wait; zero is the same as {@link #tryAcquire()}
    * @return the lease, or empty if it was not granted in that time
-   * @throws InterruptedException if the thread is interrupted; nothing is held and no entry is left
+   * @throws InterruptedException if the thread is interrupted; the call then holds nothing
    * @throws BackendUnavailableException if the store has not answered in time, under the conditions
-   *     described above
+   *     described above, or sooner because of {@link ClientBuilder#maxWaitingInOutage}
    * @throws BackendRefusedException if the store refuses permanently
    * @throws ClientClosedException if the client is or becomes closed
    * @throws IllegalArgumentException if {@code timeout} is negative

@@ -78,7 +78,7 @@ public interface LeaseLock extends Lock {
    * @return as for {@link #tryLock()}
    * @throws InterruptedException if the thread is interrupted; the call does not count
    * @throws BackendUnavailableException as for {@link #tryLock()}, but not before {@code time} has
-   *     passed
+   *     passed, unless {@link ClientBuilder#maxWaitingInOutage} ends the call
    */
   @Override
   boolean tryLock(long time, TimeUnit unit) throws InterruptedException;

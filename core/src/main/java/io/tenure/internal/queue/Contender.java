@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  *     contender for all of them.
  *  5. QueueEntry asks GrantRule whether the entries ahead allow its entry to hold the lock, and
  *     passes the answer to EntryMachine. While the entry is blocked, Predecessors watches the
- *     entries ahead and reads the queue again when necessary.
+ *     entries ahead and reads the queue again when necessary. If the caller gives up meanwhile,
+ *     EntryPassing lets the client's next caller continue with the entry.
  *  6. When the entry may hold the lock (allowed), the contender grants the lock (grant). No other
  *     code grants a lock.
  *  7. The grant creates the HeldLease, which the caller receives if the lease is still held.
@@ -62,7 +63,8 @@ import org.jspecify.annotations.Nullable;
  * creates one {@link HeldLease}, and the contender ends with that lease. Only the lane may use this
  * class.
  */
-public final class Contender implements SessionKeeper.User, EntryOwner, LocalQueue.Member {
+public final class Contender
+    implements SessionKeeper.User, EntryOwner, EntryPassing.Caller<Contender> {
   /**
    * What a contender asks for: the queues of the locks or the election, without duplicates, the
    * kind of lock (exclusive or shared), the lease's time limit, and its loss policy.
@@ -133,7 +135,12 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
       return false;
     }
 
-    /** Reports that the contender begins to ask the store, for the first time or after a loss. */
+    /** Returns whether the contender may take part in {@link EntryPassing}. */
+    default boolean sharesEntries() {
+      return false;
+    }
+
+    /** Reports that the contender begins to ask the store, with a new or an inherited entry. */
     default void asking() {}
 
     /** Reports that a single attempt has found the lock taken, so the contender leaves. */
@@ -379,8 +386,9 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
   }
 
   /**
-   * Stops waiting for the lock and removes the contender's entries from the store. Once the lock
-   * was granted, this method does nothing, because the lease then removes the entries.
+   * Stops waiting for the lock, and passes the contender's entries on or removes them from the
+   * store. Once the lock was granted, this method does nothing, because the lease then removes the
+   * entries.
    *
    * <p>This client's next contender for the same lock may enqueue at once, without waiting for the
    * removal. That is safe because its entry will be behind the entry that is being removed. It
@@ -394,6 +402,7 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
     left = true;
     pause.cancel();
     context.sessions.forget(this);
+    List<Contender> heirs = context.localQueues.passOn(this);
     if (entries.isEmpty()) {
       listener.left();
     } else {
@@ -403,6 +412,38 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
       context.localQueues.leave(this);
     } else {
       context.localQueues.abandon(this);
+    }
+    heirs.forEach(Contender::inherited);
+  }
+
+  @Override
+  public boolean sharesEntries() {
+    return listener.sharesEntries()
+        && terms.queues().size() == 1
+        && !terms.kind().equals(GrantRule.READER);
+  }
+
+  @Override
+  public boolean hasPassableEntry(boolean promptly) {
+    return entries.stream().anyMatch(it -> it.isPassable() && (!promptly || it.isPrompt()));
+  }
+
+  @Override
+  public void inheritFrom(Contender leaving) {
+    List<QueueEntry> former = entries;
+    entries = leaving.entries;
+    leaving.entries = former;
+    entries.forEach(entry -> entry.passTo(this));
+    former.forEach(entry -> entry.passTo(leaving));
+    passedQueues = 1;
+    entered = true;
+  }
+
+  /** Tells the listener what it would have heard if it had created its entry itself. */
+  private void inherited() {
+    listener.asking();
+    if (hasPassableEntry(false) && entries.get(0).hasWaited()) {
+      blocked();
     }
   }
 
@@ -471,7 +512,8 @@ public final class Contender implements SessionKeeper.User, EntryOwner, LocalQue
     return listener.awaitsAbandoned();
   }
 
-  boolean isPrompt() {
+  @Override
+  public boolean isPrompt() {
     return listener.isPrompt();
   }
 

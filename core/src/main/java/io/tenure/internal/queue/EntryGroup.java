@@ -68,7 +68,7 @@ final class EntryGroup implements EntryOwner {
       return first.session.store.enqueueAll(specs);
     }
     Predicate<List<Entry>> grants = ahead -> GrantRule.grants(first.kind(), ahead, Entry::kind);
-    return first.contender.isPrompt()
+    return first.contender().isPrompt()
         ? first.session.store.tryEnqueuePromptly(first.queue(), first.spec(), grants)
         : first.session.store.tryEnqueue(specs, grants);
   }

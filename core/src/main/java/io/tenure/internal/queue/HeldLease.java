@@ -88,7 +88,7 @@ public final class HeldLease implements Lease {
     this.context = context;
     this.entry = entry;
     this.session = entry.session;
-    this.terms = entry.contender.terms;
+    this.terms = entry.contender().terms;
     this.token = token.value();
     this.scope = LossPolicyEnforcer.of(terms.policy(), context.config.safetyMarginNanos());
     this.grantedAtNanos = context.ticker.read();
@@ -232,6 +232,11 @@ public final class HeldLease implements Lease {
     scope.enter(user);
   }
 
+  /** Undoes {@link #enteredBy}, for a lease that outlasts the work of the thread that got it. */
+  public void leftBy(Thread user) {
+    scope.exit(user);
+  }
+
   /**
    * Releases the lease. If the lease has already expired but the expiry has not been recorded yet,
    * the lease ends as lost instead.
@@ -246,7 +251,7 @@ public final class HeldLease implements Lease {
             scope.exit();
             context.events.emit(
                 new CoordinationEvent.Released(terms.recipe(), name(), token(), heldFor));
-            entry.contender.ended(this, Optional.empty());
+            entry.contender().ended(this, Optional.empty());
             removeEntries();
           });
     } else {
@@ -312,7 +317,7 @@ public final class HeldLease implements Lease {
     context.events.emit(
         new CoordinationEvent.Lost(terms.recipe(), name(), token(), why, heldFor()));
     context.dispatcher.report("Lease.lost", () -> loss().completed.complete(why));
-    entry.contender.ended(this, Optional.of(why));
+    entry.contender().ended(this, Optional.of(why));
     return true;
   }
 
@@ -347,9 +352,9 @@ public final class HeldLease implements Lease {
     if (!removing) {
       removing = true;
       if (boundCells == null) {
-        entry.contender.removeEntries();
+        entry.contender().removeEntries();
       } else {
-        boundCells.delete(entry.contender::removeEntries);
+        boundCells.delete(entry.contender()::removeEntries);
       }
     }
   }

@@ -37,7 +37,7 @@ final class HolderLog {
    * yet.
    */
   Detail detail() {
-    boolean isLong = entry.contender.waitedNanos() > context.config.ttlNanos();
+    boolean isLong = entry.contender().waitedNanos() > context.config.ttlNanos();
     return !logged && isLong ? Detail.PAYLOADS : Detail.NAMES;
   }
 
@@ -55,7 +55,7 @@ final class HolderLog {
     }
     if (first.payload().isPresent() && first.revision() != 0) {
       logHolder(QueueReader.candidate(first, entry.session.generation));
-    } else if (entry.contender.terms.recipe() == CoordinationEvent.Kind.ELECTION) {
+    } else if (entry.contender().terms.recipe() == CoordinationEvent.Kind.ELECTION) {
       logged = true;
       Stages.whenDone(
           context.queueReader.first(entry.queue()),

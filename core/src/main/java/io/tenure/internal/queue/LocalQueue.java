@@ -2,6 +2,7 @@ package io.tenure.internal.queue;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -85,6 +86,23 @@ final class LocalQueue<C extends LocalQueue.Member> {
   /** Tells whether a new contender would have to wait for a holder. */
   boolean blocks(String kind) {
     return !GrantRule.grants(kind, contenders().toList(), Member::kind);
+  }
+
+  /**
+   * Returns the contenders that arrived after one at the front and do not hold the lock, up to the
+   * first that has to wait here.
+   */
+  List<C> nextCallers(C contender) {
+    return Stream.concat(front.stream(), Stream.ofNullable(waiting.peek()))
+        .dropWhile(it -> it != contender)
+        .skip(1)
+        .filter(it -> !it.isHolding())
+        .toList();
+  }
+
+  /** Moves the first waiting contender to the front, in the place of one that is about to leave. */
+  void moveFirstToFront() {
+    front.add(waiting.remove());
   }
 
   void add(C contender) {

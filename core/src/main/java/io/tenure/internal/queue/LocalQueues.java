@@ -112,6 +112,12 @@ public final class LocalQueues implements ClientResource {
     }
   }
 
+  /** Lets later callers inherit the entry of a contender that gives up, and returns the heirs. */
+  List<Contender> passOn(Contender leaving) {
+    LocalQueue<Contender> queue = queues.get(leaving.terms.queues().get(0));
+    return queue == null ? List.of() : EntryPassing.passOn(leaving, queue);
+  }
+
   /** Removes a contender that gave up, and remembers that its entries may still be in the store. */
   void abandon(Contender contender) {
     for (QueueName name : contender.terms.queues()) {

@@ -39,10 +39,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner {
   private final QueueContext context;
-  public final Contender contender;
-  private final EntryOwner owner;
+  private Contender contender;
+  private EntryOwner owner;
   final LiveSession session;
-  private final Contender.Terms terms;
+  private final boolean asksPromptly;
   private final SessionEntries.Slot slot;
   private State state = State.ENQUEUING;
 
@@ -103,7 +103,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     this.contender = contender;
     this.owner = owner;
     this.session = session;
-    this.terms = contender.terms;
+    this.asksPromptly = contender.isPrompt();
     this.slot = session.entries().add(queue, this);
     this.createdMillis = context.config.clock().millis();
     this.description = contender.payload();
@@ -126,7 +126,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
         context.gate.send(
             () -> what() + ": enqueue",
             () ->
-                contender.isPrompt()
+                asksPromptly
                     ? session.store.enqueuePromptly(queue(), spec())
                     : session.store.enqueue(queue(), spec()),
             this::enqueued,
@@ -267,12 +267,47 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     if (ahead == null || ahead.isEmpty()) {
       watchOwn();
       owner.allowed(this);
-    } else if (owner.blocked()) {
+    } else if (staysWanted()) {
       if (ahead.areAllWatched()) {
         watchOwn();
       }
       ahead.watch(version);
     }
+  }
+
+  /** Reports that the entry is blocked. An owner that then gives up may pass the entry on. */
+  private boolean staysWanted() {
+    EntryOwner asked = owner;
+    return asked.blocked() || owner != asked;
+  }
+
+  /**
+   * Returns whether the entry is on its way to the lock. It is not while the store fails, because
+   * what the store once said about the lock would then be reported to one caller after another.
+   */
+  boolean isPassable() {
+    return (state == State.ENQUEUING || state == State.WAITING || state == State.READING)
+        && failure() == null
+        && !session.isSuspect();
+  }
+
+  void passTo(Contender heir) {
+    contender = heir;
+    owner = heir;
+  }
+
+  /** Returns whether no answer is pending that the store may delay for a dead holder. */
+  boolean isPrompt() {
+    return asksPromptly || own != null;
+  }
+
+  boolean hasWaited() {
+    return waited;
+  }
+
+  /** Returns the entry's contender, which no longer changes after the grant. */
+  public Contender contender() {
+    return contender;
   }
 
   void watchOwn() {
@@ -495,11 +530,11 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   }
 
   String kind() {
-    return terms.kind();
+    return contender.terms.kind();
   }
 
   String what() {
-    return terms.what();
+    return contender.terms.what();
   }
 
   /** Returns the entry as the store returned it. The enqueue request must have been answered. */

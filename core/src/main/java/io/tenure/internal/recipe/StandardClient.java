@@ -54,6 +54,12 @@ public final class StandardClient
   private static final ClientLog log = ClientLog.of("io.tenure.StandardClient");
   private static final int MAX_NAMES_IN_WARNING = 10;
 
+  /**
+   * After an outage has been waited out, the backend gets this fraction of the request timeout to
+   * close. That is enough for a store that has just come back.
+   */
+  private static final int LAST_WAIT_DIVISOR = 5;
+
   private final QueueContext context;
   private final StoreJobs jobs;
   private final AtomicBoolean closing = new AtomicBoolean();
@@ -162,8 +168,14 @@ public final class StandardClient
   }
 
   private List<String> problems(Optional<LiveSession> session, int waiting) {
-    List<String> problems = new ArrayList<>(context.problems.sentences());
+    List<String> problems = new ArrayList<>();
     List<String> needs = context.needs.sentences();
+    // The oldest failing request of a long outage is the closing of the lost session, which is only
+    // a symptom.
+    if (session.isEmpty() && !needs.isEmpty() && context.outage.isKnown()) {
+      problems.add(context.outage.describe());
+    }
+    problems.addAll(context.problems.sentences());
     problems.addAll(needs);
     StoreException failure = context.sessions.newestFailure();
     if (!context.problems.hasRefusal()
@@ -277,7 +289,7 @@ public final class StandardClient
     }
     try {
       context.crashWatcher.ifPresent(CrashWatcher::close);
-      context.store.close();
+      closeStore();
     } finally {
       context.lane.execute(context::endRequests);
       context.scheduler.close();
@@ -304,10 +316,29 @@ public final class StandardClient
           context.resources.close();
           warnAboutEnded(inUse);
           closed.whenComplete((done, error) -> ended.complete(null));
+          context
+              .sessions
+              .reservesOver()
+              .thenRun(() -> context.outage.whenWaitedOut(ended, () -> ended.complete(null)));
         });
     long reserveNanos =
         LeaseDeadline.reserveNanos(context.config.ttlNanos(), context.config.safetyMarginNanos());
     context.await(ended, reserveNanos + 2 * context.config.requestTimeoutNanos());
+  }
+
+  /** Closes the connection, whose backend would wait once more for a store that is down. */
+  private void closeStore() {
+    if (!context.outage.isWaitedOut()) {
+      context.store.close();
+      return;
+    }
+    CompletableFuture<Void> done =
+        CompletableFuture.runAsync(context.store::close, this::runInNewThread);
+    try {
+      context.await(done, context.config.requestTimeoutNanos() / LAST_WAIT_DIVISOR);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private List<String> locksInUse() {

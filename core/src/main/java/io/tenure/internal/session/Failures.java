@@ -45,6 +45,11 @@ public final class Failures {
     };
   }
 
+  /** Returns whether a failure is the store's own verdict, which shows that the store works. */
+  static boolean isAnswer(StoreException e) {
+    return isRefusal(e) || endOfSession(e).isPresent() || e instanceof StoreException.InUse;
+  }
+
   /** Returns the loss reason if the failure means that the request's session has ended. */
   static Optional<LossReason> endOfSession(StoreException e) {
     return switch (e.outcome()) {

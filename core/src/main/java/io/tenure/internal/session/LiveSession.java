@@ -116,6 +116,7 @@ public final class LiveSession {
     private void stop() {
       nextHeartbeat.cancel();
       deadlineTimer.cancel();
+      context.outage.setRetrying(this, false);
       context.problems.clear(problem());
     }
 
@@ -149,6 +150,7 @@ public final class LiveSession {
       session.deadline.extend(sentAtNanos, validity.toNanos(), context.ticker.read());
       session.renewed(sentAtNanos);
       backoff.reset();
+      context.outage.setRetrying(this, false);
       context.problems.clear(problem());
       session.entries().all().forEach(SessionEntries.Member::renewed);
       context.events.emit(new CoordinationEvent.Renewed(session.store.id(), left));
@@ -163,6 +165,7 @@ public final class LiveSession {
       }
       context.problems.report(problem(), "the session cannot be renewed: " + Causes.message(e));
       session.suspect();
+      context.outage.setRetrying(this, true);
       Duration left = Duration.ofNanos(session.deadline.remainingNanos(context.ticker.read()));
       context.events.emit(new CoordinationEvent.RenewalFailed(session.store.id(), left, e));
       schedule(Math.min(backoff.nextNanos(), everyNanos));

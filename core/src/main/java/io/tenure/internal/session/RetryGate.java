@@ -82,7 +82,7 @@ public final class RetryGate {
   public Scheduler.Cancellable retry(String what, StoreException cause, Runnable attempt) {
     Waiter waiter = new Waiter(() -> what, attempt, () -> {});
     failed(waiter, cause);
-    return () -> waiting.remove(waiter);
+    return () -> remove(waiter);
   }
 
   /**
@@ -167,9 +167,17 @@ public final class RetryGate {
       return;
     }
     waiting.add(waiter);
+    context.outage.setRetrying(this, true);
     if (!pausing) {
       pause();
     }
+  }
+
+  /** Returns false if the waiter was not waiting. */
+  private boolean remove(Waiter waiter) {
+    boolean wasWaiting = waiting.remove(waiter);
+    context.outage.setRetrying(this, !waiting.isEmpty());
+    return wasWaiting;
   }
 
   private void pause() {
@@ -192,7 +200,7 @@ public final class RetryGate {
   private void release(int count) {
     for (int i = 0; i < count && !waiting.isEmpty(); i++) {
       Waiter oldest = waiting.iterator().next();
-      waiting.remove(oldest);
+      remove(oldest);
       // The waiter was removed from the set first, because its attempt may fail immediately and add
       // it to the set again.
       oldest.attempt.run();
@@ -251,7 +259,7 @@ public final class RetryGate {
     /** Stops retrying. A pending attempt still ends with {@code done} or {@code failed}. */
     public void cancel() {
       cancelled = true;
-      if (waiting.remove(waiter)) {
+      if (remove(waiter)) {
         context.lane.execute(this::end);
       }
     }

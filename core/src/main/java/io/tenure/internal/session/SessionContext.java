@@ -5,13 +5,11 @@ import io.tenure.internal.execution.ClientConfig;
 import io.tenure.internal.execution.Context;
 import io.tenure.internal.warning.DataLossReports;
 import io.tenure.spi.StoreConnection;
-import io.tenure.spi.StoreException;
 import io.tenure.spi.Traits;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Adds a client's access to its store to the {@link Context}: the connection, the requests and the
@@ -24,6 +22,9 @@ public abstract class SessionContext extends Context {
   public final RetryGate gate;
   public final SessionKeeper sessions;
   public final DataLosses dataLosses = new DataLosses();
+  public final Outage outage = new Outage(this);
+  public final BlockedThreads blockedThreads =
+      new BlockedThreads(this, outage, this::afterQuarantine);
 
   public SessionContext(ClientConfig config, Traits traits, StoreConnection store) {
     super(config);
@@ -47,14 +48,6 @@ public abstract class SessionContext extends Context {
    * method runs on the lane.
    */
   public abstract void heartbeatDue();
-
-  /**
-   * Returns whether a wait that timed out without an answer indicates an outage. That is the case
-   * if a request failed, or if the wait lasted at least the request timeout.
-   */
-  public boolean isOutage(long timeoutNanos, @Nullable StoreException newest) {
-    return newest != null || timeoutNanos >= config.requestTimeoutNanos();
-  }
 
   /**
    * Returns {@link StoreConnection#awaitQuarantine}. If a backend fails that stage all the same,

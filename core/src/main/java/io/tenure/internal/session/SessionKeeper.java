@@ -75,6 +75,7 @@ public final class SessionKeeper {
   private volatile @Nullable StoreException newestFailure;
   private Scheduler.@Nullable Cancellable nextOpening;
   private @Nullable CompletableFuture<Void> closing;
+  private CompletableFuture<Void> reservesOver = CompletableFuture.completedFuture(null);
 
   SessionKeeper(SessionContext context) {
     this.context = context;
@@ -162,9 +163,12 @@ public final class SessionKeeper {
   private void open() {
     if (!awaitsQuarantine) {
       awaitsQuarantine = true;
+      // The backend may have to ask the store whether there is a quarantine.
+      context.outage.setRetrying(this, true);
       context.afterQuarantine(
           since -> {
             awaitsQuarantine = false;
+            context.outage.setRetrying(this, false);
             openNow();
           });
     }
@@ -174,7 +178,11 @@ public final class SessionKeeper {
     // Do nothing if an attempt to open a session is pending or its retry is scheduled, so that a
     // new caller does not start a second series of attempts.
     boolean underway = opening || nextOpening != null;
-    if (underway || current != null || waiting.isEmpty() || closing != null) {
+    if (underway) {
+      return;
+    }
+    if (current != null || waiting.isEmpty() || closing != null) {
+      context.outage.openingEnded();
       return;
     }
     opening = true;
@@ -206,8 +214,12 @@ public final class SessionKeeper {
       List<User> refused = List.copyOf(waiting);
       waiting.clear();
       needed = false;
+      context.outage.openingEnded();
       refused.forEach(user -> user.refused(e));
-    } else if (!waiting.isEmpty()) {
+    } else if (waiting.isEmpty()) {
+      context.outage.openingEnded();
+    } else {
+      context.outage.openingFailed(e);
       nextOpening = context.gate.retry("session: open", e, this::openAgain);
     }
   }
@@ -247,6 +259,7 @@ public final class SessionKeeper {
     }
     opening = false;
     newestFailure = null;
+    context.outage.openingEnded();
     context.gate.answered();
     LiveSession session =
         new LiveSession(store, deadline, generation, sentAtNanos, context.newSessionId());
@@ -333,8 +346,23 @@ public final class SessionKeeper {
             ? 0
             : LeaseDeadline.reserveNanos(timing.ttl().toNanos(), timing.safetyMargin().toNanos());
     CompletableFuture<Void> closed = closer.begin();
-    context.after(delayNanos, () -> closer.close(session.store, closed));
+    CompletableFuture<Void> reserve = new CompletableFuture<>();
+    reservesOver = CompletableFuture.allOf(reservesOver, reserve);
+    context.after(
+        delayNanos,
+        () -> {
+          closer.close(session.store, closed);
+          reserve.complete(null);
+        });
     knownGeneration.guard();
+  }
+
+  /**
+   * Returns a future that completes on the lane when the holders in all former sessions have had
+   * their time to stop. Closing the connection sooner would close those sessions too early.
+   */
+  public CompletableFuture<Void> reservesOver() {
+    return reservesOver;
   }
 
   private void finish(LiveSession session, LossReason reason, Optional<Throwable> cause) {

@@ -23,20 +23,22 @@ public final class StoreRequests {
   private final Lane lane;
   private final Scheduler scheduler;
   private final String store;
+  private final Outage outage;
   private final Set<PendingRequest<?>> open = new LinkedHashSet<>();
   private Consumer<StoreException> onFailure = failure -> {};
   private long timeoutNanos;
   private boolean closed;
 
   StoreRequests(SessionContext context, long timeoutNanos) {
-    this(context.lane, context.scheduler, context.traits.store(), timeoutNanos);
+    this(context.lane, context.scheduler, context.traits.store(), context.outage, timeoutNanos);
     onFailure = context.dataLosses::inspect;
   }
 
-  StoreRequests(Lane lane, Scheduler scheduler, String store, long timeoutNanos) {
+  StoreRequests(Lane lane, Scheduler scheduler, String store, Outage outage, long timeoutNanos) {
     this.lane = lane;
     this.scheduler = scheduler;
     this.store = store;
+    this.outage = outage;
     this.timeoutNanos = timeoutNanos;
   }
 
@@ -90,6 +92,7 @@ public final class StoreRequests {
     }
 
     void send(Supplier<CompletionStage<T>> request) {
+      outage.sent();
       CompletionStage<T> answer;
       try {
         answer = request.get();
@@ -118,9 +121,10 @@ public final class StoreRequests {
       if (error != null) {
         fail(storeException(error));
       } else if (ended) {
+        outage.answered();
         late.accept(value);
       } else {
-        end();
+        end(null);
         done.accept(value);
       }
     }
@@ -137,14 +141,15 @@ public final class StoreRequests {
 
     private void fail(StoreException e) {
       if (!ended) {
-        end();
+        end(e);
         onFailure.accept(e);
         failed.accept(e);
       }
     }
 
-    private void end() {
+    private void end(@Nullable StoreException failure) {
       ended = true;
+      outage.ended(failure);
       open.remove(this);
       if (timer != null) {
         timer.cancel();

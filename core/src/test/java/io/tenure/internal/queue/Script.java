@@ -48,9 +48,15 @@ public final class Script {
   public final List<CoordinationEvent> events = new ArrayList<>();
   public final QueueContext context;
   private final Traits traits;
+  private final OptionalInt maxWaitingInOutage;
   private final Queue<Runnable> callbacks = new ArrayDeque<>();
 
   public Script() {
+    this(OptionalInt.empty());
+  }
+
+  public Script(OptionalInt maxWaitingInOutage) {
+    this.maxWaitingInOutage = maxWaitingInOutage;
     Duration ttl = ScriptedStore.TTL;
     traits = new Traits("script", ttl, ttl, ttl, 1, Duration.ZERO, 1, "a number");
     context = context(Thread::new, time);
@@ -67,7 +73,7 @@ public final class Script {
             MARGIN.toNanos(),
             RENEW_EVERY.toNanos(),
             REQUEST_TIMEOUT.toNanos(),
-            OptionalInt.empty(),
+            maxWaitingInOutage,
             Optional.of(callbacks::add),
             threads,
             LossPolicy.report(),
@@ -106,6 +112,17 @@ public final class Script {
     Want want = new Want();
     inLane(() -> context.sessions.request(want));
     return want.got.get(0);
+  }
+
+  /** Lets time pass, in which the store fails every request at once. */
+  public void failFor(Duration span) {
+    Duration step = Duration.ofMillis(10);
+    store.beatsAtOnce = false;
+    store.closesAtOnce = false;
+    for (long i = 0; i < span.dividedBy(step); i++) {
+      store.asked().forEach(request -> store.fail(request, StoreException.Outcome.NOT_DONE));
+      time.pass(step);
+    }
   }
 
   /** Runs pending callbacks, and those that they cause. */

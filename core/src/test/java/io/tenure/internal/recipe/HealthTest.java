@@ -56,6 +56,22 @@ class HealthTest {
   }
 
   @Test
+  void aLongOutageIsNamedBeforeTheRequestsThatItFails() {
+    client.leaderLatch("e").start();
+    store.enqueued(1, 7);
+    store.readsGenerationAtOnce = false;
+
+    script.failFor(ScriptedStore.TTL.multipliedBy(3));
+
+    assertThat(client.health().problems())
+        .anyMatch(it -> it.contains("close has failed"))
+        .first()
+        .asString()
+        .startsWith("the store has been unreachable for 55")
+        .endsWith("for this test");
+  }
+
+  @Test
   void aCandidateThatGaveUpIsNoProblem() {
     LeaderLatch latch = client.leaderLatch("e").start();
     store.fail("enqueue 1", Outcome.REFUSED);

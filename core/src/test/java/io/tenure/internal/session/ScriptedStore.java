@@ -48,7 +48,15 @@ public final class ScriptedStore implements StoreConnection {
   public boolean opensAtOnce = true;
   public boolean beatsAtOnce = true;
   public boolean closesAtOnce = true;
+  public boolean readsGenerationAtOnce = true;
   public Duration pendingExpiry = Duration.ZERO;
+
+  /** A quarantine that the user waits out, if it is not complete. */
+  public CompletableFuture<Optional<Duration>> quarantine =
+      CompletableFuture.completedFuture(Optional.empty());
+
+  /** Runs when the connection is closed. */
+  public Runnable onClose = () -> {};
 
   /** Throws the failure of the next watches. */
   public Runnable watchesFail = () -> {};
@@ -211,6 +219,11 @@ public final class ScriptedStore implements StoreConnection {
   }
 
   @Override
+  public CompletionStage<Optional<Duration>> awaitQuarantine() {
+    return quarantine;
+  }
+
+  @Override
   public CompletionStage<StoreSession> openSession() {
     return opensAtOnce ? CompletableFuture.completedFuture(session()) : ask("open");
   }
@@ -270,7 +283,9 @@ public final class ScriptedStore implements StoreConnection {
   @Override
   public CompletionStage<Optional<Versioned>> get(String key) {
     byte[] value = generation.getBytes(StandardCharsets.UTF_8);
-    return CompletableFuture.completedFuture(Optional.of(new Versioned(value, 1)));
+    return readsGenerationAtOnce
+        ? CompletableFuture.completedFuture(Optional.of(new Versioned(value, 1)))
+        : ask("get");
   }
 
   @Override
@@ -280,7 +295,7 @@ public final class ScriptedStore implements StoreConnection {
 
   @Override
   public void close() {
-    // Asserts that nothing is pending.
+    onClose.run();
   }
 
   private final class Session implements StoreSession {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.internal.concurrent.Lane;
 import io.tenure.internal.execution.ManualTime;
+import io.tenure.internal.queue.Script;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.time.Duration;
@@ -21,7 +22,8 @@ class StoreRequestsTest {
 
   private final ManualTime time = new ManualTime();
   private final Lane lane = new Lane();
-  private final StoreRequests calls = new StoreRequests(lane, time, "script", TIMEOUT.toNanos());
+  private final StoreRequests calls =
+      new StoreRequests(lane, time, "script", new Script().context.outage, TIMEOUT.toNanos());
   private final CompletableFuture<String> answer = new CompletableFuture<>();
   private final List<String> received = new ArrayList<>();
   private StoreException failure;

@@ -1,13 +1,14 @@
 package io.tenure.shedlock;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElse;
 
 import io.tenure.CoordinationClient;
+import io.tenure.CoordinationException;
+import io.tenure.DistributedLock;
 import io.tenure.Lease;
+import io.tenure.internal.queue.HeldLease;
+import io.tenure.internal.queue.LeakDetector.LeaseHandle;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
@@ -79,23 +80,24 @@ public final class TenureLockProvider implements ExtensibleLockProvider {
    */
   @Override
   public Optional<SimpleLock> lock(LockConfiguration wanted) {
-    // Acquire asynchronously and wait for the future. With LossPolicy.interruptScope(), a blocking
-    // acquire would register this thread to be interrupted when the lease is lost. The lease is
-    // kept after the job until lockAtLeastFor has passed, so that interrupt could hit the thread
-    // when it is running other work.
-    CompletableFuture<Optional<Lease>> answer = client.lock(wanted.getName()).tryAcquireAsync();
+    DistributedLock lock = client.lock(wanted.getName());
     try {
-      return answer.get().map(lease -> new LeasedLock(client, wanted, new Hold(lease)));
+      return lock.tryAcquire().map(lease -> hold(wanted, lease));
     } catch (InterruptedException e) {
-      answer.cancel(false);
-      // The lock may have been granted just before the cancellation, in which case it must be
-      // released.
-      answer.thenAccept(granted -> granted.ifPresent(Lease::releaseAsync));
       Thread.currentThread().interrupt();
       throw new LockException("interrupted while locking '" + wanted.getName() + "'", e);
-    } catch (ExecutionException e) {
-      throw new LockException(
-          "cannot lock '" + wanted.getName() + "'", requireNonNullElse(e.getCause(), e));
+    } catch (CoordinationException e) {
+      throw new LockException("cannot lock '" + wanted.getName() + "'", e);
     }
+  }
+
+  private SimpleLock hold(LockConfiguration wanted, Lease lease) {
+    // The lease is kept after the job until lockAtLeastFor has passed. With
+    // LossPolicy.interruptScope(), its loss could interrupt this thread in the middle of other
+    // work.
+    if (LeaseHandle.unwrap(lease) instanceof HeldLease held) {
+      held.leftBy(Thread.currentThread());
+    }
+    return new LeasedLock(client, wanted, new Hold(lease));
   }
 }

@@ -1,6 +1,7 @@
 package io.tenure.shedlock;
 
 import static io.tenure.testkit.Eventually.answer;
+import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tenure.BackendRefusedException;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.LossPolicy;
 import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.testkit.FaultyBackend;
@@ -141,6 +143,41 @@ class TenureLockProviderTest {
         .isInstanceOf(LockException.class)
         .hasCauseInstanceOf(BackendRefusedException.class);
     assertThatOthersCanLock("a");
+  }
+
+  @Test
+  void theLossOfALeaseDoesNotInterruptTheThreadThatLockedIt() {
+    try (CoordinationClient interrupting =
+        CoordinationClient.builder(store).lossPolicy(LossPolicy.interruptScope()).build()) {
+      SimpleLock lock = new TenureLockProvider(interrupting).lock(atMost("a", LONG)).orElseThrow();
+      Lease lease = TenureLockProvider.lease();
+
+      store.store().expireSession(interrupting.health().session().orElseThrow());
+      lease.lost().toCompletableFuture().join();
+
+      assertThat(Thread.interrupted()).isFalse();
+      lock.unlock();
+    }
+  }
+
+  @Test
+  void aCallGivesUpEarlyInAnOutageIfTooManyThreadsWait() {
+    faults.cutOff();
+    try (CoordinationClient limited =
+        CoordinationClient.builder(faults)
+            .requestTimeout(Duration.ofSeconds(1))
+            .maxWaitingInOutage(1)
+            .build()) {
+      CompletableFuture.runAsync(
+          limited.lock("a").asLock()::lock, task -> new Thread(task).start());
+
+      eventually(
+          () ->
+              assertThatThrownBy(() -> new TenureLockProvider(limited).lock(atMost("b", LONG)))
+                  .isInstanceOf(LockException.class)
+                  .cause()
+                  .hasMessageContaining("maxWaitingInOutage"));
+    }
   }
 
   @Test

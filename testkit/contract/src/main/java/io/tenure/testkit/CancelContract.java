@@ -8,18 +8,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tenure.ClientClosedException;
+import io.tenure.DistributedLock;
+import io.tenure.FencingToken;
 import io.tenure.Lease;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.EnumSource.Mode;
 
 /**
  * Tests the cancellation of an acquire, at every stage and by every means. The caller must get an
- * answer, its entry must be removed, and it must not be granted the lock later.
+ * answer, its entry must be removed or pass to its client's next caller, and it must not be granted
+ * the lock later.
  */
 abstract class CancelContract extends ContractGroup {
   /**
@@ -45,10 +53,7 @@ abstract class CancelContract extends ContractGroup {
   private record Attempt(Means means, CompletableFuture<Optional<Lease>> result, Runnable giveUp) {
     static Attempt start(TestClient member, Means means, HeldTimers timeout) {
       return switch (means) {
-        case CANCELLED_FUTURE -> {
-          CompletableFuture<Lease> future = member.lock("x").acquireAsync();
-          yield new Attempt(means, future.thenApply(Optional::of), () -> future.cancel(true));
-        }
+        case CANCELLED_FUTURE -> cancellable(member.lock("x"));
         case INTERRUPT -> {
           Caller<Optional<Lease>> caller =
               Caller.start(() -> Optional.of(member.lock("x").acquire()));
@@ -62,6 +67,12 @@ abstract class CancelContract extends ContractGroup {
               means, future.thenApply(Optional::of), () -> Caller.start(() -> close(member)));
         }
       };
+    }
+
+    static Attempt cancellable(DistributedLock lock) {
+      CompletableFuture<Lease> future = lock.acquireAsync();
+      return new Attempt(
+          Means.CANCELLED_FUTURE, future.thenApply(Optional::of), () -> future.cancel(true));
     }
 
     private static TestClient close(TestClient member) {
@@ -146,8 +157,16 @@ abstract class CancelContract extends ContractGroup {
   }
 
   @ParameterizedTest
-  @EnumSource
-  void atTheMomentOfTheGrant(Means means) throws InterruptedException {
+  @CsvSource({
+    "CANCELLED_FUTURE, false",
+    "INTERRUPT, false",
+    "TIME_OUT, false",
+    "CLOSED_CLIENT, false",
+    "CANCELLED_FUTURE, true",
+    "INTERRUPT, true",
+    "TIME_OUT, true"
+  })
+  void atTheMomentOfTheGrant(Means means, boolean hasNextCaller) throws InterruptedException {
     TestClient holder = clients.join("holder");
     TestClient next = clients.join("next");
     for (int round = 0; round < ROUNDS; round++) {
@@ -157,6 +176,8 @@ abstract class CancelContract extends ContractGroup {
       HeldAnswer departure = a.faults().next(StoreCall.WATCH_ENTRY).holdAnswer();
       Attempt attempt = Attempt.start(a, means, timeout);
       departure.awaitCall();
+      Optional<CompletableFuture<Lease>> heir =
+          hasNextCaller ? Optional.of(a.lock("x").acquireAsync()) : Optional.empty();
       // Hold the answer of a second watch too, because the first watch may have been on the
       // client's own entry rather than on the holder's entry.
       HeldAnswer other = a.faults().next(StoreCall.WATCH_ENTRY).holdAnswer();
@@ -171,13 +192,109 @@ abstract class CancelContract extends ContractGroup {
       attempt.giveUp().run();
       answer(granting.result());
 
-      Throwable refusal = catchThrowable(() -> answer(attempt.result()).ifPresent(Lease::close));
+      List<FencingToken> tokens = new ArrayList<>();
+      Consumer<Lease> use =
+          lease -> {
+            tokens.add(lease.token());
+            lease.close();
+          };
+      Throwable refusal = catchThrowable(() -> answer(attempt.result()).ifPresent(use));
       if (refusal != null) {
         attempt.assertGivenUp();
       }
+      heir.map(Eventually::answer).ifPresent(use);
+      assertThat(tokens).isSorted().doesNotHaveDuplicates();
       awaitEntries(lockQueue("x"), 0);
       next.lock("x").acquire().close();
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "CLOSED_CLIENT", mode = Mode.EXCLUDE)
+  void theNextCallerOfTheClientKeepsThePlaceInTheQueue(Means means) throws InterruptedException {
+    Lease held = clients.join("holder").lock("x").acquire();
+    HeldTimers timeout = new HeldTimers(TIMEOUT);
+    TestClient a = clients.join("a", settings -> settings.scheduler(timeout));
+    Attempt attempt = Attempt.start(a, means, timeout);
+    awaitEntries(lockQueue("x"), 2);
+    CompletableFuture<Lease> later = clients.join("later").lock("x").acquireAsync();
+    awaitEntries(lockQueue("x"), 3);
+    CompletableFuture<Lease> heir = giveUpBefore(a, a.lock("x"), attempt);
+
+    held.close();
+
+    Lease inherited = answer(heir);
+    assertThat(later).isNotDone();
+    inherited.close();
+    assertThat(answer(later).token()).isGreaterThan(inherited.token());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "CLOSED_CLIENT", mode = Mode.EXCLUDE)
+  void anEntryPassesOnBeforeItIsConfirmed(Means means) {
+    HeldTimers timeout = new HeldTimers(TIMEOUT);
+    TestClient a =
+        clients.join("a", settings -> settings.scheduler(timeout).requestTimeout(Eventually.BOUND));
+    HeldAnswer enqueued = a.faults().next(StoreCall.ENQUEUE).holdAnswer();
+    Attempt attempt = Attempt.start(a, means, timeout);
+    enqueued.awaitAnswer();
+    CompletableFuture<Lease> heir = giveUpBefore(a, a.lock("x"), attempt);
+
+    enqueued.deliver();
+
+    assertThat(answer(heir).isHeld()).isTrue();
+    assertThat(a.faults().calls(StoreCall.REMOVE)).isZero();
+  }
+
+  @Test
+  void anInheritedEntryEndsWithItsSession() throws InterruptedException {
+    Lease held = clients.join("holder").lock("x").acquire();
+    TestClient a = clients.joinWithFrequentRenewals("a");
+    Attempt attempt = Attempt.cancellable(a.lock("x"));
+    awaitEntries(lockQueue("x"), 2);
+    CompletableFuture<Lease> later = clients.join("later").lock("x").acquireAsync();
+    awaitEntries(lockQueue("x"), 3);
+    CompletableFuture<Lease> heir = giveUpBefore(a, a.lock("x"), attempt);
+
+    String session = a.session();
+    fixture.expireSession(session);
+    eventually(
+        () -> assertThat(a.client().health().session()).isPresent().get().isNotEqualTo(session));
+    held.close();
+
+    Lease overtaking = answer(later);
+    throughout(aWhile(), () -> assertThat(heir).isNotDone());
+    overtaking.close();
+    assertThat(answer(heir).token()).isGreaterThan(overtaking.token());
+  }
+
+  @Test
+  void aWriterDoesNotInheritTheEntryOfASharedLease() throws InterruptedException {
+    Lease held = clients.join("holder").lock("x").acquire();
+    TestClient a = clients.join("a");
+    Attempt attempt = Attempt.cancellable(a.lock("x").sharedBy(2));
+    awaitEntries(lockQueue("x"), 2);
+    CompletableFuture<Lease> reader = clients.join("reader").lock("x").shared().acquireAsync();
+    awaitEntries(lockQueue("x"), 3);
+    CompletableFuture<Lease> writer = giveUpBefore(a, a.lock("x"), attempt);
+
+    held.close();
+
+    Lease reading = answer(reader);
+    throughout(aWhile(), () -> assertThat(writer).isNotDone());
+    reading.close();
+    assertThat(answer(writer).token()).isGreaterThan(reading.token());
+  }
+
+  /** Lets a client's only waiter give up while a further call waits, and returns that call. */
+  private static CompletableFuture<Lease> giveUpBefore(
+      TestClient member, DistributedLock lock, Attempt attempt) {
+    CompletableFuture<Lease> next = lock.acquireAsync();
+    eventually(() -> assertThat(member.client().health().waiting()).isEqualTo(2));
+    attempt.giveUp().run();
+    attempt.assertGivenUp();
+    eventually(() -> assertThat(member.client().health().waiting()).isEqualTo(1));
+    return next;
   }
 
   @Test

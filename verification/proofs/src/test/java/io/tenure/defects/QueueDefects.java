@@ -232,6 +232,13 @@ final class QueueDefects {
                   "waiting.addFirst(contender);")
               .inSchedules("LOCK", "MEMORY", Set.of(), "callers of one process are served in order")
               .inContract("Locks.callersOfOneClientAreServedInTheirOrderAndHaveOneEntryInTheStore"),
+          // The entry of a reader or a semaphore lets others in beside the writer that has it.
+          CoreDefect.of(
+                  "ENTRY_PASSES_TO_ANY_KIND",
+                  "internal/queue/EntryPassing.java",
+                  "&& next.kind().equals(leaving.kind());",
+                  ";")
+              .inContract("Cancellation.aWriterDoesNotInheritTheEntryOfASharedLease"),
           // jetcd 291: the lock is granted to a call that returned long ago.
           CoreDefect.of(
                   "TIMED_OUT_WAITER_STAYS",
@@ -242,8 +249,8 @@ final class QueueDefects {
           CoreDefect.of(
                   "CANCELLED_WAITER_STAYS",
                   "internal/recipe/lock/LockCall.java",
-                  "timer.cancel(); contender.leave();",
-                  "timer.cancel();")
+                  "stopWaiting(); contender.leave();",
+                  "stopWaiting();")
               .inContract("Cancellation.aWaiterThatGivesUpDoesNotAffectOtherWaiters"));
 
   private QueueDefects() {}

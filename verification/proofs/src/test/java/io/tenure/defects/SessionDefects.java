@@ -109,8 +109,8 @@ final class SessionDefects {
           CoreDefect.of(
                   "BOUND_CELLS_OUTLIVE_THE_LEASE",
                   "internal/queue/HeldLease.java",
-                  "boundCells.delete(entry.contender::removeEntries);",
-                  "entry.contender.removeEntries();")
+                  "boundCells.delete(entry.contender()::removeEntries);",
+                  "entry.contender().removeEntries();")
               .inContract("VersionedCells.aBoundCellIsGoneWhenItsLeaseIsReleased"));
 
   private SessionDefects() {}

@@ -186,7 +186,7 @@ public final class StoreCells implements Cells {
     Lease given = LeaseHandle.unwrap(requireNonNull(lease, "lease"));
     Lease whole = given instanceof AttemptLease view ? view.term() : given;
     if (whole instanceof HeldLease held && held.context == context) {
-      if (held.entry().contender.terms.queues().size() > 1) {
+      if (held.entry().contender().terms.queues().size() > 1) {
         throw new IllegalArgumentException(
             "cells can be guarded by the lease of one name only, not by " + lease);
       }

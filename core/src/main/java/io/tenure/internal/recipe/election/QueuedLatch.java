@@ -212,6 +212,9 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
     resignation = null;
     departing = lease;
     listeners.ended(lease, loss);
+    if (phase == Phase.CLOSED) {
+      limitWaitForRemoval();
+    }
   }
 
   /**
@@ -385,13 +388,26 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
     }
     phase = Phase.CLOSED;
     waiting.close();
-    if (leading != null) {
+    if (leading == null) {
+      limitWaitForRemoval();
+    } else {
       resignInLane();
     }
     candidacy.end();
   }
 
-  /** Finishes closing the latch, after it has left the election and its queue entry is gone. */
+  /**
+   * Keeps a closing latch whose term is over from waiting for a store that is down. The contender
+   * still retries the removal, because a renewed session would keep the entry forever.
+   */
+  private void limitWaitForRemoval() {
+    context.outage.whenWaitedOut(closed, this::left);
+  }
+
+  /**
+   * Finishes closing the latch, after its queue entry is gone or the wait for that has ended. A
+   * second call changes nothing.
+   */
   void left() {
     standings.close();
     context.resources.remove(this);

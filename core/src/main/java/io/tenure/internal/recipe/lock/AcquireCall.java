@@ -42,8 +42,7 @@ final class AcquireCall extends LockCall {
 
   @Override
   void timeOut() {
-    boolean isOutage =
-        contender.isUnanswered() && context.isOutage(timeout.nanos(), contender.failure());
+    boolean isOutage = contender.isUnanswered() && hasStoreFailed();
     warnIfHolderSeemsDead();
     // A call that has spent its time behind another caller of this client did find the lock busy.
     if (contender.isUnanswered() && !isOutage && askedAtOnce) {
@@ -51,6 +50,14 @@ final class AcquireCall extends LockCall {
       warnOfShortTimeout();
     }
     giveUp(isOutage);
+  }
+
+  /** Returns whether a request has failed, or the store has had a whole request timeout. */
+  private boolean hasStoreFailed() {
+    // A call that has waited behind other callers may have reached the store only a moment ago.
+    boolean wasSilent = askedAtOnce || context.outage.isKnown();
+    return contender.failure() != null
+        || (wasSilent && timeout.nanos() >= context.config.requestTimeoutNanos());
   }
 
   private void warnOfShortTimeout() {

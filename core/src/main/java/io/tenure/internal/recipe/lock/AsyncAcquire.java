@@ -102,7 +102,7 @@ final class AsyncAcquire<T> {
     // The lease ended before it could be delivered to the caller, for example because the executor
     // was busy. Acquire the lock again if the timeout has not passed.
     granted.release();
-    WaitTimeout left = timeout.after(granted.entry().contender.waitedNanos());
+    WaitTimeout left = timeout.after(granted.entry().contender().waitedNanos());
     if (left.isOver()) {
       timeOut();
     } else {

@@ -91,7 +91,7 @@ final class LockAdapter implements LeaseLock {
       // The lease ended before this thread woke up. That does not show that the lock is busy, so
       // ask again even if the timeout has passed.
       lease.get().release();
-      left = left.after(lease.get().entry().contender.waitedNanos());
+      left = left.after(lease.get().entry().contender().waitedNanos());
       if (left.isOver()) {
         left = noWait();
       }

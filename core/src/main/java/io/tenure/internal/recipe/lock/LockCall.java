@@ -30,6 +30,7 @@ abstract sealed class LockCall implements Contender.Listener permits AcquireCall
   private boolean isRefused;
   private int timers;
   private Scheduler.Cancellable timer = () -> {};
+  private Scheduler.Cancellable blockedThread = () -> {};
 
   LockCall(QueueContext context, Contender.Terms terms, WaitTimeout timeout) {
     this.context = context;
@@ -39,7 +40,7 @@ abstract sealed class LockCall implements Contender.Listener permits AcquireCall
 
   /** Makes the attempt, and blocks the caller's thread until it has a result. */
   final Optional<HeldLease> await() throws InterruptedException {
-    context.lane.execute(this::begin);
+    context.lane.execute(this::beginBlocking);
     try {
       return context.await(result);
     } catch (InterruptedException e) {
@@ -51,6 +52,14 @@ abstract sealed class LockCall implements Contender.Listener permits AcquireCall
       }
       throw e;
     }
+  }
+
+  final void beginBlocking() {
+    blockedThread =
+        timeout == WaitTimeout.NONE
+            ? context.blockedThreads.add()
+            : context.blockedThreads.add(this::what, this::fail);
+    begin();
   }
 
   final void begin() {
@@ -140,16 +149,14 @@ abstract sealed class LockCall implements Contender.Listener permits AcquireCall
   /** Stops waiting, because the caller has cancelled or otherwise completed its future. */
   void abandon() {
     if (!settled) {
-      settled = true;
-      timer.cancel();
+      stopWaiting();
       contender.leave();
     }
   }
 
   @Override
   public void granted(HeldLease granted) {
-    settled = true;
-    timer.cancel();
+    stopWaiting();
     // Cut the contender's reference to this LockCall. The contender lives as long as the lease, and
     // the caller's lease handle can be reached through this LockCall. With the reference in place,
     // a handle that the caller has dropped would never be garbage-collected, so LeakDetector could
@@ -182,6 +189,11 @@ abstract sealed class LockCall implements Contender.Listener permits AcquireCall
   }
 
   @Override
+  public boolean sharesEntries() {
+    return timeout.waits() && !context.resources.isClosed();
+  }
+
+  @Override
   public void taken() {
     settle(Optional.empty());
   }
@@ -192,22 +204,32 @@ abstract sealed class LockCall implements Contender.Listener permits AcquireCall
   }
 
   private void settle(Optional<HeldLease> none) {
-    settled = true;
-    timer.cancel();
+    stopWaiting();
     result.complete(none);
   }
 
   private void settle(CoordinationException e) {
-    settled = true;
-    timer.cancel();
+    stopWaiting();
     result.completeExceptionally(e);
+  }
+
+  private void stopWaiting() {
+    if (!settled) {
+      settled = true;
+      timer.cancel();
+      blockedThread.cancel();
+    }
+  }
+
+  private void fail(CoordinationException e) {
+    contender.leave();
+    settle(e);
   }
 
   @Override
   public void clientClosing() {
     if (!settled) {
-      contender.leave();
-      settle(Failures.closed(what()));
+      fail(Failures.closed(what()));
     }
   }
 }

@@ -113,7 +113,7 @@ public final class QueuedLock implements DistributedLock, NoAnswerReports {
       // The lease ended before this thread could return it, for example because the process was
       // paused. Acquire the lock again if the timeout has not passed.
       lease.get().releaseAsync();
-      left = left.after(lease.get().entry().contender.waitedNanos());
+      left = left.after(lease.get().entry().contender().waitedNanos());
       if (left.isOver()) {
         return Optional.empty();
       }

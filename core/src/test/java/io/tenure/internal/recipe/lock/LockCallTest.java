@@ -170,7 +170,7 @@ class LockCallTest {
         });
   }
 
-  private static String logOf(Runnable calls) {
+  static String logOf(Runnable calls) {
     ClientLog.flush(Duration.ofSeconds(30).toNanos());
     PrintStream console = System.err;
     ByteArrayOutputStream logged = new ByteArrayOutputStream();

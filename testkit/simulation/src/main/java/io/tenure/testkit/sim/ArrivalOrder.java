@@ -40,11 +40,20 @@ final class ArrivalOrder {
     private final Replica owner;
     private final Line line;
     private final long begunNanos = world.eventLoop().nowNanos();
+    private final long begunAtRevision = world.store().revision();
     private final List<FencingToken> overtakers = new ArrayList<>();
 
-    private Call(Replica owner, Line line) {
+    /**
+     * The greatest token that was granted before this call's entry can have been created. A call
+     * may inherit the entry of a call that is still waiting, so it takes over that call's value.
+     */
+    final long tokenBeforeEntry;
+
+    private Call(Replica owner, Line line, long newestToken) {
       this.owner = owner;
       this.line = line;
+      this.tokenBeforeEntry =
+          line.waiting.isEmpty() ? newestToken : line.waiting.get(0).tokenBeforeEntry;
       line.waiting.add(this);
     }
 
@@ -57,6 +66,9 @@ final class ArrivalOrder {
       line.waiting.subList(0, place).forEach(earlier -> earlier.overtakers.add(token));
       if (place > 0 || !line.waiting.isEmpty()) {
         world.count("grants in a local queue");
+      }
+      if (token.revision() <= begunAtRevision) {
+        world.count(token.isShared() ? "inherited shared entries" : "inherited exclusive entries");
       }
       world.require(
           "callers of one process are served in order",
@@ -106,7 +118,8 @@ final class ArrivalOrder {
   }
 
   Call begin(Replica owner, QueueName queue) {
-    return new Call(owner, lines.computeIfAbsent(new Place(owner, queue), place -> new Line()));
+    Line line = lines.computeIfAbsent(new Place(owner, queue), place -> new Line());
+    return new Call(owner, line, world.leaseChecks().newest(queue));
   }
 
   /** Records that another client has deleted an entry. */

@@ -67,17 +67,15 @@ final class ObservedLock implements DistributedLock {
    */
   private final class Call {
     private final QueueName queue;
-    private final long newest;
     private final ArrivalOrder.Call arrival;
 
     Call(QueueName queue) {
       this.queue = queue;
-      this.newest = leaseChecks.newest(queue);
       this.arrival = leaseChecks.arrivalOrder().begin(replica, queue);
     }
 
     void granted(Lease lease, boolean now) {
-      leaseChecks.granted(replica, queue, lease, newest, now);
+      leaseChecks.granted(replica, queue, lease, arrival.tokenBeforeEntry, now);
       arrival.granted(lease.token());
     }
 
