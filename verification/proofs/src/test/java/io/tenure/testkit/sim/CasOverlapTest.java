@@ -78,6 +78,20 @@ class CasOverlapTest {
   }
 
   @Test
+  void aReadIsNotAnsweredFromASlowReadThatWasSentBeforeIt() {
+    soon(read("a"));
+    client.delayNext(ZERO, SLOW);
+    read("x");
+    fleet.run(SOON);
+    other.acquire("x");
+
+    CompletableFuture<QueueView> afterTheGrant = read("x");
+    soon(read("a"));
+
+    assertThat(fleet.await(afterTheGrant, SLOW).entries()).hasSize(1);
+  }
+
+  @Test
   void endlessExpressBatchesDoNotStarveAFreeLock() {
     client.acquire("warm-up");
     List.of("a", "b", "c").forEach(this::keepCleaningUp);
