@@ -64,7 +64,13 @@ public final class Workload {
   private static final String NEW_CLIENT = "newcomer-";
 
   private static final Logger log = LoggerFactory.getLogger(Workload.class);
-  private static final Duration TRY_TIMEOUT = Duration.ofSeconds(2);
+
+  /**
+   * How many threads of a client request each of the {@link #TRIED_LOCKS}. Most of their calls time
+   * out, so the entries pass from thread to thread.
+   */
+  private static final int TRYING_THREADS = 3;
+
   private static final long MAX_HOLD_MILLIS = 2_000;
 
   /**
@@ -140,7 +146,9 @@ public final class Workload {
   private void run(boolean polls) throws IOException, InterruptedException {
     List<Thread> threads = new ArrayList<>();
     AWAITED_LOCKS.forEach(name -> threads.add(start(name, lockAttempt(client.lock(name), false))));
-    TRIED_LOCKS.forEach(name -> threads.add(start(name, lockAttempt(client.lock(name), true))));
+    for (int i = 0; i < TRYING_THREADS; i++) {
+      TRIED_LOCKS.forEach(name -> threads.add(start(name, lockAttempt(client.lock(name), true))));
+    }
     if (polls) {
       threads.add(start(POLLED_LOCK, client.lock(POLLED_LOCK)::tryAcquire));
     }
@@ -169,7 +177,12 @@ public final class Workload {
   }
 
   private static Attempt lockAttempt(DistributedLock lock, boolean limited) {
-    return () -> limited ? lock.tryAcquire(TRY_TIMEOUT) : Optional.of(lock.acquire());
+    return () -> limited ? lock.tryAcquire(tryTimeout()) : Optional.of(lock.acquire());
+  }
+
+  /** Equal timeouts would make the threads of a client give up together, and leave no heir. */
+  private static Duration tryTimeout() {
+    return Duration.ofMillis(ThreadLocalRandom.current().nextLong(1_000, 3_000));
   }
 
   private static Attempt electionAttempt(LeaderLatch latch) {

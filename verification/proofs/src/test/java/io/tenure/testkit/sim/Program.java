@@ -87,7 +87,16 @@ enum Program {
       "runs given up as late",
       "due times reported",
       "due times in a pause"),
-  SPREAD(1, SpreadProgram::new, "moves of reports", "moves of invoices");
+  SPREAD(1, SpreadProgram::new, "moves of reports", "moves of invoices"),
+  OVERLOAD(
+      1,
+      OverloadProgram::new,
+      "inherited exclusive entries",
+      "inherited shared entries",
+      "calls timed out",
+      "futures cancelled",
+      "threads interrupted",
+      "calls that gave up in an outage");
 
   private static final int FEWEST = 200;
   private static final Duration SHORT = Duration.ofSeconds(20);
