@@ -176,8 +176,13 @@ final class Failures {
   }
 
   private static String state(ServerDescription server) {
-    String role = server.isSecondary() ? " is a secondary" : " is not the primary";
+    String role = isSecondary(server) ? " is a secondary" : " is not the primary";
     return server.getAddress() + (server.isOk() ? role : " cannot be reached");
+  }
+
+  /** To MongoDB's client, a standalone server and a router are secondaries too. */
+  private static boolean isSecondary(ServerDescription server) {
+    return server.getType() == ServerType.REPLICA_SET_SECONDARY;
   }
 
   /** Returns what probably makes requests fail, judging by what the servers have said. */
@@ -196,7 +201,7 @@ final class Failures {
               + " run rs.initiate()");
     }
     if (cluster.getConnectionMode() == ClusterConnectionMode.SINGLE
-        && servers.stream().anyMatch(ServerDescription::isSecondary)) {
+        && servers.stream().anyMatch(Failures::isSecondary)) {
       return Optional.of(
           "The address leads to a secondary of MongoDB, and this client does not follow a failover:"
               + " name all members and replicaSet in the address, and remove directConnection");

@@ -19,6 +19,8 @@ import java.util.Map;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks which guarantees the driver asks for. The slower {@link MajorityTest} and {@link
@@ -31,6 +33,9 @@ class ConcernsTest {
 
   private MongoClient target;
   private BsonDocument lastCommand;
+
+  /** Fields that are added to each answer of the server. */
+  private BsonDocument addedToAnswers = new BsonDocument();
 
   @Test
   void aRequestWaitsForTheJournalAndInAReplicaSetAlsoForAMajority() throws Exception {
@@ -66,6 +71,23 @@ class ConcernsTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRequestFailsIfItsWriteIsNotConfirmed(boolean isRead) throws Exception {
+    try (StoreServer server = Servers.mongodb().start();
+        MongoClient client = MongoClients.create(server.url())) {
+      target = client;
+      try (CasDriver driver = driver()) {
+        concernOfAWrite(driver);
+        addedToAnswers = BsonDocument.parse("{writeConcernError: {errmsg: 'timed out'}}");
+
+        assertThatThrownBy(isRead ? () -> concernOfARead(driver) : () -> concernOfAWrite(driver))
+            .isInstanceOf(StoreException.class)
+            .hasMessageContaining("no majority");
+      }
+    }
+  }
+
   @Test
   void aReadWithoutAWriteIsLinearizable() {
     assertThat(new StoreDocument("tenure").read(List.of("a")))
@@ -92,7 +114,10 @@ class ConcernsTest {
                 return self;
               }
               lastCommand = (BsonDocument) arguments[0];
-              return method.invoke(target.getDatabase("app"), arguments);
+              BsonDocument answer =
+                  ((BsonDocument) method.invoke(target.getDatabase("app"), arguments)).clone();
+              answer.putAll(addedToAnswers);
+              return answer;
             });
     MongoClient client =
         proxy(

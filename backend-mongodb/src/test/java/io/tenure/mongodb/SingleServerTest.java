@@ -46,6 +46,19 @@ class SingleServerTest {
     }
   }
 
+  @Test
+  void aStandaloneServerThatStallsIsNotCalledASecondary() throws Exception {
+    try (StoreServer server = Servers.mongodb().processes().start();
+        CasDriver driver = driverWithARecord(server, TIMEOUT)) {
+      server.pause();
+
+      assertThatThrownBy(() -> driver.read(KEYS))
+          .isInstanceOf(StoreException.class)
+          .hasMessageNotContaining("secondar");
+      assertThat(driver.problems()).noneMatch(it -> it.contains("secondar"));
+    }
+  }
+
   @Tag("release")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
