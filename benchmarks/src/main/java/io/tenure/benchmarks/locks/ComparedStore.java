@@ -92,11 +92,15 @@ record ComparedStore(StoreServer server, Library tenure, List<Library> peers, Ru
         () -> redissonClient(url, separate, lock -> lock.lock(1, TimeUnit.DAYS)));
   }
 
-  static Client redissonClient(
-      String url, BiFunction<RedissonClient, String, RLock> locks, Consumer<RLock> acquire) {
+  static RedissonClient connectRedisson(String url) {
     Config config = new Config();
     config.useSingleServer().setAddress(url);
-    RedissonClient redisson = Redisson.create(config);
+    return Redisson.create(config);
+  }
+
+  static Client redissonClient(
+      String url, BiFunction<RedissonClient, String, RLock> locks, Consumer<RLock> acquire) {
+    RedissonClient redisson = connectRedisson(url);
     return new Client() {
       @Override
       public AutoCloseable acquire(String name) {

@@ -1,6 +1,7 @@
 package io.tenure.benchmarks.locks;
 
 import io.tenure.kubernetes.backend.KubernetesBackend;
+import io.tenure.spi.Backend;
 import io.tenure.testkit.server.KubernetesServer;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -20,13 +21,21 @@ final class KubernetesRivals {
 
   static Rivals start() {
     KubernetesServer server = KubernetesServer.launch();
-    String url = "http://127.0.0.1:" + server.proxy(NAMESPACE);
+    String url = url(server);
     return new Rivals(
         server.description(),
-        LockImplementations.tenure(KubernetesBackend.builder(url).namespace(NAMESPACE).build()),
+        LockImplementations.tenure(backend(url)),
         new LockImplementation(PEER, () -> new PlainLeases(url)),
         PEER,
         server::close);
+  }
+
+  static String url(KubernetesServer server) {
+    return "http://127.0.0.1:" + server.proxy(NAMESPACE);
+  }
+
+  static Backend backend(String url) {
+    return KubernetesBackend.builder(url).namespace(NAMESPACE).build();
   }
 
   /** A lock that is held while a Lease with its name exists. It cannot wait, and never expires. */

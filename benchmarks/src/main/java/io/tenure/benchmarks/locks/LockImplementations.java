@@ -150,10 +150,14 @@ final class LockImplementations {
   }
 
   static DatabaseLock.Client curator(String address) throws InterruptedException {
+    return new CuratorMutex(connectCurator(address));
+  }
+
+  static CuratorFramework connectCurator(String address) throws InterruptedException {
     CuratorFramework framework = CuratorFrameworkFactory.newClient(address, new RetryOneTime(100));
     framework.start();
     framework.blockUntilConnected();
-    return new CuratorMutex(framework);
+    return framework;
   }
 
   private record CuratorMutex(CuratorFramework framework) implements DatabaseLock.Client {

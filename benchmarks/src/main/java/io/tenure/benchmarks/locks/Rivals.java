@@ -16,7 +16,7 @@ import java.util.Locale;
 record Rivals(
     String store, LockImplementation tenure, LockImplementation peer, String label, Runnable stop)
     implements AutoCloseable {
-  private static final List<String> STORES =
+  static final List<String> STORES =
       List.of(
           "postgresql",
           "mariadb",

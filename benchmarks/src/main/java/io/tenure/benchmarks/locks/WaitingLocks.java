@@ -34,9 +34,15 @@ record WaitingLocks(Acquirer acquirer, AutoCloseable stop) {
     return new WaitingLocks(name -> client.lock(name).acquire(), client);
   }
 
-  /** Opens Spring Integration's lock, and creates its table if that is missing. */
   static WaitingLocks jdbcLockRegistry(String url) {
     HikariDataSource pool = pool(url);
+    JdbcLockRegistry registry = registry(pool);
+    return new WaitingLocks(name -> lock(registry.obtain(name)), pool);
+  }
+
+  /** Opens Spring Integration's lock, and creates its table if that is missing. */
+  static JdbcLockRegistry registry(HikariDataSource pool) {
+    String url = pool.getJdbcUrl();
     new JdbcTemplate(pool)
         .execute(
             """
@@ -48,8 +54,7 @@ record WaitingLocks(Acquirer acquirer, AutoCloseable stop) {
     repository.setTransactionManager(new JdbcTransactionManager(pool));
     repository.afterPropertiesSet();
     repository.afterSingletonsInstantiated();
-    JdbcLockRegistry registry = new JdbcLockRegistry(repository);
-    return new WaitingLocks(name -> lock(registry.obtain(name)), pool);
+    return new JdbcLockRegistry(repository);
   }
 
   @SuppressWarnings("LockNotBeforeTry") // The caller unlocks by closing the result.
@@ -83,7 +88,7 @@ record WaitingLocks(Acquirer acquirer, AutoCloseable stop) {
     }
   }
 
-  private static HikariDataSource pool(String url) {
+  static HikariDataSource pool(String url) {
     HikariDataSource pool = new HikariDataSource();
     pool.setJdbcUrl(url);
     pool.setMaximumPoolSize(CasComparison.THREADS);

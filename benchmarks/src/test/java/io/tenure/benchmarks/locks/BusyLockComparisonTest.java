@@ -42,6 +42,16 @@ class BusyLockComparisonTest {
   }
 
   @Test
+  @NeedsStore("redis")
+  void overloadGetsARowForThePeerAndForEachTimedCall() throws Exception {
+    assertThat(OverloadComparison.rows("redis", BRIEFLY))
+        .satisfiesExactly(
+            row -> assertThat(row).contains("| Redisson |"),
+            row -> assertThat(row).contains("tryLock"),
+            row -> assertThat(row).contains("tryAcquire"));
+  }
+
+  @Test
   @NeedsStore("postgresql")
   void furtherClientsAreMeasuredInAnElectionAndOnTheLock() throws Exception {
     assertThat(CrowdComparison.rows("postgresql", BRIEFLY, 2))

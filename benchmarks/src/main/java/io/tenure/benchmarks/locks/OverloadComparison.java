@@ -1,0 +1,97 @@
+package io.tenure.benchmarks.locks;
+
+import io.tenure.benchmarks.locks.BusyRound.Result;
+import io.tenure.benchmarks.locks.OverloadedStore.Library;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * Measures how much of a lock's capacity is still used when calls with a timeout {@linkplain
+ * OverloadRound arrive} at four clients at twice and at five times that capacity. It takes {@code
+ * --stores}, {@code --warm-up}, {@code --seconds}, {@code --rounds} and {@code --round-trip-ms}.
+ */
+public final class OverloadComparison {
+  private static final int CLIENTS = 4;
+
+  private OverloadComparison() {}
+
+  /** What one round has measured. The results are those at twice and five times the capacity. */
+  private record Round(double capacity, Result twice, Result fiveTimes) {}
+
+  /** Prints the table. */
+  public static void main(String... args) throws Exception {
+    Options options = Options.parse(args);
+    System.out.println(
+        "| Store | Library | Capacity, in grants a second | Used at twice the capacity |"
+            + " Used at five times | Share |");
+    System.out.println("|---|---|--:|--:|--:|--:|");
+    for (String store : options.stores()) {
+      rows(store, options).forEach(System.out::println);
+    }
+    // The clients of some stores leave non-daemon threads behind.
+    System.exit(0);
+  }
+
+  /** Measures one store. */
+  static List<String> rows(String name, Options options) throws Exception {
+    List<String> rows = new ArrayList<>();
+    try (OverloadedStore store = OverloadedStore.start(name, options.roundTrip())) {
+      String title = store.title().replaceFirst(" \\(.*", "");
+      for (Library library : store.libraries()) {
+        rows.add(row(title, library.title(), measure(library, options)));
+      }
+    }
+    return rows;
+  }
+
+  private static List<Round> measure(Library library, Options options) throws Exception {
+    ExecutorService pool = Executors.newCachedThreadPool();
+    List<TimedLocks> clients = new ArrayList<>();
+    try {
+      for (int i = 0; i < CLIENTS; i++) {
+        clients.add(library.connect().call());
+      }
+      new OverloadRound(pool, clients, options.warmUpSeconds()).capacity();
+      List<Round> rounds = new ArrayList<>();
+      for (int round = 0; round < options.rounds(); round++) {
+        rounds.add(round(round, pool, clients, options.seconds()));
+      }
+      return rounds;
+    } finally {
+      pool.shutdownNow();
+      for (TimedLocks client : clients) {
+        client.stop().close();
+      }
+    }
+  }
+
+  private static Round round(
+      int seed, ExecutorService pool, List<TimedLocks> clients, double seconds) throws Exception {
+    // In a very short round, a slow lock may not be granted at all.
+    double capacity = Math.max(1, new OverloadRound(pool, clients, seconds).capacity());
+    return new Round(
+        capacity,
+        new OverloadRound(pool, clients, seconds).overload(seed, 2 * capacity),
+        new OverloadRound(pool, clients, seconds).overload(seed, 5 * capacity));
+  }
+
+  private static String row(String store, String library, List<Round> rounds) {
+    return String.format(
+        Locale.ROOT,
+        "| %s | %s | %,.0f | %.2f | %.2f | %.2f |",
+        store,
+        library,
+        median(rounds, Round::capacity),
+        median(rounds, it -> it.twice().grantsPerSecond() / it.capacity()),
+        median(rounds, it -> it.fiveTimes().grantsPerSecond() / it.capacity()),
+        median(rounds, it -> it.fiveTimes().share()));
+  }
+
+  private static double median(List<Round> rounds, ToDoubleFunction<Round> figure) {
+    return Turns.median(rounds.stream().mapToDouble(figure).toArray());
+  }
+}
