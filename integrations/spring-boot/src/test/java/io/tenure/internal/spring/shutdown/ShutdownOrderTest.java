@@ -1,4 +1,4 @@
-package io.tenure.internal.spring;
+package io.tenure.internal.spring.shutdown;
 
 import static io.tenure.testkit.Eventually.answer;
 import static java.util.concurrent.TimeUnit.SECONDS;

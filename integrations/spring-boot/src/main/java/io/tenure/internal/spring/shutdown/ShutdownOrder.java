@@ -1,4 +1,4 @@
-package io.tenure.internal.spring;
+package io.tenure.internal.spring.shutdown;
 
 import static java.util.Objects.requireNonNull;
 
