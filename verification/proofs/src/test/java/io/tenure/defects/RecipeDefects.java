@@ -110,7 +110,7 @@ final class RecipeDefects {
           // A run that kills its process is then repeated forever.
           CoreDefect.of(
                   "START_OF_A_RUN_NOT_RECORDED",
-                  "internal/recipe/job/run/RunRecorder.java",
+                  "internal/recipe/job/run/ProgressWriter.java",
                   "if (!cells.progress().write(started)) { return false; }",
                   "")
               .inContract("ScheduledTasks.aRunThatThrowsIsStartedThreeTimesAndThenSkipped"),

@@ -12,8 +12,8 @@ import io.tenure.internal.recipe.job.leader.StandstillNotice;
 import io.tenure.internal.recipe.job.rules.Wait;
 import io.tenure.internal.recipe.job.run.Attempt;
 import io.tenure.internal.recipe.job.run.JobScope;
-import io.tenure.internal.recipe.job.run.RunJournal;
-import io.tenure.internal.recipe.job.run.RunLog;
+import io.tenure.internal.recipe.job.run.StatusPublisher;
+import io.tenure.internal.recipe.job.run.RunReporter;
 import io.tenure.internal.recipe.job.run.Runner;
 import io.tenure.internal.recipe.job.run.ScheduleVersions;
 import io.tenure.internal.recipe.job.spread.Mover;
@@ -35,7 +35,7 @@ final class SingleLeader implements JobLeader, JobScope.Host {
   private final JobScope scope;
   private final Recovery recovery;
   private final Recovery.Memory memory;
-  private final RunLog log;
+  private final RunReporter log;
   private final Optional<Mover> mover;
   private final Signal signal = new Signal();
   private final Optional<ScheduleSource<Schedule>> source;
@@ -57,7 +57,7 @@ final class SingleLeader implements JobLeader, JobScope.Host {
     this.local = local;
     this.recovery = recovery;
     this.memory = recovery.remember(term.lease);
-    this.log = new RunLog(context, term);
+    this.log = new RunReporter(context, term);
     this.versions = fixed.map(ScheduleVersions::fixed);
     this.scope =
         new JobScope(context, term, JobId.of(term.lease.name()), local.policy(), work, this);
@@ -170,7 +170,7 @@ final class SingleLeader implements JobLeader, JobScope.Host {
   }
 
   @Override
-  public RunLog log() {
+  public RunReporter log() {
     return log;
   }
 
@@ -186,7 +186,7 @@ final class SingleLeader implements JobLeader, JobScope.Host {
     Scheduler.Cancellable giveUp =
         context.after(2 * context.config.requestTimeoutNanos(), () -> recorded.complete(null));
     term.lease.entriesRemoved().thenRun(giveUp::cancel);
-    RunJournal.append(context, term.lease, scope.id(), stuck)
+    StatusPublisher.append(context, term.lease, scope.id(), stuck)
         .thenRun(() -> recorded.complete(null));
   }
 

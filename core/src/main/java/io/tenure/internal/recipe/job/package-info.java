@@ -21,10 +21,11 @@
  *   <li>{@code Cleanup} finds nothing to give up or skip, and {@code NextStep} says to wait until
  *       12:00. The leader sleeps without any request, unless an operator wakes it.
  *   <li>At 12:00, the runner reads the progress and the commands again, and {@code NextStep} says
- *       to start. {@code RunRecorder} stores {@code done=11:00 running=12:00 starts=1}.
+ *       to start. {@code ProgressWriter} stores {@code done=11:00 running=12:00 starts=1}.
  *   <li>{@code Attempt} calls the work, while the lane watches for the time limit and a cancel.
- *   <li>The work returns, so the {@code Ending} is that the run has finished. The recorder stores
- *       {@code done=12:00}, and {@code RunJournal} tells operators. The loop goes on at step 3.
+ *   <li>The work returns, so the {@code Ending} is that the run has finished. The writer stores
+ *       {@code done=12:00}, and {@code StatusPublisher} tells operators. The loop goes on at step
+ *       3.
  * </ol>
  *
  * <p>If the work throws or the process dies, the progress of step 4 stays. This leader or the next
@@ -34,7 +35,7 @@
  *
  * <p>If several due times have passed at step 4, only the latest runs, and the others are
  * <i>dropped</i>. {@code Dropped.Reason} lists all cases in which that happens, and {@code
- * RunLog.dropped} tells the listeners and the log.
+ * RunReporter.dropped} tells the listeners and the log.
  *
  * <h2>The packages</h2>
  *

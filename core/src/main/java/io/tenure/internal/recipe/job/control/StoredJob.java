@@ -14,7 +14,7 @@ import io.tenure.internal.recipe.job.stored.JobProgress;
 import io.tenure.internal.recipe.job.stored.KeyCensus;
 import io.tenure.internal.recipe.job.stored.KeyPresence;
 import io.tenure.internal.recipe.job.stored.OpenRun;
-import io.tenure.internal.recipe.job.stored.RunRecord;
+import io.tenure.internal.recipe.job.stored.StatusRecord;
 import io.tenure.internal.recipe.job.stored.ScheduleHistory;
 import io.tenure.internal.recipe.job.stored.UpcomingTimes;
 import io.tenure.spi.Detail;
@@ -38,7 +38,7 @@ public record StoredJob(
     JobId id,
     List<Entry> queue,
     Optional<Versioned> progress,
-    RunRecord runs,
+    StatusRecord runs,
     JobCommands commands,
     Optional<UpcomingTimes> upcoming,
     Optional<Membership> membership,
@@ -80,7 +80,7 @@ public record StoredJob(
                     id,
                     view.entries(),
                     progress,
-                    RunRecord.NONE,
+                    StatusRecord.NONE,
                     JobCommands.NONE,
                     Optional.empty(),
                     Optional.empty(),
@@ -104,7 +104,7 @@ public record StoredJob(
                     id,
                     queue,
                     progress,
-                    RunRecord.of(runCell.join()).orElse(RunRecord.NONE),
+                    StatusRecord.of(runCell.join()).orElse(StatusRecord.NONE),
                     JobCommands.in(commandCell.join()),
                     times.join().flatMap(UpcomingTimes::decode),
                     Optional.empty(),
@@ -127,7 +127,7 @@ public record StoredJob(
         keyId,
         queue,
         cell.apply(CellKind.PROGRESS),
-        RunRecord.of(cell.apply(CellKind.RUNS)).orElse(RunRecord.NONE),
+        StatusRecord.of(cell.apply(CellKind.RUNS)).orElse(StatusRecord.NONE),
         JobCommands.in(cell.apply(CellKind.COMMANDS)),
         cell.apply(CellKind.UPCOMING).flatMap(UpcomingTimes::decode),
         Optional.of(new Membership(this, presence)),
@@ -141,7 +141,7 @@ public record StoredJob(
   /** Returns whether the job exists. For a key, the index of the keys decides. */
   public boolean exists() {
     return record().isPresent()
-        || !runs.equals(RunRecord.NONE)
+        || !runs.equals(StatusRecord.NONE)
         || queue.stream().anyMatch(candidate -> Announcements.level(candidate) >= OBEYS_COMMANDS);
   }
 

@@ -7,13 +7,13 @@ import io.tenure.internal.recipe.job.rules.RunPolicy;
 import io.tenure.internal.recipe.job.rules.Wait;
 import io.tenure.internal.recipe.job.run.Attempt;
 import io.tenure.internal.recipe.job.run.JobScope;
-import io.tenure.internal.recipe.job.run.RunLog;
+import io.tenure.internal.recipe.job.run.RunReporter;
 import io.tenure.internal.recipe.job.run.Runner;
 import io.tenure.internal.recipe.job.run.ScheduleVersions;
 import io.tenure.internal.recipe.job.stored.JobCommands;
 import io.tenure.internal.recipe.job.stored.JobId;
 import io.tenure.internal.recipe.job.stored.KeyPresence;
-import io.tenure.internal.recipe.job.stored.RunRecord;
+import io.tenure.internal.recipe.job.stored.StatusRecord;
 import io.tenure.internal.recipe.task.TaskTerm;
 import java.time.Instant;
 import java.util.Optional;
@@ -30,7 +30,7 @@ final class Key implements JobScope.Host {
   final ScheduleVersions versions;
 
   /** The key's record after its last steps, or empty until its cells have been read. */
-  Optional<RunRecord> record = Optional.empty();
+  Optional<StatusRecord> record = Optional.empty();
 
   /** Whether the key or its job was paused at the key's last steps. */
   boolean isPaused;
@@ -59,7 +59,7 @@ final class Key implements JobScope.Host {
       TaskTerm term,
       RunPolicy policy,
       JobBuilder.KeyWork work,
-      RunLog log,
+      RunReporter log,
       JobPause pause,
       BiConsumer<Key, JobRun> onStuck) {}
 
@@ -112,7 +112,7 @@ final class Key implements JobScope.Host {
   }
 
   @Override
-  public RunLog log() {
+  public RunReporter log() {
     return shared.log();
   }
 

@@ -4,12 +4,12 @@ import io.tenure.JobDetails;
 import io.tenure.JobRun;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.job.run.JobCell;
-import io.tenure.internal.recipe.job.run.RunJournal;
-import io.tenure.internal.recipe.job.run.RunLog;
+import io.tenure.internal.recipe.job.run.StatusPublisher;
+import io.tenure.internal.recipe.job.run.RunReporter;
 import io.tenure.internal.recipe.job.stored.CellKind;
 import io.tenure.internal.recipe.job.stored.JobId;
 import io.tenure.internal.recipe.job.stored.KeyCensus;
-import io.tenure.internal.recipe.job.stored.RunRecord;
+import io.tenure.internal.recipe.job.stored.StatusRecord;
 import io.tenure.internal.recipe.task.TaskTerm;
 import io.tenure.internal.warning.Causes;
 import io.tenure.spi.Printable;
@@ -29,8 +29,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Tells operators about all keys of a job together: in the job's own {@link RunRecord}, and in the
- * health report. Only the thread of the term uses this class.
+ * Tells operators about all keys of a job together: in the job's own {@link StatusRecord}, and in
+ * the health report. Only the thread of the term uses this class.
  */
 final class KeySummary {
   private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -39,32 +39,32 @@ final class KeySummary {
 
   private final QueueContext context;
   private final String name;
-  private final RunLog log;
-  private final RunJournal journal;
+  private final RunReporter log;
+  private final StatusPublisher publisher;
   private final String problem;
 
   /** The record that the previous leader has left. */
-  private final RunRecord earlier;
+  private final StatusRecord earlier;
 
   /** Why keys cannot run. */
   private final SortedMap<String, String> broken = new TreeMap<>();
 
   private Set<String> stuck = Set.of();
-  private RunRecord record;
+  private StatusRecord record;
   private boolean isDirty;
   private long publishedNanos;
 
   /** Reads the job's record. */
-  KeySummary(QueueContext context, TaskTerm term, RunLog log) {
+  KeySummary(QueueContext context, TaskTerm term, RunReporter log) {
     this.context = context;
     this.name = term.lease.name();
     this.log = log;
     this.problem = "keys of '" + name + "': ";
     JobId id = JobId.of(name);
-    this.journal = new RunJournal(context, term.lease, id, log);
+    this.publisher = new StatusPublisher(context, term.lease, id, log);
     this.earlier =
-        RunRecord.of(new JobCell(context, term, id.cell(CellKind.RUNS)).read())
-            .orElse(RunRecord.NONE)
+        StatusRecord.of(new JobCell(context, term, id.cell(CellKind.RUNS)).read())
+            .orElse(StatusRecord.NONE)
             .in(Optional.empty())
             .heldUpBy(Optional.empty());
     this.record = earlier;
@@ -80,7 +80,7 @@ final class KeySummary {
     isDirty = true;
   }
 
-  void include(RunRecord key) {
+  void include(StatusRecord key) {
     record = record.including(key);
     changed();
   }
@@ -156,7 +156,7 @@ final class KeySummary {
     List<String> paused = new ArrayList<>();
     Instant next = Instant.MAX;
     for (Key key : keys) {
-      Optional<JobRun> failure = key.record.flatMap(RunRecord::failedLastRun);
+      Optional<JobRun> failure = key.record.flatMap(StatusRecord::failedLastRun);
       if (failure.isPresent() || isUnreadAndWas(KeyCensus::failing, key)) {
         failing.add(key.name);
       }
@@ -173,7 +173,7 @@ final class KeySummary {
     List<String> working =
         running.stream().map(key -> key.name).filter(key -> !stuck.contains(key)).toList();
     record = record.dueAt(next).with(KeyCensus.of(count, failing, stuck, paused, working));
-    journal.summarize(record, isPaused);
+    publisher.summarize(record, isPaused);
     show(
         "cannot run",
         broken.keySet(),

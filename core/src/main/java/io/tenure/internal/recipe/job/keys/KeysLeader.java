@@ -10,10 +10,10 @@ import io.tenure.internal.recipe.job.leader.ScheduleSource;
 import io.tenure.internal.recipe.job.leader.Signal;
 import io.tenure.internal.recipe.job.leader.StandstillNotice;
 import io.tenure.internal.recipe.job.rules.Wait;
-import io.tenure.internal.recipe.job.run.RunLog;
+import io.tenure.internal.recipe.job.run.RunReporter;
 import io.tenure.internal.recipe.job.run.Runner;
 import io.tenure.internal.recipe.job.spread.Mover;
-import io.tenure.internal.recipe.job.stored.RunRecord;
+import io.tenure.internal.recipe.job.stored.StatusRecord;
 import io.tenure.internal.recipe.task.TaskTerm;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,7 +41,7 @@ public final class KeysLeader implements JobLeader {
 
   private final QueueContext context;
   private final TaskTerm term;
-  private final RunLog log;
+  private final RunReporter log;
   private final KeyThreads threads;
   private final JobPause pause;
   private final Key.Shared shared;
@@ -78,7 +78,7 @@ public final class KeysLeader implements JobLeader {
     this.term = term;
     this.stuck = stuck;
     this.kinds = local.kinds();
-    this.log = new RunLog(context, term);
+    this.log = new RunReporter(context, term);
     this.threads = new KeyThreads(context, term, signal, stuck);
     this.pause = new JobPause(context, term);
     this.shared = new Key.Shared(context, term, local.policy(), work, log, pause, threads::abandon);
@@ -163,7 +163,8 @@ public final class KeysLeader implements JobLeader {
         && source.checkUpToDate()
         && answer.get().isEmpty()
         && !hasCommands(roster)
-        && roster.keys().stream().allMatch(key -> key.record.flatMap(RunRecord::phase).isEmpty());
+        && roster.keys().stream()
+            .allMatch(key -> key.record.flatMap(StatusRecord::phase).isEmpty());
   }
 
   private void publish(KeyRoster roster, KeySummary summary) {
@@ -256,7 +257,7 @@ public final class KeysLeader implements JobLeader {
     if (result.failure().isEmpty()) {
       key.record = Optional.of(key.runner().record());
       key.record.ifPresent(summary::include);
-      key.due = key.record.flatMap(RunRecord::nextDue).orElse(Instant.MAX);
+      key.due = key.record.flatMap(StatusRecord::nextDue).orElse(Instant.MAX);
       key.isPaused = key.runner().wasPaused();
     }
     Wait wait = result.next().orElseGet(this::laterRetry);

@@ -3,17 +3,17 @@ package io.tenure.internal.recipe.job.leader;
 import io.tenure.FencingToken;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.job.run.JobCell;
-import io.tenure.internal.recipe.job.run.RunJournal;
+import io.tenure.internal.recipe.job.run.StatusPublisher;
 import io.tenure.internal.recipe.job.stored.CellKind;
 import io.tenure.internal.recipe.job.stored.JobId;
-import io.tenure.internal.recipe.job.stored.RunRecord;
+import io.tenure.internal.recipe.job.stored.StatusRecord;
 import io.tenure.internal.recipe.task.TaskTerm;
 import io.tenure.spi.Printable;
 import java.util.Optional;
 
 /**
  * Tells operators why a leader has not begun to run its job. The notice ends with the term, or when
- * the {@link RunJournal} first stores the job's record. Only the thread of the term uses this
+ * the {@link StatusPublisher} first stores the job's record. Only the thread of the term uses this
  * class.
  */
 public final class StandstillNotice {
@@ -35,8 +35,8 @@ public final class StandstillNotice {
     if (shown.equals(Optional.of(reason))) {
       return;
     }
-    var standstill = Optional.of(new RunRecord.Standstill(token, Printable.line(reason)));
-    Optional<RunRecord> next = RunRecord.of(cell.read()).map(it -> it.heldUpBy(standstill));
+    var standstill = Optional.of(new StatusRecord.Standstill(token, Printable.line(reason)));
+    Optional<StatusRecord> next = StatusRecord.of(cell.read()).map(it -> it.heldUpBy(standstill));
     if (next.isEmpty() || cell.write(next.get()::encode)) {
       shown = Optional.of(reason);
     }

@@ -26,7 +26,7 @@ public record JobScope(
    * that concern it.
    */
   public interface Host {
-    RunLog log();
+    RunReporter log();
 
     /**
      * Takes over from the thread of a stuck attempt, and records it. The lane calls this method.

@@ -15,7 +15,7 @@ import io.tenure.internal.recipe.job.stored.JobId;
 import io.tenure.internal.recipe.job.stored.JobProgress;
 import io.tenure.internal.recipe.job.stored.KeyPresence;
 import io.tenure.internal.recipe.job.stored.OpenRun;
-import io.tenure.internal.recipe.job.stored.RunRecord;
+import io.tenure.internal.recipe.job.stored.StatusRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +32,7 @@ public final class Runner {
   private final RunnerCells cells;
   private final AttemptSlot slot;
   private final Retries retries;
-  private final RunRecorder recorder;
+  private final ProgressWriter writer;
 
   /** The progress as it was last read. */
   private Optional<JobProgress> known = Optional.empty();
@@ -46,7 +46,7 @@ public final class Runner {
     this.cells = RunnerCells.of(scope, versions);
     this.slot = new AttemptSlot(scope.context());
     this.retries = new Retries(scope.context().ticker);
-    this.recorder = new RunRecorder(scope, cells, slot, retries);
+    this.writer = new ProgressWriter(scope, cells, slot, retries);
   }
 
   /**
@@ -71,7 +71,7 @@ public final class Runner {
 
   /** Goes on where the thread of a stuck attempt has left off, without a further attempt. */
   public Wait advanceAfter(JobRun stuck) {
-    recorder.recordStuck(stuck);
+    writer.recordStuck(stuck);
     return advance(false);
   }
 
@@ -123,7 +123,7 @@ public final class Runner {
     Optional<OpenRun> open = facts.openRun();
     wasPaused = facts.pausedSince().isPresent();
     host.showPause(facts.pausedSince());
-    cells.journal().plan(facts.firstDue(), wasPaused, open, open.flatMap(retries::shownTime));
+    cells.publisher().plan(facts.firstDue(), wasPaused, open, open.flatMap(retries::shownTime));
 
     if (facts.commands().paused().isPresent() && facts.commands().request().isEmpty()) {
       return Optional.of(new Wait.Paused(nextCheckOfPause(facts)));
@@ -159,15 +159,15 @@ public final class Runner {
       return cells.commands().write(store.commands());
     }
     if (action instanceof Action.GiveUp giveUp) {
-      return recorder.giveUp(giveUp);
+      return writer.giveUp(giveUp);
     }
     if (action instanceof Action.Start start) {
       mayAttempt = false;
-      return recorder.count(start)
+      return writer.count(start)
           && performAll(NextStep.afterStart(start, scope.policy(), scope.now()));
     }
     if (action instanceof Action.Call call) {
-      recorder.call(call.start());
+      writer.call(call.start());
       return true;
     }
     host.log().dropped(scope.id(), ((Action.Report) action).dropped());
@@ -240,8 +240,8 @@ public final class Runner {
   }
 
   /** Returns what this runner has last tried to store for operators. */
-  public RunRecord record() {
-    return cells.journal().record();
+  public StatusRecord record() {
+    return cells.publisher().record();
   }
 
   /** Returns whether the known commands pause the job. A key is also paused while its job is. */

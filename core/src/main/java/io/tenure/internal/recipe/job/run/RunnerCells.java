@@ -5,13 +5,13 @@ import io.tenure.internal.recipe.job.stored.CellKind;
 
 /** The cells of one job or key, as its leader uses them during one term. */
 record RunnerCells(
-    JobCell progress, CommandCell commands, ScheduleCells schedules, RunJournal journal) {
+    JobCell progress, CommandCell commands, ScheduleCells schedules, StatusPublisher publisher) {
   static RunnerCells of(JobScope scope, ScheduleVersions versions) {
     return new RunnerCells(
         scope.cell(CellKind.PROGRESS),
         new CommandCell(scope.cell(CellKind.COMMANDS), scope.context().config.clock()),
         new ScheduleCells(scope, versions),
-        new RunJournal(scope.context(), scope.term().lease, scope.id(), scope.host().log()));
+        new StatusPublisher(scope.context(), scope.term().lease, scope.id(), scope.host().log()));
   }
 
   /** Returns the schedule in force. */

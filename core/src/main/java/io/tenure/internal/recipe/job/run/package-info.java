@@ -4,9 +4,10 @@
  * <pre>
  *   Runner: reads the cells, asks the rules, and performs their actions
  *     +--&gt; ScheduleCells: records which of the ScheduleVersions is in force
- *     +--&gt; RunRecorder: records the starts and ends of runs
+ *     +--&gt; ProgressWriter: writes the starts and ends of runs, on which all decisions rest
  *            +--&gt; Attempt: calls the work, and stops it
- *            +--&gt; RunJournal, RunLog: tell operators, listeners and the log
+ *            +--&gt; StatusPublisher: stores the StatusRecord, which serves operators
+ *            +--&gt; RunReporter: tells listeners and the log, and stores nothing
  * </pre>
  *
  * <p>{@link JobScope.Host} connects a runner to the job or key that it runs. A {@link JobCell}

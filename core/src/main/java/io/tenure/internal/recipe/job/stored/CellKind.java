@@ -16,7 +16,7 @@ public enum CellKind {
   /** Holds the {@link ScheduleHistory}, or the time at which the job was switched off. */
   PLANNED("planned:"),
 
-  /** Holds the {@link RunRecord}. */
+  /** Holds the {@link StatusRecord}. */
   RUNS("runs:"),
 
   /** Holds the {@link JobProgress}. */
@@ -38,7 +38,7 @@ public enum CellKind {
       case COMMANDS -> JobCommands.decode(cell).isPresent();
       case UPCOMING -> UpcomingTimes.decode(cell).isPresent();
       case PLANNED -> ScheduleHistory.isOff(cell) || ScheduleHistory.decode(cell).isPresent();
-      case RUNS -> RunRecord.decode(cell).isPresent();
+      case RUNS -> StatusRecord.decode(cell).isPresent();
       case PROGRESS -> true;
     };
   }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The numbers and names of a job's keys, as they are stored in the job's {@link RunRecord}. */
+/** The numbers and names of a job's keys, as they are stored in the job's {@link StatusRecord}. */
 public record KeyCensus(
     int count, KeyGroup failing, KeyGroup stuck, KeyGroup paused, KeyGroup running) {
   public static final KeyGroup NO_KEYS = new KeyGroup(0, List.of());

@@ -9,7 +9,7 @@
  *   commands:NAME     JobCommands      operators, leader   What have operators ordered?
  *   planned:NAME      ScheduleHistory  leader              Has the schedule changed?
  *   upcoming:NAME     UpcomingTimes    leader              Was a missed time ever planned?
- *   runs:NAME         RunRecord        leader              What do operators see?
+ *   runs:NAME         StatusRecord        leader              What do operators see?
  *   tenure:jobs       JobIndex         all leaders         Which jobs exist?
  *   key-index:N:NAME  KeyPages         leader              Which keys exist, and since when?
  *   changed:NAME      ChangedKeys      operators, leader   Which keys have new commands?

@@ -30,9 +30,9 @@ class StoredJobCellsTest {
     return new Versioned(line.substring(key.length() + 1).getBytes(UTF_8), 1);
   }
 
-  private static RunRecord runs(String job) throws IOException {
+  private static StatusRecord runs(String job) throws IOException {
     Versioned cell = cell("runs:" + job);
-    RunRecord record = RunRecord.decode(cell).orElseThrow();
+    StatusRecord record = StatusRecord.decode(cell).orElseThrow();
     assertThat(new String(record.encode(), UTF_8).split(" ")).contains(cell.text().split(" "));
     return record;
   }
@@ -46,7 +46,7 @@ class StoredJobCellsTest {
 
   @Test
   void aRunThatWaitsForItsRetry() throws IOException {
-    RunRecord record = runs("retrying");
+    StatusRecord record = runs("retrying");
 
     assertThat(record.success().orElseThrow().duration()).isEqualTo(Duration.ofNanos(47_842_422));
     assertThat(record.lastFailure())

@@ -16,7 +16,7 @@ import io.tenure.internal.recipe.job.stored.CellKind;
 import io.tenure.internal.recipe.job.stored.JobId;
 import io.tenure.internal.recipe.job.stored.JobIndex;
 import io.tenure.internal.recipe.job.stored.OpenRun;
-import io.tenure.internal.recipe.job.stored.RunRecord;
+import io.tenure.internal.recipe.job.stored.StatusRecord;
 import io.tenure.internal.recipe.job.stored.StoredCells;
 import io.tenure.internal.warning.Causes;
 import io.tenure.spi.ClientLog;
@@ -31,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
  * update. A failed write therefore never makes a run fail or run again. Only the job's thread uses
  * an instance.
  */
-public final class RunJournal {
+public final class StatusPublisher {
   private static final ClientLog log = ClientLog.of(SingletonTask.class);
 
   private static final int ATTEMPTS = 3;
@@ -41,12 +41,12 @@ public final class RunJournal {
   private final QueueContext context;
   private final HeldLease lease;
   private final JobId id;
-  private final RunLog runLog;
+  private final RunReporter reporter;
   private final StoreCells cells;
-  private RunRecord record = RunRecord.NONE;
+  private StatusRecord record = StatusRecord.NONE;
 
   /**
-   * The job's stored {@link RunRecord} as it was last read or written, or empty if it has to be
+   * The job's stored {@link StatusRecord} as it was last read or written, or empty if it has to be
    * read again.
    */
   private Optional<Stored> stored = Optional.empty();
@@ -57,13 +57,13 @@ public final class RunJournal {
   private boolean hasWarned;
 
   /** The content is empty if the cell is foreign. */
-  private record Stored(Expected version, Optional<RunRecord> content) {}
+  private record Stored(Expected version, Optional<StatusRecord> content) {}
 
-  public RunJournal(QueueContext context, HeldLease lease, JobId id, RunLog runLog) {
+  public StatusPublisher(QueueContext context, HeldLease lease, JobId id, RunReporter reporter) {
     this.context = context;
     this.lease = lease;
     this.id = id;
-    this.runLog = runLog;
+    this.reporter = reporter;
     this.cells = new StoreCells(context);
     this.isIndexed = id.key().isPresent();
   }
@@ -75,10 +75,10 @@ public final class RunJournal {
    * @param retry when its next attempt is due
    */
   void plan(Instant nextDue, boolean paused, Optional<OpenRun> waiting, Optional<Instant> retry) {
-    Optional<RunRecord.Phase> phase =
+    Optional<StatusRecord.Phase> phase =
         waiting
             .filter(run -> run.starts() > 0)
-            .map(run -> new RunRecord.Phase(run, Optional.empty(), retry));
+            .map(run -> new StatusRecord.Phase(run, Optional.empty(), retry));
     record = record.dueAt(nextDue).in(phase);
     save();
     if (id.key().isEmpty()) {
@@ -87,12 +87,12 @@ public final class RunJournal {
   }
 
   /** Returns the record as this leader has last tried to store it. */
-  RunRecord record() {
+  StatusRecord record() {
     return record;
   }
 
   /** Publishes the record of all keys of a job together. */
-  public void summarize(RunRecord summary, boolean paused) {
+  public void summarize(StatusRecord summary, boolean paused) {
     record = summary;
     save();
     announce(paused);
@@ -110,7 +110,8 @@ public final class RunJournal {
   /** Publishes that an attempt begins. A first attempt that is on time needs no write. */
   void begins(OpenRun run, Instant now) {
     if (run.starts() > 1 || now.isAfter(run.due().plus(ON_TIME))) {
-      record = record.in(Optional.of(new RunRecord.Phase(run, Optional.of(now), Optional.empty())));
+      record =
+          record.in(Optional.of(new StatusRecord.Phase(run, Optional.of(now), Optional.empty())));
       save();
     }
   }
@@ -123,7 +124,7 @@ public final class RunJournal {
   private void measureSuccess() {
     record
         .success()
-        .map(RunRecord.Success::duration)
+        .map(StatusRecord.Success::duration)
         .filter(took -> took.compareTo(longestSuccess) > 0)
         .ifPresent(took -> longestSuccess = took);
   }
@@ -135,7 +136,7 @@ public final class RunJournal {
   void ended(JobRun run, Instant nextDue) {
     record = record.after(run).dueAt(nextDue);
     measureSuccess();
-    runLog.ended(id, run);
+    reporter.ended(id, run);
     save();
   }
 
@@ -160,7 +161,7 @@ public final class RunJournal {
             run.starts(),
             run.manual(),
             JobRun.Outcome.GIVEN_UP,
-            isCancelled ? Optional.of(RunRecord.CANCELLED) : last.flatMap(JobRun::error)),
+            isCancelled ? Optional.of(StatusRecord.CANCELLED) : last.flatMap(JobRun::error)),
         nextDue);
   }
 
@@ -203,8 +204,8 @@ public final class RunJournal {
 
   private Stored read(String key) throws InterruptedException {
     Optional<Versioned> cell = cells.get(key);
-    Optional<RunRecord> content = RunRecord.of(cell);
-    record = record.following(content.orElse(RunRecord.NONE));
+    Optional<StatusRecord> content = StatusRecord.of(cell);
+    record = record.following(content.orElse(StatusRecord.NONE));
     measureSuccess();
     return new Stored(StoredCells.expecting(cell), content);
   }
@@ -227,7 +228,7 @@ public final class RunJournal {
         .getAsync(key)
         .thenCompose(
             cell ->
-                RunRecord.of(cell)
+                StatusRecord.of(cell)
                     .map(earlier -> earlier.after(run).encode())
                     .map(next -> cells.compareAndSwapAsync(key, StoredCells.expecting(cell), next))
                     .orElseGet(() -> CompletableFuture.completedFuture(null)))
@@ -244,7 +245,7 @@ public final class RunJournal {
   private void warn(String reason) {
     if (!hasWarned && lease.isHeld()) {
       hasWarned = true;
-      runLog.warn(
+      reporter.warn(
           id,
           KeyWarnings.Kind.UNRECORDED,
           id + " keeps running, but operators may not see its last run: " + reason);

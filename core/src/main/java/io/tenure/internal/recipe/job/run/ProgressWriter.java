@@ -14,14 +14,14 @@ import java.util.Optional;
  * Records the starts and ends of runs, and makes the attempts between them. A scheduled run is
  * counted in the progress, and a manual run in the commands. Only the job's thread uses this class.
  */
-final class RunRecorder {
+final class ProgressWriter {
   private final JobScope scope;
   private final RunnerCells cells;
   private final AttemptSlot slot;
   private final Retries retries;
-  private final RunLog log;
+  private final RunReporter log;
 
-  RunRecorder(JobScope scope, RunnerCells cells, AttemptSlot slot, Retries retries) {
+  ProgressWriter(JobScope scope, RunnerCells cells, AttemptSlot slot, Retries retries) {
     this.scope = scope;
     this.cells = cells;
     this.slot = slot;
@@ -32,7 +32,7 @@ final class RunRecorder {
   /** Counts an attempt. Returns false if an operator has changed the job in the meantime. */
   boolean count(Action.Start start) {
     OpenRun run = start.run().started();
-    cells.journal().begins(run, scope.now());
+    cells.publisher().begins(run, scope.now());
     if (run.manual()) {
       return cells.commands().write(cells.commands().known().count(run));
     }
@@ -48,7 +48,8 @@ final class RunRecorder {
   void call(Action.Start start) {
     OpenRun run = start.run().started();
     Duration expected =
-        OverrunWatch.expected(cells.schedule(), run, scope.now(), cells.journal().longestSuccess());
+        OverrunWatch.expected(
+            cells.schedule(), run, scope.now(), cells.publisher().longestSuccess());
     String problem = "run of " + scope.id();
     int interruptions = run.manual() ? 0 : cells.schedules().interruptions(run.due());
     if (interruptions > 0) {
@@ -85,7 +86,7 @@ final class RunRecorder {
       }
     } finally {
       // The attempt is reported even if the lease is lost before its end can be recorded.
-      cells.journal().ended(ended, next.first(cells.schedule()));
+      cells.publisher().ended(ended, next.first(cells.schedule()));
       if (attempt.needsNewToken()) {
         scope.term().resign();
       }
@@ -129,7 +130,7 @@ final class RunRecorder {
 
   /** Records a stuck attempt in place of its thread. It was counted when it began. */
   void recordStuck(JobRun stuck) {
-    cells.journal().ended(stuck, cells.journal().record().nextDue().orElse(Instant.MAX));
+    cells.publisher().ended(stuck, cells.publisher().record().nextDue().orElse(Instant.MAX));
     retries.pauseAfter(stuck, cells.schedule(), scope.now());
   }
 
@@ -162,7 +163,7 @@ final class RunRecorder {
     if (!told.cancels(run)) {
       log.skipped(scope.id(), run);
     }
-    cells.journal().gaveUp(run, told.cancels(run), next.first(cells.schedule()));
+    cells.publisher().gaveUp(run, told.cancels(run), next.first(cells.schedule()));
     if (action.isLate()) {
       log.late(scope.id(), run.due(), scope.policy().startWithin().orElseThrow());
     }

@@ -13,7 +13,7 @@ import io.tenure.internal.recipe.job.rules.ScheduleChange;
 import io.tenure.internal.recipe.job.run.KeyWarnings.Kind;
 import io.tenure.internal.recipe.job.stored.JobId;
 import io.tenure.internal.recipe.job.stored.OpenRun;
-import io.tenure.internal.recipe.job.stored.RunRecord;
+import io.tenure.internal.recipe.job.stored.StatusRecord;
 import io.tenure.internal.recipe.task.TaskTerm;
 import io.tenure.internal.warning.Causes;
 import io.tenure.spi.ClientLog;
@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * a job share an instance, so that they log no more successes than one job does, and only a limited
  * number of warnings. Thread-safe.
  */
-public final class RunLog {
+public final class RunReporter {
 
   private static final ClientLog log = ClientLog.of(SingletonTask.class);
   private static final ClientLog scheduleLog = ClientLog.of("io.tenure.ScheduledWork");
@@ -43,7 +43,7 @@ public final class RunLog {
   private final AtomicInteger unlogged = new AtomicInteger();
   private final AtomicBoolean isPaused = new AtomicBoolean();
 
-  public RunLog(QueueContext context, TaskTerm term) {
+  public RunReporter(QueueContext context, TaskTerm term) {
     this.context = context;
     this.term = term;
     this.name = term.lease.name();
@@ -85,7 +85,7 @@ public final class RunLog {
       case FAILED -> "failed in attempt " + run.attempt() + " after " + took;
       case INTERRUPTED -> "was interrupted after " + took;
       case GIVEN_UP ->
-          run.error().equals(Optional.of(RunRecord.CANCELLED))
+          run.error().equals(Optional.of(StatusRecord.CANCELLED))
               ? "was cancelled"
               : "was given up after "
                   + run.attempt()

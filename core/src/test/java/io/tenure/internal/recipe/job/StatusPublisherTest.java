@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What operators see of a job's runs. */
-class RunJournalTest extends JobFixture {
+class StatusPublisherTest extends JobFixture {
   @Test
   void aRunIsStoredAndAnnounced() throws InterruptedException {
     work = take(MINUTE);

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param keys the summary of the keys, if this record describes all keys of a job
  * @param standstill why the leader runs nothing
  */
-public record RunRecord(
+public record StatusRecord(
     Optional<JobRun> lastRun,
     Optional<Success> success,
     Optional<JobRun> lastFailure,
@@ -25,8 +25,8 @@ public record RunRecord(
     Optional<Phase> phase,
     Optional<KeyCensus> keys,
     Optional<Standstill> standstill) {
-  public static final RunRecord NONE =
-      new RunRecord(
+  public static final StatusRecord NONE =
+      new StatusRecord(
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
@@ -59,9 +59,9 @@ public record RunRecord(
     return success.map(Success::ended);
   }
 
-  public RunRecord after(JobRun run) {
+  public StatusRecord after(JobRun run) {
     boolean succeeded = run.outcome() == JobRun.Outcome.SUCCEEDED;
-    return new RunRecord(
+    return new StatusRecord(
         Optional.of(run),
         succeeded
             ? Optional.of(new Success(run.started().plus(run.duration()), run.duration()))
@@ -80,32 +80,32 @@ public record RunRecord(
   /** Returns the last attempt if it has failed. A cancelled attempt does not count as failed. */
   public Optional<JobRun> failedLastRun() {
     return lastRun
-        .filter(RunRecord::isFailure)
+        .filter(StatusRecord::isFailure)
         .filter(run -> !run.error().equals(Optional.of(CANCELLED)));
   }
 
-  public RunRecord dueAt(Instant next) {
+  public StatusRecord dueAt(Instant next) {
     Optional<Instant> due = Optional.of(next).filter(Instant.MAX::isAfter);
-    return new RunRecord(lastRun, success, lastFailure, due, phase, keys, standstill);
+    return new StatusRecord(lastRun, success, lastFailure, due, phase, keys, standstill);
   }
 
-  public RunRecord in(Optional<Phase> next) {
-    return new RunRecord(lastRun, success, lastFailure, nextDue, next, keys, standstill);
+  public StatusRecord in(Optional<Phase> next) {
+    return new StatusRecord(lastRun, success, lastFailure, nextDue, next, keys, standstill);
   }
 
-  public RunRecord with(KeyCensus summary) {
-    return new RunRecord(
+  public StatusRecord with(KeyCensus summary) {
+    return new StatusRecord(
         lastRun, success, lastFailure, nextDue, phase, Optional.of(summary), standstill);
   }
 
-  public RunRecord heldUpBy(Optional<Standstill> next) {
-    return new RunRecord(lastRun, success, lastFailure, nextDue, phase, keys, next);
+  public StatusRecord heldUpBy(Optional<Standstill> next) {
+    return new StatusRecord(lastRun, success, lastFailure, nextDue, phase, keys, next);
   }
 
   /** Takes over the runs from a key's record that are later than those in this summary. */
-  public RunRecord including(RunRecord key) {
+  public StatusRecord including(StatusRecord key) {
     Comparator<JobRun> byEnd = Comparator.comparing(run -> run.started().plus(run.duration()));
-    return new RunRecord(
+    return new StatusRecord(
         latest(key.lastRun, lastRun, byEnd),
         latest(key.success, success, Comparator.comparing(Success::ended)),
         latest(key.lastFailure, lastFailure, byEnd),
@@ -120,8 +120,8 @@ public record RunRecord(
   }
 
   /** Fills the gaps in this record with the runs that earlier leaders have recorded. */
-  public RunRecord following(RunRecord earlier) {
-    return new RunRecord(
+  public StatusRecord following(StatusRecord earlier) {
+    return new StatusRecord(
         lastRun.or(earlier::lastRun),
         success.or(earlier::success),
         lastFailure.or(earlier::lastFailure),
@@ -185,20 +185,20 @@ public record RunRecord(
   }
 
   /** Returns the record in a cell, or empty if the cell is foreign. */
-  public static Optional<RunRecord> of(Optional<Versioned> cell) {
+  public static Optional<StatusRecord> of(Optional<Versioned> cell) {
     return cell.isEmpty() ? Optional.of(NONE) : decode(cell.get());
   }
 
-  static Optional<RunRecord> decode(Versioned stored) {
+  static Optional<StatusRecord> decode(Versioned stored) {
     return Fields.decode(
         stored,
         FORMAT,
         fields ->
-            new RunRecord(
+            new StatusRecord(
                 run(fields, ""),
                 fields.time("success").map(ended -> decodeSuccess(ended, fields)),
                 // Earlier versions of Tenure store a failure only as the last run.
-                run(fields, FAILURE).or(() -> run(fields, "").filter(RunRecord::isFailure)),
+                run(fields, FAILURE).or(() -> run(fields, "").filter(StatusRecord::isFailure)),
                 fields.time("next"),
                 fields.time("open.due").map(due -> decodePhase(due, fields)),
                 KeyCensus.decode(fields),
