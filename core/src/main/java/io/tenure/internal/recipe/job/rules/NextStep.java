@@ -1,5 +1,6 @@
 package io.tenure.internal.recipe.job.rules;
 
+import java.time.Duration;
 import io.tenure.internal.recipe.job.stored.JobCommands;
 import io.tenure.internal.recipe.job.stored.JobProgress;
 import io.tenure.internal.recipe.job.stored.OpenRun;
@@ -17,13 +18,18 @@ public final class NextStep {
    * @param retry the pause after a failure of the {@link Facts#openRun}, if it still lasts
    * @param mayAttempt whether the calling thread may make an attempt. If not, a run that could
    *     start now yields a wait that is already over
+   * @param ttl the least time between two checks of a pause
    */
-  public static Step of(Facts facts, Optional<Wait.Retry> retry, boolean mayAttempt) {
+  public static Step of(Facts facts, Optional<Wait.Retry> retry, boolean mayAttempt, Duration ttl) {
     Optional<JobCommands.Request> request = facts.commands().request();
     if (request.isPresent()) {
       return retry.map(Step::waiting).orElseGet(() -> manual(request.get(), facts, mayAttempt));
     }
+    if (facts.commands().paused().isPresent()) {
+      return Step.waiting(new Wait.Paused(nextCheckOfPause(facts, ttl)));
+    }
     if (facts.pausedSince().isPresent()) {
+      // The leader checks the pause of a whole job once for all its keys.
       return Step.waiting(Wait.forever());
     }
     Optional<Instant> due = facts.due();
@@ -31,6 +37,14 @@ public final class NextStep {
       return Step.waiting(new Wait.Until(facts.firstDue()));
     }
     return retry.map(Step::waiting).orElseGet(() -> scheduled(due.get(), facts, mayAttempt));
+  }
+
+  /** A pause matters only at a due time, and a frequent job checks it at most once per TTL. */
+  private static Instant nextCheckOfPause(Facts facts, Duration ttl) {
+    Instant now = facts.now();
+    Instant first = facts.firstDue();
+    Instant due = first.isAfter(now) ? first : JobProgress.next(facts.schedule(), now);
+    return JobProgress.later(due, now.plus(ttl));
   }
 
   private static Step manual(JobCommands.Request request, Facts facts, boolean mayAttempt) {

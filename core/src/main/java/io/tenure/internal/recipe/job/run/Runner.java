@@ -1,5 +1,6 @@
 package io.tenure.internal.recipe.job.run;
 
+import java.time.Duration;
 import io.tenure.JobRun;
 import io.tenure.internal.recipe.job.rules.Action;
 import io.tenure.internal.recipe.job.rules.Cleanup;
@@ -125,20 +126,11 @@ public final class Runner {
     host.showPause(facts.pausedSince());
     cells.publisher().plan(facts.firstDue(), wasPaused, open, open.flatMap(retries::shownTime));
 
-    if (facts.commands().paused().isPresent() && facts.commands().request().isEmpty()) {
-      return Optional.of(new Wait.Paused(nextCheckOfPause(facts)));
-    }
-    Step step = NextStep.of(facts, open.flatMap(retries::pending), mayAttempt && host.isWanted());
+    Duration ttl = Duration.ofNanos(scope.context().config.ttlNanos());
+    Step step =
+        NextStep.of(facts, open.flatMap(retries::pending), mayAttempt && host.isWanted(), ttl);
     performAll(step.actions());
     return step.waitsFor();
-  }
-
-  /** A pause matters only at a due time, and a frequent job checks it at most once per TTL. */
-  private Instant nextCheckOfPause(Facts facts) {
-    Instant now = facts.now();
-    Instant first = facts.firstDue();
-    Instant due = first.isAfter(now) ? first : JobProgress.next(facts.schedule(), now);
-    return JobProgress.later(due, now.plusNanos(scope.context().config.ttlNanos()));
   }
 
   /** Stops and returns false if a write finds that an operator has changed its cell. */

@@ -20,6 +20,8 @@ class NextStepTest {
   private static final RunPolicy POLICY =
       new RunPolicy(3, Optional.empty(), Optional.of(Duration.ofMinutes(5)));
 
+  private static final Duration TTL = Duration.ofMinutes(2);
+
   private static Facts facts(String progress, String commands, int now) {
     return new Facts(
         POLICY,
@@ -43,13 +45,16 @@ class NextStepTest {
           0          | -                | 35  | busy     | wait until 10
           0          | -                | 36  | free     | too late 30x0 from 0, LATE 10 20
           0          | -                | 16  | busy     | too late 10x0 from 0
-          0          | pause 5          | 16  | free     | wait
+          # A pause is checked at the next due time, but not within a TTL.
+          0          | pause 5          | 6   | free     | check pause at 10
+          0          | pause 5          | 16  | free     | check pause at 20
+          0          | pause 5          | 19  | free     | check pause at 21
           # An open run comes before later times, but not before its own.
           0+10x1     | -                | 9   | free     | wait until 10
           0+10x1     | -                | 12  | free     | start 10x1
           0+10x1     | -                | 12  | retrying | wait for retry
           0+10x1     | -                | 21  | free     | too late 10x1 from 0
-          0+10x1     | pause 11         | 12  | retrying | wait
+          0+10x1     | pause 11         | 12  | retrying | check pause at 20
           # A manual run comes first, and knows no pause or deadline.
           0+10x1     | run 11x0         | 12  | free     | start manual 11x0
           0          | pause 1, run 2x0 | 19  | free     | start manual 2x0
@@ -62,9 +67,33 @@ class NextStepTest {
     Optional<Wait.Retry> retry =
         thread.equals("retrying") ? Optional.of(new Wait.Retry(1)) : Optional.empty();
 
-    Step step = NextStep.of(facts(progress, commands, now), retry, !thread.equals("busy"));
+    Step step = NextStep.of(facts(progress, commands, now), retry, !thread.equals("busy"), TTL);
 
     assertThat(describe(step)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # the key's commands | step
+          -                    | wait
+          pause 6              | check pause at 20
+          run 6x0              | start manual 6x0
+          """)
+  void aKeyOfAPausedJobChecksOnlyItsOwnPause(String own, String expected) {
+    Facts facts =
+        new Facts(
+            POLICY,
+            schedule("every 10"),
+            progress("0"),
+            commands(own),
+            commands("pause 5"),
+            true,
+            at(12));
+
+    assertThat(describe(NextStep.of(facts, Optional.empty(), true, TTL))).isEqualTo(expected);
   }
 
   @ParameterizedTest
@@ -80,7 +109,7 @@ class NextStepTest {
           """)
   void theDeadlineIsCheckedAgainOnceAnAttemptIsCounted(
       String commands, int decided, int counted, String expected) {
-    Step step = NextStep.of(facts("0", commands, decided), Optional.empty(), true);
+    Step step = NextStep.of(facts("0", commands, decided), Optional.empty(), true, TTL);
     Action.Start start = (Action.Start) step.actions().get(0);
 
     assertThat(describe(NextStep.afterStart(start, POLICY, at(counted)))).isEqualTo(expected);

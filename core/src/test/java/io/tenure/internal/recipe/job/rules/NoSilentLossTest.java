@@ -151,7 +151,9 @@ class NoSilentLossTest {
           new Facts(policy, upcoming.restrict(schedule), progress, own, shared, isKey, now());
       List<Action> cleanup = Cleanup.next(facts, Instant.MIN);
       performAll(
-          cleanup.isEmpty() ? NextStep.of(facts, Optional.empty(), true).actions() : cleanup);
+          cleanup.isEmpty()
+              ? NextStep.of(facts, Optional.empty(), true, Duration.ZERO).actions()
+              : cleanup);
     }
 
     private void performAll(List<Action> actions) {

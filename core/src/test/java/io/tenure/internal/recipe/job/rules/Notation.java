@@ -71,6 +71,9 @@ final class Notation {
     if (wait instanceof Wait.Until until) {
       return until.due().equals(Instant.MAX) ? "wait" : "wait until " + describe(until.due());
     }
+    if (wait instanceof Wait.Paused paused) {
+      return "check pause at " + describe(paused.check());
+    }
     return "wait for retry";
   }
 
