@@ -185,9 +185,10 @@ public interface Jobs {
    * method cannot find older runs, or due times that were missed or dropped.</b>
    *
    * <p>It skips runs that were cancelled or have been repeated with success, and keys that are
-   * paused, are disabled or have an unfinished run. So a second call requests a run again only if
-   * its repetition was given up too. If a call fails or is interrupted, repeat it: its requests may
-   * otherwise wait for their keys' next due times.
+   * disabled, have a pause of their own or have an unfinished run. So a second call requests a run
+   * again only if its repetition was given up too. The runs start even while the whole job is
+   * paused. If a call fails or is interrupted, repeat it: its requests may otherwise wait for their
+   * keys' next due times.
    *
    * @param name the job's name
    * @param since the earliest due time, inclusive

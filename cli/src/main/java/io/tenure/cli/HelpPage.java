@@ -43,7 +43,7 @@ record HelpPage(String summary, String details, String example) {
               """
               Each key's latest run is repeated if it was given up, and was due in the period
               that begins at --since, which is required. Older and dropped runs cannot be
-              found. The command skips cancelled runs, and keys that are paused or have an
+              found. The command skips cancelled runs, and keys with their own pause or an
               unfinished run. It does not wait for the runs.
               """,
               "job repeat invoices --since 12h --dry-run");

@@ -82,6 +82,6 @@ record KeyOperations(Jobs jobs, Arguments arguments) {
     return new Answer(lines, json)
         .withWarning(
             "only each key's latest run is stored, so older and dropped runs cannot be found;"
-                + " cancelled runs and keys that are paused or have an unfinished run are skipped");
+                + " cancelled runs and keys with their own pause or an unfinished run are skipped");
   }
 }

@@ -65,11 +65,19 @@ class GivenUpRunsTest extends KeysFixture {
   }
 
   @Test
-  void pausedAndVanishedKeysAreSkipped() throws Exception {
+  void theRunsAreRepeatedWhileTheWholeJobIsPaused() throws Exception {
     jobs.pause(JOB);
-    assertThat(repeat()).isEmpty();
+    jobs.forKey("b").pause(JOB);
+    passUntil(at(70));
 
-    jobs.resume(JOB);
+    assertThat(jobs.givenUp(JOB, NOON, NOON)).containsOnlyKeys("a");
+    assertThat(repeat()).containsOnlyKeys("a");
+    assertThat(runs).containsExactly("a@0");
+    assertThat(repeat()).isEmpty();
+  }
+
+  @Test
+  void pausedAndVanishedKeysAreSkipped() throws Exception {
     jobs.forKey("a").pause(JOB);
     table.remove("b");
     reload();

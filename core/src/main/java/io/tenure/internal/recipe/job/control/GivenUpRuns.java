@@ -32,7 +32,8 @@ public record GivenUpRuns(Instant since, Instant until) {
   }
 
   private Optional<Instant> dueOf(StoredJob key) {
-    if (key.isOff() || key.paused().isPresent() || !key.openRuns().isEmpty()) {
+    // The pause of the whole job excludes no key, because operators pause a job to repair it.
+    if (key.isOff() || key.commands().paused().isPresent() || !key.openRuns().isEmpty()) {
       return Optional.empty();
     }
     return key.runs()
