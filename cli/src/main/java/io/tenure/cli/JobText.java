@@ -35,10 +35,13 @@ record JobText(OverviewText times) {
             .stream());
     add(lines, "Failing keys", names(failing(details)));
     add(lines, "Stuck keys", names(details.stuckKeys()));
+    if (details.isStuck() && details.keys().isPresent()) {
+      lines.add(line("", "(each waits for a new token or for its call; --for says which)"));
+    }
     add(lines, "Paused keys", names(details.pausedKeys()));
     add(lines, "Running keys", names(details.runningKeys()));
     if (details.isStuck() && details.keys().isEmpty()) {
-      add(lines, "Stuck", "its work has ignored an interrupt, and has not returned");
+      add(lines, "Stuck", "its work has ignored an interrupt");
     }
     add(lines, "Problem", Stream.concat(details.problem().stream(), silences.problems().stream()));
     add(lines, "Paused since", job.pausedSince().map(this::past).stream());

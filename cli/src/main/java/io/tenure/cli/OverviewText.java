@@ -223,7 +223,7 @@ record OverviewText(ZonedDateTime now, Terminal terminal) {
                   .orElseGet(() -> since(details.runningSince().orElseThrow()))
               + pause;
       case RETRYING -> "retrying" + pause;
-      case DISABLED -> "disabled" + pause;
+      case DISABLED -> (hasInvalidSchedule(details) ? "invalid schedule" : "disabled") + pause;
       case IDLE, PAUSED, NO_LEADER ->
           job.requested()
               .map(any -> "requested" + pause)
@@ -231,6 +231,10 @@ record OverviewText(ZonedDateTime now, Terminal terminal) {
               .or(() -> job.nextDue().map(this::until))
               .orElse("-");
     };
+  }
+
+  private static boolean hasInvalidSchedule(JobDetails key) {
+    return key.problem().equals(Optional.of(KeyStates.INVALID_SCHEDULE));
   }
 
   /** The leader's clock may be ahead of this machine's. */

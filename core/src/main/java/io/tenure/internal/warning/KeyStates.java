@@ -12,6 +12,10 @@ import java.util.stream.Stream;
 
 /** The words with which the CLI and Spring's endpoint describe and filter the keys of a job. */
 public final class KeyStates {
+  /** The {@link JobDetails#problem} of a key that is disabled because of its schedule. */
+  public static final String INVALID_SCHEDULE =
+      "the key's schedule is invalid; the leader's log and health report say why";
+
   private static final String STUCK = "stuck";
   private static final String FAILING = "failing";
   private static final int SHOWN_NAMES = 5;

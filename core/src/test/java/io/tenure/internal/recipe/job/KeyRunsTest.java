@@ -1,5 +1,7 @@
 package io.tenure.internal.recipe.job;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
@@ -89,6 +91,45 @@ class KeyRunsTest extends KeysFixture {
 
     assertThat(runs).containsExactly("a@0", "b@0", "b@6");
     assertThat(events(CoordinationEvent.RunsMissed.class)).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void newLeadersKeepThePauseBeforeARetry(boolean isManual) throws Exception {
+    table.put("a", isManual ? Schedule.never() : HOURLY);
+    works.put("a", FAIL);
+    CoordinationClient one = keyed("one");
+    CoordinationClient two = keyed("two");
+    passUntil(NOON);
+    if (isManual) {
+      jobs.forKey("a").runNow(JOB);
+    }
+
+    passUntil(at(1));
+    one.close();
+    keyed("three");
+    two.close();
+
+    passUntil(at(5).minusSeconds(1));
+    assertThat(runs).hasSize(1);
+    assertThat(key("a").nextAttempt()).contains(at(5));
+    passUntil(at(5));
+    assertThat(runs).hasSize(2);
+  }
+
+  @Test
+  void aPauseFromALeaderWhoseClockWasAheadIsNoLongerThanANewOne() {
+    hourly("a");
+    works.put("a", FAIL);
+    CoordinationClient one = keyed("one");
+    passUntil(at(1));
+    one.close();
+    origin = origin.minus(MINUTE.multipliedBy(4));
+
+    keyed("two");
+
+    passUntil(at(1));
+    assertThat(runs).hasSize(2);
   }
 
   @Test

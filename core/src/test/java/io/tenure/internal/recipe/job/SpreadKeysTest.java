@@ -46,13 +46,16 @@ class SpreadKeysTest extends SpreadFixture {
   }
 
   @Test
-  void aStuckKeyKeepsTheJobSoThatItDoesNotOverlapItself() throws Exception {
+  void aReplicaAttractsTheJobAgainOnceItsStuckCallHasReturned() throws Exception {
     settings = job -> job.spread().attempts(1).timeLimit(MINUTE);
-    works.put("acme", hang(HOUR));
-    start();
+    works.put("acme", hang(HOUR.multipliedBy(2)));
+    rankedWithKeys(9);
+    rankedWithKeys(5);
 
-    assertThat(leaderAt(59)).isEqualTo("5");
-    assertThat(leaderAt(61)).isEqualTo("9");
+    assertThat(leaderAt(2)).isEqualTo("5");
+    assertThat(leaderAt(119)).isEqualTo("5");
+    assertThat(resignations()).isOne();
+    assertThat(leaderAt(151)).isEqualTo("9");
   }
 
   @Test

@@ -217,7 +217,8 @@ class StoredTextTest extends KeysFixture {
     assertThat(text("runs:reports"))
         .endsWith(
             " keys=4 keys.running=1 keys.running.0=busy keys.failing=1 keys.failing.0=bad"
-                + " keys.paused=1 keys.paused.0=idle keys.stuck=1 keys.stuck.0=hung");
+                + " keys.paused=1 keys.paused.0=idle keys.stuck=1 keys.stuck.0=hung"
+                + " keys.stuck.wait=a+new+token%2C+for+which+the+leader+resigns+once+no+other+key+has+an+attempt+in+progress");
   }
 
   @Test

@@ -55,41 +55,60 @@ class StuckKeysTest extends KeysFixture {
   }
 
   @Test
-  void twoStuckKeysStopOnlyThemselves() throws Exception {
+  void twoStuckKeysRunAgainInAStandbyAndStopNoOther() throws Exception {
     hangs("a");
     hangs("b");
     table.put("c", minutes(0, 10, 20));
+    settings = job -> job.timeLimit(MINUTE).parallel(2);
     CoordinationClient one = keyed("one");
     keyed("two");
-    keyed("three");
-    passUntil(at(25));
-
-    assertThat(runs).containsExactly("a@0", "b@0", "c@0", "c@10", "c@20");
     FencingToken token = one.latches().get(0).lease().orElseThrow().token();
+
+    passUntil(at(5));
+    assertThat(runs).containsExactly("a@0", "b@0", "c@0");
     assertThat(events(JobEvent.KeyStuck.class))
-        .containsExactly(
+        .containsExactlyInAnyOrder(
             new JobEvent.KeyStuck(JOB, "a", NOON, token),
             new JobEvent.KeyStuck(JOB, "b", NOON, token));
     assertThat(problems(one)).singleElement().asString().contains("are stuck (a, b)");
-    assertThat(details().stuckKeys().names()).containsExactly("a", "b");
     assertThat(details().keys()).contains(new JobDetails.Keys(3, 0, 2, List.of("a", "b")));
     assertThat(key("a").status().lastRun().flatMap(JobRun::error))
         .contains(TimeoutException.class.getName());
 
     runs.clear();
     passUntil(at(32));
-    assertThat(runs).containsExactly("a@0", "b@0");
+    assertThat(runs).containsExactly("a@0", "b@0", "c@10", "c@20");
     assertThat(key("a").status().lastRun().map(JobRun::attempt)).contains(2);
+    assertThat(key("a").status().lastRun().map(JobRun::replica)).contains("two");
     assertThat(problems(one)).isEmpty();
-    assertThat(details().stuckKeys().count()).isZero();
-    one.close();
-    assertThat(events(CoordinationEvent.TaskStuck.class)).isEmpty();
+    assertThat(events(CoordinationEvent.TaskStuck.class))
+        .containsExactly(new CoordinationEvent.TaskStuck(JOB, token));
+  }
+
+  @Test
+  void theLeaseOfAnAttemptEndsWithItsTerm() {
+    hangs("a");
+    keyed("one");
+    passUntil(NOON.plusSeconds(1));
+    Lease lease = leases.get("a");
+    assertThat(lease.isHeld()).isTrue();
+    assertThatThrownBy(() -> lease.ensureHeld(HOUR)).isInstanceOf(LeaseLostException.class);
+
+    store.endSessionAt(0);
+
+    assertThat(events(JobEvent.KeyStuck.class)).isEmpty();
+    assertThat(lease.isHeld()).isFalse();
+    assertThat(lease.remaining()).isZero();
+    assertThatThrownBy(() -> lease.ensureHeld(Duration.ZERO))
+        .isInstanceOf(LeaseLostException.class);
   }
 
   @Test
   void onlyTheStuckAttemptLosesItsLease() throws Exception {
+    settings = job -> job.timeLimit(MINUTE).parallel(2);
     hangs("a");
     hangs("b");
+    table.put("b", minutes(1));
     CoordinationClient one = keyed("one");
     passUntil(at(1).plusSeconds(9));
     Lease stuck = leases.get("a");
@@ -149,7 +168,7 @@ class StuckKeysTest extends KeysFixture {
     table.put("b", minutes(10));
     CoordinationClient one = keyed("one");
     passUntil(at(5));
-    assertThat(events(CoordinationEvent.TaskStuck.class)).isEmpty();
+    assertThat(events(CoordinationEvent.TaskStuck.class)).hasSize(wasStuckBefore ? 1 : 0);
     if (isLost) {
       store.expireLeader();
     } else {
@@ -163,7 +182,8 @@ class StuckKeysTest extends KeysFixture {
     passUntil(at(31));
     assertThat(runs).containsExactly("a@0", "b@10", "a@0");
     assertThat(events(JobEvent.KeyStuck.class)).hasSize(1);
-    assertThat(events(CoordinationEvent.DrainTimedOut.class)).hasSize(isLost ? 0 : 1);
+    assertThat(events(CoordinationEvent.DrainTimedOut.class))
+        .hasSize(isLost && !wasStuckBefore ? 0 : 1);
     assertThat(events(CoordinationEvent.TaskStuck.class))
         .containsExactly(new CoordinationEvent.TaskStuck(JOB, leases.get("a").token()));
   }
@@ -196,8 +216,9 @@ class StuckKeysTest extends KeysFixture {
     assertThat(details().state()).isEqualTo(JobDetails.State.NO_LEADER);
     assertThat(details().stuckKeys().count()).isEqualTo(calls);
     assertThat(problems(one)).anyMatch(it -> it.contains("does not lead the job"));
-    assertThat(events(CoordinationEvent.TaskStuck.class)).hasSize(1);
-    assertThat(events(CoordinationEvent.Acquired.class)).hasSize(1);
+    // The first term ends for a new token, and the second because no slot is left.
+    assertThat(events(CoordinationEvent.TaskStuck.class)).hasSize(2);
+    assertThat(events(CoordinationEvent.Acquired.class)).hasSize(2);
 
     passUntil(at(31));
     assertThat(runs).hasSize(calls + 1).endsWith("z@0");

@@ -1,5 +1,6 @@
 package io.tenure.internal.recipe.job.control;
 
+import io.tenure.internal.warning.KeyStates;
 import io.tenure.JobDetails;
 import io.tenure.JobStatus;
 import io.tenure.Versioned;
@@ -228,6 +229,32 @@ public record StoredJob(
     return id.key().map(key -> KeyCensus.names(group, key)).orElse(group.count() > 0);
   }
 
+  /** The summary has room for only some names, so it cannot always tell. */
+  private boolean mayBeStuck() {
+    return isIn(KeyCensus::stuck)
+        || wholeJob()
+            .runs
+            .keys()
+            .map(KeyCensus::stuck)
+            .filter(it -> it.count() > it.names().size())
+            .isPresent();
+  }
+
+  private Optional<String> problemOfKey() {
+    if (membership.isEmpty() || membership.get().presence().absent().isPresent()) {
+      return Optional.empty();
+    }
+    if (membership.get().presence().isInvalid()) {
+      return Optional.of(KeyStates.INVALID_SCHEDULE);
+    }
+    return wholeJob()
+        .runs
+        .keys()
+        .filter(census -> !queue.isEmpty() && isIn(KeyCensus::stuck))
+        .flatMap(KeyCensus::stuckWait)
+        .map(wait -> "the key waits for " + wait);
+  }
+
   /** A fixed delay and a job with keys have no list, so only their next due time is known. */
   private List<Instant> upcomingAfter(Instant now) {
     List<Instant> times =
@@ -265,14 +292,16 @@ public record StoredJob(
         status,
         state(census),
         running().flatMap(runs::runningSince),
-        retrying().filter(run -> !commands.cancels(run)).flatMap(runs::nextAttempt),
+        retrying()
+            .filter(run -> !commands.cancels(run) && !mayBeStuck())
+            .flatMap(runs::nextAttempt),
         runs.lastFailure(),
         upcomingAfter(now),
         census.map(KeyCensus::totals),
         census.map(KeyCensus::running).orElse(KeyCensus.NO_KEYS),
         census.map(KeyCensus::paused).orElse(KeyCensus.NO_KEYS),
         census.map(KeyCensus::stuck).orElse(KeyCensus.NO_KEYS),
-        problem,
+        problem.or(this::problemOfKey),
         isFailing(),
         isIn(KeyCensus::stuck));
   }

@@ -1,5 +1,6 @@
 package io.tenure.internal.recipe.job.keys;
 
+import io.tenure.FencingToken;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.job.leader.JobLeader;
 import io.tenure.internal.recipe.job.rules.Wait;
@@ -20,12 +21,13 @@ import java.util.Set;
  *   retries   waits for the pause after a failure, and then becomes a chore
  *   paused    waits for the next check of its own pause, and then becomes a chore
  *   running   is lent to a thread for an attempt
- *   blocked   waits for its stuck call to return, and then becomes a chore
+ *   blocked   was stuck. It becomes a chore once a call from an earlier term has returned
  * </pre>
  */
 final class KeyAgenda {
   private final QueueContext context;
   private final StuckKeys stuck;
+  private final FencingToken token;
   private final long begunNanos;
   private final KeyQueue<Instant> chores = new KeyQueue<>();
   private final KeyQueue<Instant> waiting = new KeyQueue<>();
@@ -36,10 +38,12 @@ final class KeyAgenda {
 
   private final Set<Key> running = new HashSet<>();
   private final Set<Key> blocked = new HashSet<>();
+  private boolean isHeldBack;
 
-  KeyAgenda(QueueContext context, StuckKeys stuck) {
+  KeyAgenda(QueueContext context, StuckKeys stuck, FencingToken token) {
     this.context = context;
     this.stuck = stuck;
+    this.token = token;
     this.begunNanos = context.ticker.read();
   }
 
@@ -63,7 +67,7 @@ final class KeyAgenda {
     running.remove(key);
     if (key.isStale) {
       chores.add(key, key.due);
-    } else if (stuck.contains(key.name)) {
+    } else if (stuck.blocks(key.name, token)) {
       blocked.add(key);
     } else if (wait instanceof Wait.Until until) {
       waiting.add(key, until.due());
@@ -86,7 +90,7 @@ final class KeyAgenda {
 
   Optional<Key> nextChore() {
     for (Key key : List.copyOf(blocked)) {
-      if (!stuck.contains(key.name)) {
+      if (!stuck.blocks(key.name, token)) {
         revisit(key, key.due);
       }
     }
@@ -99,9 +103,21 @@ final class KeyAgenda {
     return next;
   }
 
+  boolean hasChores() {
+    return chores.firstTime().isPresent();
+  }
+
+  /** Sets whether the due keys have to wait even if a slot is free. */
+  void holdBack(boolean isHeldBack) {
+    this.isHeldBack = isHeldBack;
+  }
+
+  private boolean mayStart() {
+    return !isHeldBack && running.size() < stuck.slots();
+  }
+
   boolean hasDue() {
-    return running.size() < stuck.slots()
-        && waiting.firstTime().filter(due -> !due.isAfter(now())).isPresent();
+    return mayStart() && waiting.firstTime().filter(due -> !due.isAfter(now())).isPresent();
   }
 
   /** Returns the key with the earliest due time, which now counts as running. */
@@ -123,7 +139,7 @@ final class KeyAgenda {
     return running.isEmpty()
         && blocked.isEmpty()
         && stuck.names().isEmpty()
-        && chores.firstTime().isEmpty()
+        && !hasChores()
         && retries.firstTime().isEmpty();
   }
 
@@ -133,8 +149,7 @@ final class KeyAgenda {
 
   /** Returns how long there is nothing to do, unless an attempt ends. */
   long idleNanos() {
-    Instant due =
-        waiting.firstTime().filter(any -> running.size() < stuck.slots()).orElse(Instant.MAX);
+    Instant due = waiting.firstTime().filter(any -> mayStart()).orElse(Instant.MAX);
     return Math.min(
         JobLeader.pauseNanos(now(), paused.firstTime().filter(due::isAfter).orElse(due)),
         retries.firstTime().map(at -> at - elapsedNanos()).orElse(Long.MAX_VALUE));

@@ -85,6 +85,10 @@ final class KeyRoster {
     return hasAnswer;
   }
 
+  boolean contains(String key) {
+    return keys.containsKey(key);
+  }
+
   Collection<Key> keys() {
     return keys.values();
   }

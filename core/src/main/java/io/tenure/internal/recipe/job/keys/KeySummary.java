@@ -1,5 +1,6 @@
 package io.tenure.internal.recipe.job.keys;
 
+import java.util.HashSet;
 import io.tenure.JobDetails;
 import io.tenure.JobRun;
 import io.tenure.internal.queue.QueueContext;
@@ -49,7 +50,10 @@ final class KeySummary {
   /** Why keys cannot run. */
   private final SortedMap<String, String> broken = new TreeMap<>();
 
+  /** The keys that have a stuck call in this replica, or are barred. */
   private Set<String> stuck = Set.of();
+
+  private Optional<String> stuckWait = Optional.empty();
   private StatusRecord record;
   private boolean isDirty;
   private long publishedNanos;
@@ -85,10 +89,23 @@ final class KeySummary {
     changed();
   }
 
-  /** Notes which keys have a stuck call in this replica. */
-  void stuck(Set<String> keys) {
-    if (!stuck.equals(keys)) {
-      stuck = Set.copyOf(keys);
+  /**
+   * Notes which keys do not start because they were stuck, and what they wait for.
+   *
+   * @param calls the keys that have a stuck call in this replica
+   * @param condition when the leader resigns for the barred keys, if there are any
+   */
+  void stuck(Set<String> calls, Set<String> barred, Optional<String> condition) {
+    Set<String> keys = new HashSet<>(calls);
+    keys.addAll(barred);
+    Optional<String> wait =
+        condition
+            .map(it -> "a new token, for which the leader resigns once " + it)
+            .or(() -> keys.stream().findAny().map(any -> "its call to return, or for a standby"));
+    if (!stuck.equals(keys) || !stuckWait.equals(wait)) {
+      stuck = keys;
+      stuckWait = wait;
+      show("were stuck", barred, wait.map(it -> ", and wait for " + it).orElse(""));
       changed();
     }
   }
@@ -172,7 +189,10 @@ final class KeySummary {
     }
     List<String> working =
         running.stream().map(key -> key.name).filter(key -> !stuck.contains(key)).toList();
-    record = record.dueAt(next).with(KeyCensus.of(count, failing, stuck, paused, working));
+    record =
+        record
+            .dueAt(next)
+            .with(KeyCensus.of(count, failing, stuck, paused, working).withStuckWait(stuckWait));
     publisher.summarize(record, isPaused);
     show(
         "cannot run",

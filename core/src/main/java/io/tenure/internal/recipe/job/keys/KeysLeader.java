@@ -1,5 +1,7 @@
 package io.tenure.internal.recipe.job.keys;
 
+import io.tenure.internal.recipe.job.spread.Rank;
+import java.util.Set;
 import io.tenure.JobBuilder;
 import io.tenure.Schedule;
 import io.tenure.internal.queue.QueueContext;
@@ -47,6 +49,7 @@ public final class KeysLeader implements JobLeader {
   private final Key.Shared shared;
   private final StuckKeys stuck;
   private final MixedKindsCheck kinds;
+  private final Optional<Rank> rank;
   private final Optional<Mover> mover;
   private final Signal signal = new Signal();
   private final ScheduleSource<Map<String, Schedule>> source;
@@ -61,6 +64,8 @@ public final class KeysLeader implements JobLeader {
   private final StandstillNotice notice;
 
   private final KeyAgenda agenda;
+  private final BarredKeys barred;
+  private final Resignation resignation;
 
   /** The keys whose progress lies in the future by this host's clock, each with its message. */
   private final Map<Key, String> ahead = new HashMap<>();
@@ -84,11 +89,14 @@ public final class KeysLeader implements JobLeader {
     this.shared = new Key.Shared(context, term, local.policy(), work, log, pause, threads::abandon);
     this.changedKeys = new ChangedKeysCell(context, term);
     this.notice = new StandstillNotice(context, term);
-    this.agenda = new KeyAgenda(context, stuck);
+    this.agenda = new KeyAgenda(context, stuck, term.lease.token());
+    this.barred = new BarredKeys(context, term, stuck, signal);
     this.adopting = new TimeShare(context.ticker, Duration.ofSeconds(30));
     this.obeying = new TimeShare(context.ticker, Duration.ofSeconds(1));
+    this.rank = local.rank();
     this.mover = local.mover(term);
     this.source = new ScheduleSource<>(local, term, signal, function, this::received);
+    this.resignation = new Resignation(context.ticker, agenda, source, !stuck.hasResigned);
   }
 
   /** Runs in the thread of the function. The map is copied, because its owner may change it. */
@@ -133,6 +141,9 @@ public final class KeysLeader implements JobLeader {
       if (pause.checkInNanos() <= 0) {
         readPause(roster, summary);
       }
+      if (roster.hasAnswer()) {
+        planResignation(roster, summary);
+      }
       startDue(roster, summary);
       Optional<Key> chore = agenda.nextChore();
       chore.ifPresent(key -> takeBack(key.advance(false), roster, summary));
@@ -143,16 +154,33 @@ public final class KeysLeader implements JobLeader {
       }
       publish(roster, summary);
       if (stuck.slots() == 0 && agenda.running().isEmpty()) {
-        // The term is about to end, so this is the last chance to store the stuck keys.
-        summary.hurry();
-        publish(roster, summary);
-        term.resign();
+        resign(roster, summary);
+      } else if (resignation.isDue() && term.isActive()) {
+        log.resignsForToken();
+        stuck.hasResigned = true;
+        rank.ifPresent(Rank::stepsBack);
+        resign(roster, summary);
       } else if (!isBusy) {
         mover.ifPresent(
             it -> it.moveIfOutranked(agenda.firstDue(), () -> isAtRest(roster, summary), woken));
         term.pause(idleNanos(roster, summary), woken);
       }
     }
+  }
+
+  private void planResignation(KeyRoster roster, KeySummary summary) {
+    Set<String> keys = barred.find(roster::contains);
+    boolean isRead = answer.get().isEmpty() && !agenda.hasChores();
+    resignation.update(!keys.isEmpty(), isRead);
+    agenda.holdBack(resignation.holdsBack());
+    summary.stuck(stuck.names(), keys, resignation.condition());
+  }
+
+  private void resign(KeyRoster roster, KeySummary summary) {
+    // The term is about to end, so this is the last chance to store the stuck keys.
+    summary.hurry();
+    publish(roster, summary);
+    term.resign();
   }
 
   /** Returns whether everything is stored, and all keys wait for nothing but their due times. */
@@ -169,7 +197,6 @@ public final class KeysLeader implements JobLeader {
 
   private void publish(KeyRoster roster, KeySummary summary) {
     if (roster.hasAnswer()) {
-      summary.stuck(stuck.names());
       summary.publish(roster.keys(), roster.count(), agenda.running(), pause.lasts());
     } else {
       source.standstill().ifPresent(notice::show);
@@ -184,6 +211,8 @@ public final class KeysLeader implements JobLeader {
             commandsNanos,
             pause.checkInNanos(),
             agenda.idleNanos(),
+            barred.checkInNanos(),
+            resignation.checkInNanos(),
             summary.dueInNanos())
         .min()
         .orElseThrow();

@@ -1,5 +1,8 @@
 package io.tenure.internal.recipe.job.keys;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.List;
+import java.util.Map;
 import io.tenure.FencingToken;
 import io.tenure.SingletonTask;
 import io.tenure.internal.concurrent.Stages;
@@ -42,7 +45,16 @@ public final class StuckKeys implements IsolatedCalls {
   private final int parallel;
   private final String problem = "stuck keys " + System.identityHashCode(this);
   private final NavigableMap<String, Call> calls = new ConcurrentSkipListMap<>();
+
+  /**
+   * The keys that were stuck in the latest term that had any, even if their calls have returned.
+   */
+  private final Map<String, FencingToken> spentTokens = new ConcurrentHashMap<>();
+
   private volatile Optional<Threads> threads = Optional.empty();
+
+  /** Whether this replica has ever resigned for a barred key. The threads of the terms use this. */
+  volatile boolean hasResigned;
 
   public StuckKeys(QueuedLatch latch, int parallel) {
     this.latch = latch;
@@ -61,8 +73,17 @@ public final class StuckKeys implements IsolatedCalls {
     return Math.max(0, parallel - occupied);
   }
 
-  boolean contains(String key) {
-    return calls.containsKey(key);
+  /**
+   * Returns whether a key must not start under a token. A write can outlive its call, so only a
+   * greater token keeps a stuck attempt apart from the next one.
+   */
+  boolean blocks(String key, FencingToken token) {
+    return calls.containsKey(key) || token.equals(spentTokens.get(key));
+  }
+
+  /** Returns the keys that have had a stuck attempt under the token of the present term. */
+  List<String> stuckUnder(FencingToken token) {
+    return spentTokens.keySet().stream().filter(key -> token.equals(spentTokens.get(key))).toList();
   }
 
   Set<String> names() {
@@ -72,6 +93,8 @@ public final class StuckKeys implements IsolatedCalls {
   /** Remembers a call until it has returned. Only the lane may call this method. */
   void add(String key, FencingToken token, CompletableFuture<Void> returned) {
     Call call = new Call(token, new CompletableFuture<>());
+    spentTokens.values().removeIf(earlier -> !earlier.equals(token));
+    spentTokens.put(key, token);
     calls.put(key, call);
     changed();
     returned.thenRun(() -> context.lane.execute(() -> forget(key, call)));

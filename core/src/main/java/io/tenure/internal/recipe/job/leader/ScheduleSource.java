@@ -44,6 +44,7 @@ public final class ScheduleSource<T> implements AutoCloseable {
   private volatile Optional<String> standstill = Optional.empty();
   private volatile boolean isUpToDate;
   private volatile boolean isAwaited;
+  private volatile long firstAnswerAskedNanos;
   private Scheduler.Cancellable slow = () -> {};
   private Scheduler.Cancellable timer = () -> {};
   private boolean isCalling;
@@ -102,6 +103,14 @@ public final class ScheduleSource<T> implements AutoCloseable {
     return isUpToDate;
   }
 
+  /**
+   * Returns the ticker's time at the start of the call that has brought the first answer. Any
+   * thread may call this method.
+   */
+  public long firstAnswerAskedNanos() {
+    return firstAnswerAskedNanos;
+  }
+
   private void explain(String what) {
     if (!hasAnswered) {
       standstill = Optional.of("the function for its schedules " + what);
@@ -124,6 +133,9 @@ public final class ScheduleSource<T> implements AutoCloseable {
     isRequested = isCalling;
     if (!isCalling && !isClosed && term.isActive()) {
       isCalling = true;
+      if (!hasAnswered) {
+        firstAnswerAskedNanos = context.ticker.read();
+      }
       timer.cancel();
       timer = context.after(EVERY_NANOS, this::hangs);
       watch.call(() -> context.dispatcher.callUserCode(this::startThread));

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Knows when the open runs of a job or key may be retried. No command changes those times, and they
- * end with the term. Only the job's thread uses this class.
+ * Knows when the open runs of a job or key may be retried. No command changes those times. Only the
+ * job's thread uses this class.
  */
 final class Retries {
   /** The longest pause after a failure. The pause is shorter if the next run is due soon. */
@@ -34,10 +34,28 @@ final class Retries {
   }
 
   void pauseAfter(JobRun failed, Schedule schedule, Instant now) {
+    pause(failed.manual(), fullPauseNanos(schedule, now), now);
+  }
+
+  /**
+   * Keeps the rest of a pause that an earlier leader has begun. That leader's clock may be wrong,
+   * so the rest is never longer than a new pause.
+   */
+  void keepPause(OpenRun run, Instant end, Schedule schedule, Instant now) {
+    if (end.isAfter(now)) {
+      long restNanos = Durations.nanos(Duration.between(now, end));
+      pause(run.manual(), Math.min(restNanos, fullPauseNanos(schedule, now)), now);
+    }
+  }
+
+  private static long fullPauseNanos(Schedule schedule, Instant now) {
     Duration untilNext = Duration.between(now, JobProgress.next(schedule, now));
-    long pauseNanos = Math.min(Durations.nanos(untilNext) / 4, MAX_PAUSE_NANOS);
+    return Math.min(Durations.nanos(untilNext) / 4, MAX_PAUSE_NANOS);
+  }
+
+  private void pause(boolean isManual, long pauseNanos, Instant now) {
     Retry retry = new Retry(ticker.read() + pauseNanos, Optional.of(now.plusNanos(pauseNanos)));
-    if (failed.manual()) {
+    if (isManual) {
       manual = retry;
     } else {
       scheduled = retry;
@@ -52,7 +70,7 @@ final class Retries {
         : Optional.empty();
   }
 
-  /** Returns when a run's next attempt is due, or empty if no attempt has failed in this term. */
+  /** Returns when a run's next attempt is due, or empty if this leader knows of no pause. */
   Optional<Instant> shownTime(OpenRun run) {
     return of(run).shown();
   }

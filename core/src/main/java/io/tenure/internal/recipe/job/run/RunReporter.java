@@ -179,8 +179,13 @@ public final class RunReporter {
     warn(
         id,
         Kind.STUCK,
-        "%s: the run for %s ignores its interrupt, so this replica does not start the key until that call returns; give its queries and network calls timeouts"
+        "%s: the run for %s ignores its interrupt, so the key runs again only under a new token, and in this replica only after that call has returned; give its queries and network calls timeouts"
             .formatted(id, due));
+  }
+
+  public void resignsForToken() {
+    log.info(
+        "job '{}': this replica resigns, so that its stuck keys can run under a new token", name);
   }
 
   public void vanished(List<String> keys) {

@@ -40,6 +40,7 @@ public final class Runner {
 
   private boolean mayAttempt;
   private boolean wasPaused;
+  private boolean hasPlanned;
 
   public Runner(JobScope scope, ScheduleVersions versions) {
     this.scope = scope;
@@ -122,6 +123,10 @@ public final class Runner {
 
   private Optional<Wait> attemptOrWait(Facts facts) {
     Optional<OpenRun> open = facts.openRun();
+    if (!hasPlanned && facts.isKey()) {
+      open.filter(run -> run.starts() > 0).ifPresent(this::keepPause);
+    }
+    hasPlanned = true;
     wasPaused = facts.pausedSince().isPresent();
     host.showPause(facts.pausedSince());
     cells.publisher().plan(facts.firstDue(), wasPaused, open, open.flatMap(retries::shownTime));
@@ -131,6 +136,13 @@ public final class Runner {
         NextStep.of(facts, open.flatMap(retries::pending), mayAttempt && host.isWanted(), ttl);
     performAll(step.actions());
     return step.waitsFor();
+  }
+
+  /** One stuck key ends the term of all, which must not use up the attempts of the failing ones. */
+  private void keepPause(OpenRun run) {
+    StatusRecord.of(scope.cell(CellKind.RUNS).read())
+        .flatMap(earlier -> earlier.nextAttempt(run))
+        .ifPresent(end -> retries.keepPause(run, end, cells.schedule(), scope.now()));
   }
 
   /** Stops and returns false if a write finds that an operator has changed its cell. */

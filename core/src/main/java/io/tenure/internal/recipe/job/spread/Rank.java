@@ -36,13 +36,20 @@ public final class Rank implements Announcer, TermListener {
     GIVEN_UP
   }
 
+  /** Why a leader resigns. */
+  private enum Reason {
+    MOVE,
+    STUCK_KEY,
+    OTHER
+  }
+
   private final QueuedLatch latch;
   private final QueueContext context;
   private final BooleanSupplier isWorking;
   private final LeaderCall call;
   private final long drawn;
   private volatile Phase phase = Phase.WITHOUT_ENTRY;
-  private volatile boolean isMoving;
+  private volatile Reason reason = Reason.OTHER;
   private Scheduler.Cancellable probation = () -> {};
 
   private Rank(QueuedLatch latch, BooleanSupplier isWorking) {
@@ -72,7 +79,15 @@ public final class Rank implements Announcer, TermListener {
 
   /** Notes that the next resignation is a move. The job's thread calls this method. */
   void moves() {
-    isMoving = true;
+    reason = Reason.MOVE;
+  }
+
+  /**
+   * Notes that the next resignation is for the token of a stuck key. A probation follows, which
+   * lasts until the stuck calls have returned. The job's thread calls this method.
+   */
+  public void stepsBack() {
+    reason = Reason.STUCK_KEY;
   }
 
   @Override
@@ -122,14 +137,16 @@ public final class Rank implements Announcer, TermListener {
 
   @Override
   public void elected(HeldLease lease) {
-    isMoving = false;
+    reason = Reason.OTHER;
     entryStored();
   }
 
   /** Any other resignation means that the job cannot run here, or was asked to leave. */
   @Override
   public CompletableFuture<Void> resigning(HeldLease lease) {
-    if (!isMoving) {
+    if (reason == Reason.STUCK_KEY) {
+      entryLost();
+    } else if (reason == Reason.OTHER) {
       enter(Phase.GIVEN_UP);
     }
     return CompletableFuture.completedFuture(null);

@@ -8,9 +8,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The numbers and names of a job's keys, as they are stored in the job's {@link StatusRecord}. */
+/**
+ * The numbers and names of a job's keys, as they are stored in the job's {@link StatusRecord}.
+ *
+ * @param stuckWait what a stuck key waits for. Earlier versions of Tenure do not store it
+ */
 public record KeyCensus(
-    int count, KeyGroup failing, KeyGroup stuck, KeyGroup paused, KeyGroup running) {
+    int count,
+    KeyGroup failing,
+    KeyGroup stuck,
+    KeyGroup paused,
+    KeyGroup running,
+    Optional<String> stuckWait) {
   public static final KeyGroup NO_KEYS = new KeyGroup(0, List.of());
 
   /** This many names fit into a cell, even if all have the maximum length. */
@@ -33,7 +42,8 @@ public record KeyCensus(
         group(failing, share),
         group(stuck, share),
         group(paused, share),
-        group(running, share));
+        group(running, share),
+        Optional.empty());
   }
 
   private static int namesWith(int share, List<Collection<String>> groups) {
@@ -51,7 +61,11 @@ public record KeyCensus(
   }
 
   public KeyCensus withNoneRunning() {
-    return new KeyCensus(count, failing, stuck, paused, NO_KEYS);
+    return new KeyCensus(count, failing, stuck, paused, NO_KEYS, stuckWait);
+  }
+
+  public KeyCensus withStuckWait(Optional<String> wait) {
+    return new KeyCensus(count, failing, stuck, paused, running, wait);
   }
 
   public JobDetails.Keys totals() {
@@ -67,6 +81,7 @@ public record KeyCensus(
     }
     if (stuck.count() > 0) {
       put(fields, "keys.stuck", stuck);
+      fields.putIfPresent("keys.stuck.wait", stuckWait);
     }
   }
 
@@ -87,7 +102,8 @@ public record KeyCensus(
                     decode(fields, "keys.failing"),
                     decode(fields, "keys.stuck"),
                     decode(fields, "keys.paused"),
-                    decode(fields, "keys.running")));
+                    decode(fields, "keys.running"),
+                    fields.text("keys.stuck.wait")));
   }
 
   /** Earlier versions of Tenure name only the failing keys, and count the running ones. */
