@@ -1,5 +1,6 @@
 package io.tenure.cli;
 
+import java.util.concurrent.Semaphore;
 import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -92,7 +93,23 @@ class JobKeysTest {
       seesThePausedKey();
       repeatsTheBadRun();
       eventually(() -> assertThat(runs).containsExactly("acme " + DUE, "bad " + DUE, "bad " + DUE));
+
+      table.put("acme", Schedule.orInvalid(() -> Schedule.every(Duration.ZERO)));
+      tenure("job reload invoices");
+      seesTheInvalidSchedule();
     }
+  }
+
+  private void seesTheInvalidSchedule() {
+    eventually(
+        () ->
+            assertThat(tenure("job show invoices --for acme").out())
+                .containsPattern("State: +disabled")
+                .containsPattern("Problem: +the key's schedule is invalid"));
+    assertThat(tenure("job keys invoices").out())
+        .containsPattern("acme +disabled.*invalid schedule");
+    assertThat(tenure("job show invoices --for acme --json").out())
+        .contains("\"state\":\"disabled\"", "schedule is invalid");
   }
 
   private void seesThePausedKey() {
@@ -111,6 +128,7 @@ class JobKeysTest {
   }
 
   private void repeatsTheBadRun() {
+    tenure("job pause invoices");
     assertThat(tenure("job repeat invoices").code()).isEqualTo(2);
     assertThat(tenure("job repeat invoices --since 1h --until 2h").code()).isEqualTo(2);
     assertThat(tenure("job repeat invoices --since 12h").out()).contains("no run to repeat");
@@ -122,6 +140,32 @@ class JobKeysTest {
     CommandResult repeated = tenure("job repeat invoices --json --since " + DUE);
     assertThat(repeated.out()).contains("\"runs\":{\"bad\":\"" + DUE + "\"}");
     assertThat(repeated.err()).contains("older and dropped runs cannot be found");
+  }
+
+  @Test
+  void anOperatorSeesWhatAStuckKeyWaitsFor() throws Exception {
+    Semaphore answers = new Semaphore(0);
+    try (CoordinationClient client = connect()) {
+      client
+          .jobs()
+          .named("invoices")
+          .timeLimit(Duration.ofMillis(100))
+          .drainWithin(Duration.ofMillis(100))
+          .scheduleEach(
+              () -> Map.of("acme", RARE), (lease, key, due) -> answers.acquireUninterruptibly());
+      client.jobs().forKey("acme").runNow("invoices");
+
+      eventually(
+          () ->
+              assertThat(tenure("job show invoices --for acme").out())
+                  .containsPattern(
+                      "Problem: +the key waits for its call to return, or for a standby")
+                  .doesNotContain("Next attempt"));
+      assertThat(tenure("job show invoices").out())
+          .containsPattern("Stuck keys: +acme\\R.*each waits");
+    } finally {
+      answers.release();
+    }
   }
 
   @Test

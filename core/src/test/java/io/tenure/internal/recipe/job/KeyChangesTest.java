@@ -214,6 +214,9 @@ class KeyChangesTest extends KeysFixture {
     assertThat(details().keys().orElseThrow().failing()).isEqualTo(6);
     assertThat(problems(one)).anyMatch(it -> it.contains("6 of its keys cannot run"));
     assertThat(events(CoordinationEvent.TaskFailed.class)).as("once for each").hasSize(6);
+    assertThat(key("a").state()).isEqualTo(JobDetails.State.DISABLED);
+    assertThat(key("a").problem().orElseThrow()).contains("schedule is invalid");
+    assertThat(key("b").problem()).isEmpty();
 
     table.keySet().retainAll(Arrays.asList("a", "b"));
     hourly("a");

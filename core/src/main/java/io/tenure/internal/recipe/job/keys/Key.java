@@ -1,5 +1,6 @@
 package io.tenure.internal.recipe.job.keys;
 
+import io.tenure.internal.recipe.job.run.ReadAhead;
 import io.tenure.JobBuilder;
 import io.tenure.JobRun;
 import io.tenure.internal.queue.QueueContext;
@@ -46,6 +47,7 @@ final class Key implements JobScope.Host {
 
   private final Shared shared;
   private final JobScope scope;
+  private final ReadAhead ahead = new ReadAhead();
 
   private volatile Runner runner;
 
@@ -90,7 +92,15 @@ final class Key implements JobScope.Host {
   }
 
   Result advance(boolean withAttempt) {
-    return takeSteps(() -> runner.advance(withAttempt));
+    if (record.isPresent() || withAttempt) {
+      return takeSteps(() -> runner.advance(withAttempt));
+    }
+    ahead.fill(scope.context(), scope.id());
+    try {
+      return takeSteps(() -> runner.advance(false));
+    } finally {
+      ahead.clear();
+    }
   }
 
   /** Goes on where the thread of a stuck attempt has left off. */
@@ -120,6 +130,11 @@ final class Key implements JobScope.Host {
   public void abandon(JobRun stuck) {
     shared.onStuck().accept(this, stuck);
     shared.log().stuck(scope.id(), stuck.due());
+  }
+
+  @Override
+  public ReadAhead readAhead() {
+    return ahead;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.tenure.internal.recipe.job.keys;
 
+import io.tenure.internal.recipe.job.run.ReadAhead;
 import java.util.HashSet;
 import io.tenure.JobDetails;
 import io.tenure.JobRun;
@@ -65,7 +66,7 @@ final class KeySummary {
     this.log = log;
     this.problem = "keys of '" + name + "': ";
     JobId id = JobId.of(name);
-    this.publisher = new StatusPublisher(context, term.lease, id, log);
+    this.publisher = new StatusPublisher(context, term.lease, id, log, new ReadAhead());
     this.earlier =
         StatusRecord.of(new JobCell(context, term, id.cell(CellKind.RUNS)).read())
             .orElse(StatusRecord.NONE)

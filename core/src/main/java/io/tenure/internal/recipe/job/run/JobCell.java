@@ -31,6 +31,7 @@ public final class JobCell {
   private final TaskTerm term;
   private final String key;
   private final Cells cells;
+  private final ReadAhead ahead;
 
   /** The version that was last read or written, which the next write expects. */
   private Expected version = Expected.absent();
@@ -40,6 +41,11 @@ public final class JobCell {
   }
 
   public JobCell(QueueContext context, TaskTerm term, String key) {
+    this(context, term, key, new ReadAhead());
+  }
+
+  JobCell(QueueContext context, TaskTerm term, String key, ReadAhead ahead) {
+    this.ahead = ahead;
     this.context = context;
     this.term = term;
     this.key = key;
@@ -47,7 +53,8 @@ public final class JobCell {
   }
 
   public Optional<Versioned> read() {
-    Optional<Versioned> stored = untilAnswered("read", () -> cells.get(key));
+    Optional<Versioned> stored =
+        ahead.has(key) ? ahead.get(key) : untilAnswered("read", () -> cells.get(key));
     version = StoredCells.expecting(stored);
     return stored;
   }
@@ -68,6 +75,7 @@ public final class JobCell {
    */
   public boolean write(CellContent next, Consumer<Optional<Versioned>> onConflict) {
     byte[] bytes = next.encode();
+    ahead.forget(key);
     try {
       CasResult result = untilAnswered("write", () -> cells.compareAndSwap(key, version, bytes));
       if (result instanceof CasResult.Swapped swapped) {
@@ -90,6 +98,7 @@ public final class JobCell {
 
   /** Deletes the cell if its content is Tenure's own. */
   public void delete(Predicate<Versioned> isOwn) {
+    ahead.forget(key);
     try {
       while (read().filter(isOwn).isPresent()) {
         if (untilAnswered("deletion", () -> cells.delete(key, version))

@@ -52,6 +52,11 @@ public record JobScope(
       return JobCommands.NONE;
     }
 
+    /** Returns the cells that have been read for a key's first steps. */
+    default ReadAhead readAhead() {
+      return new ReadAhead();
+    }
+
     /** Returns when the key was added, or returned from a long absence. */
     default Optional<KeyPresence> presence() {
       return Optional.empty();
@@ -64,7 +69,7 @@ public record JobScope(
   }
 
   JobCell cell(CellKind kind) {
-    return new JobCell(context, term, id.cell(kind));
+    return new JobCell(context, term, id.cell(kind), host.readAhead());
   }
 
   public Instant now() {

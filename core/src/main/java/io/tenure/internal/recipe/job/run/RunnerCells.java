@@ -11,7 +11,12 @@ record RunnerCells(
         scope.cell(CellKind.PROGRESS),
         new CommandCell(scope.cell(CellKind.COMMANDS), scope.context().config.clock()),
         new ScheduleCells(scope, versions),
-        new StatusPublisher(scope.context(), scope.term().lease, scope.id(), scope.host().log()));
+        new StatusPublisher(
+            scope.context(),
+            scope.term().lease,
+            scope.id(),
+            scope.host().log(),
+            scope.host().readAhead()));
   }
 
   /** Returns the schedule in force. */

@@ -43,6 +43,7 @@ public final class StatusPublisher {
   private final JobId id;
   private final RunReporter reporter;
   private final StoreCells cells;
+  private final ReadAhead ahead;
   private StatusRecord record = StatusRecord.NONE;
 
   /**
@@ -59,12 +60,14 @@ public final class StatusPublisher {
   /** The content is empty if the cell is foreign. */
   private record Stored(Expected version, Optional<StatusRecord> content) {}
 
-  public StatusPublisher(QueueContext context, HeldLease lease, JobId id, RunReporter reporter) {
+  public StatusPublisher(
+      QueueContext context, HeldLease lease, JobId id, RunReporter reporter, ReadAhead ahead) {
     this.context = context;
     this.lease = lease;
     this.id = id;
     this.reporter = reporter;
     this.cells = new StoreCells(context);
+    this.ahead = ahead;
     this.isIndexed = id.key().isPresent();
   }
 
@@ -203,7 +206,8 @@ public final class StatusPublisher {
   }
 
   private Stored read(String key) throws InterruptedException {
-    Optional<Versioned> cell = cells.get(key);
+    Optional<Versioned> cell = ahead.has(key) ? ahead.get(key) : cells.get(key);
+    ahead.forget(key);
     Optional<StatusRecord> content = StatusRecord.of(cell);
     record = record.following(content.orElse(StatusRecord.NONE));
     measureSuccess();

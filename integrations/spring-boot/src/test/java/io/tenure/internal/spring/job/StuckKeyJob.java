@@ -1,5 +1,6 @@
 package io.tenure.internal.spring.job;
 
+import io.tenure.FencingToken;
 import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -61,6 +62,7 @@ class StuckKeyJob {
               assertThat(client.health().problems())
                   .anyMatch(it -> it.contains("are stuck (stuck)")));
       whileStuck.accept(leases.get("stuck"));
+      assertThat(leases.get("sound").isHeld()).isTrue();
     } finally {
       answers.release(2);
     }
@@ -70,6 +72,11 @@ class StuckKeyJob {
         () ->
             assertThat(jobs.forKey("sound").status(JOB).flatMap(JobStatus::lastSuccess))
                 .isPresent());
-    assertThat(leases.get("sound").isHeld()).isTrue();
+    // The leader has waited for the sound key, and only then resigns for a new token.
+    FencingToken spent = leases.get("stuck").token();
+    eventually(
+        () ->
+            assertThat(jobs.status(JOB).flatMap(JobStatus::leader))
+                .hasValueSatisfying(leader -> assertThat(leader.token()).isGreaterThan(spent)));
   }
 }
