@@ -1,5 +1,7 @@
 package io.tenure.testkit.sim;
 
+import java.util.LinkedHashSet;
+import java.util.Set;
 import io.tenure.CoordinationEvent;
 import io.tenure.CoordinationException;
 import io.tenure.JobEvent;
@@ -50,17 +52,20 @@ final class KeyIncidentProgram implements Consumer<Simulation> {
   private static final class Desk {
     private final Simulation sim;
     private final DueTimes times;
+    private final KeyLeases leases;
     private final int parallel;
     private final int attempts;
     private final Duration startWithin;
     private final Map<Call, Lease> calls = new HashMap<>();
     private final Map<String, Duration> lastStarts = new HashMap<>();
     private final List<Replica> replicas = new ArrayList<>();
+    private final Set<Lease> terms = new LinkedHashSet<>();
     private boolean isOver;
 
     Desk(Simulation sim) {
       this.sim = sim;
       this.times = new DueTimes(sim, INTERVAL);
+      this.leases = new KeyLeases(sim);
       this.parallel = 1 + sim.random().nextInt(2);
       this.attempts = sim.random().nextBoolean() ? 1 : 3;
       this.startWithin = sim.random().nextBoolean() ? Duration.ofSeconds(3) : FOREVER;
@@ -89,8 +94,13 @@ final class KeyIncidentProgram implements Consumer<Simulation> {
       replica
           .client()
           .latches()
-          .forEach(latch -> latch.lease().ifPresent(lease -> times.leads(replica, lease)));
+          .forEach(latch -> latch.lease().ifPresent(lease -> leads(replica, lease)));
       return KEYS.stream().collect(Collectors.toMap(key -> key, key -> Schedule.every(INTERVAL)));
+    }
+
+    private void leads(Replica replica, Lease lease) {
+      terms.add(lease);
+      times.leads(replica, lease);
     }
 
     private void noteEvent(CoordinationEvent event) {
@@ -123,6 +133,7 @@ final class KeyIncidentProgram implements Consumer<Simulation> {
           call.key());
       try {
         checkSlots(lease);
+        leases.attemptBegins(call.key(), lease);
         lastStarts.put(call.key(), sim.now());
         if (!call.key().equals(HEALTHY) && hasIncidents()) {
           misbehave(call.replica());
@@ -217,10 +228,12 @@ final class KeyIncidentProgram implements Consumer<Simulation> {
         boolean isInCall =
             calls.keySet().stream()
                 .anyMatch(call -> call.key().equals(key) && !call.replica().isDead());
+        // A replica that has resigned once lets a barred key wait for five minutes.
+        boolean isBarred = terms.stream().anyMatch(term -> leases.isBarred(key, term));
         Duration last = lastStarts.getOrDefault(key, Duration.ZERO);
         sim.require(
             "a healthy key keeps running",
-            isInCall || sim.now().minus(last).compareTo(INTERVAL.multipliedBy(2)) < 0,
+            isInCall || isBarred || sim.now().minus(last).compareTo(INTERVAL.multipliedBy(2)) < 0,
             "the last run of " + key + " was at " + last);
       }
     }
