@@ -47,7 +47,7 @@ public interface JobBuilder {
    * failure, gives up leadership and reports {@link CoordinationEvent.TaskStuck}. Another replica
    * then goes on. <b>The stuck work overlaps that replica's runs</b>, and only a guard that checks
    * the fencing token refuses its writes. In a job with keys, the replica instead reports {@link
-   * JobEvent.KeyStuck}, and goes on with the other keys.
+   * JobEvent.KeyStuck}, and resigns only when no other key has an attempt in progress.
    *
    * @param limit a positive duration
    * @return a builder with this setting
@@ -129,7 +129,8 @@ public interface JobBuilder {
    *
    * <p>A replica attracts the job once it has been a candidate for three TTLs. If it gives the job
    * up for another reason, such as a stuck run, {@link LeaderLatch#resign} or a revocation, it does
-   * not attract the job again. A leader without this setting keeps the job.
+   * not attract the job again. After a stuck key, it does so again once the call has returned. A
+   * leader without this setting keeps the job.
    *
    * @return a builder with this setting
    */

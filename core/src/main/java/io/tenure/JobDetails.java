@@ -21,7 +21,7 @@ public interface JobDetails {
     PAUSED,
     /**
      * The job was disabled with {@link Schedule#never()}, and no replica has it enabled. A key is
-     * in this state after it has vanished.
+     * in this state after it has vanished, and while its schedule is invalid.
      */
     DISABLED,
     /** No replica schedules the job, although it was not disabled. */
@@ -51,11 +51,11 @@ public interface JobDetails {
   Optional<Instant> runningSince();
 
   /**
-   * Returns when the next attempt of a failed run is due, by the leader's clock. A new leader does
-   * not wait for that time.
+   * Returns when the next attempt of a failed run is due, by the leader's clock. A new leader waits
+   * for that time only if the run belongs to a key.
    *
    * @return empty unless the state is {@link State#RETRYING}. It is also empty for a moment after
-   *     the failure
+   *     the failure, and for a key that may be {@linkplain #isStuck stuck}
    */
   default Optional<Instant> nextAttempt() {
     return Optional.empty();
@@ -109,7 +109,7 @@ public interface JobDetails {
 
   /**
    * Returns the keys that the latest leader does not start, because their work has ignored an
-   * interrupt in that replica and has not returned.
+   * interrupt in that replica. They wait for their calls to return, or for a new token.
    *
    * @return an empty group if {@link #keys} is empty
    */
@@ -138,7 +138,8 @@ public interface JobDetails {
 
   /**
    * Returns why nothing runs although the job has a leader, for example because the function for
-   * its schedules has not answered. The text is meant for people, and its wording may change.
+   * its schedules has not answered. For a key, it also says that its schedule is invalid, or what
+   * it waits for after it was stuck. The text is meant for people, and its wording may change.
    *
    * @return empty if the leader has stored no reason
    */
