@@ -24,8 +24,7 @@
  *       to start. {@code ProgressWriter} stores {@code done=11:00 running=12:00 starts=1}.
  *   <li>{@code Attempt} calls the work, while the lane watches for the time limit and a cancel.
  *   <li>The work returns, so the {@code Ending} is that the run has finished. The writer stores
- *       {@code done=12:00}, and {@code StatusPublisher} tells operators. The loop goes on at step
- *       3.
+ *       {@code done=12:00}, and {@code StatusPublisher} tells operators. Then step 3 follows.
  * </ol>
  *
  * <p>If the work throws or the process dies, the progress of step 4 stays. This leader or the next

@@ -1,11 +1,11 @@
 package io.tenure.internal.recipe.job;
 
-import io.tenure.JobDetails;
-import io.tenure.CoordinationException;
-import io.tenure.CoordinationEvent;
-import io.tenure.CoordinationClient;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.CoordinationClient;
+import io.tenure.CoordinationEvent;
+import io.tenure.CoordinationException;
+import io.tenure.JobDetails;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

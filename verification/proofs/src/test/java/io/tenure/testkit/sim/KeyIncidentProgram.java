@@ -1,7 +1,5 @@
 package io.tenure.testkit.sim;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
 import io.tenure.CoordinationEvent;
 import io.tenure.CoordinationException;
 import io.tenure.JobEvent;
@@ -13,9 +11,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;

@@ -1,6 +1,5 @@
 package io.tenure.internal.recipe.job.control;
 
-import io.tenure.internal.warning.KeyStates;
 import io.tenure.JobDetails;
 import io.tenure.JobStatus;
 import io.tenure.Versioned;
@@ -15,9 +14,10 @@ import io.tenure.internal.recipe.job.stored.JobProgress;
 import io.tenure.internal.recipe.job.stored.KeyCensus;
 import io.tenure.internal.recipe.job.stored.KeyPresence;
 import io.tenure.internal.recipe.job.stored.OpenRun;
-import io.tenure.internal.recipe.job.stored.StatusRecord;
 import io.tenure.internal.recipe.job.stored.ScheduleHistory;
+import io.tenure.internal.recipe.job.stored.StatusRecord;
 import io.tenure.internal.recipe.job.stored.UpcomingTimes;
+import io.tenure.internal.warning.KeyStates;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Entry;
 import java.time.Instant;

@@ -1,9 +1,9 @@
 package io.tenure.internal.recipe.job.keys;
 
+import io.tenure.SingletonTask;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.job.leader.Signal;
 import io.tenure.internal.recipe.task.TaskTerm;
-import io.tenure.SingletonTask;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.Detail;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.tenure.internal.recipe.job.keys;
 
-import io.tenure.internal.recipe.job.run.ReadAhead;
 import io.tenure.JobBuilder;
 import io.tenure.JobRun;
 import io.tenure.internal.queue.QueueContext;
@@ -8,6 +7,7 @@ import io.tenure.internal.recipe.job.rules.RunPolicy;
 import io.tenure.internal.recipe.job.rules.Wait;
 import io.tenure.internal.recipe.job.run.Attempt;
 import io.tenure.internal.recipe.job.run.JobScope;
+import io.tenure.internal.recipe.job.run.ReadAhead;
 import io.tenure.internal.recipe.job.run.RunReporter;
 import io.tenure.internal.recipe.job.run.Runner;
 import io.tenure.internal.recipe.job.run.ScheduleVersions;

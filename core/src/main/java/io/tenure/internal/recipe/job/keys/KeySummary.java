@@ -1,13 +1,12 @@
 package io.tenure.internal.recipe.job.keys;
 
-import io.tenure.internal.recipe.job.run.ReadAhead;
-import java.util.HashSet;
 import io.tenure.JobDetails;
 import io.tenure.JobRun;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.job.run.JobCell;
-import io.tenure.internal.recipe.job.run.StatusPublisher;
+import io.tenure.internal.recipe.job.run.ReadAhead;
 import io.tenure.internal.recipe.job.run.RunReporter;
+import io.tenure.internal.recipe.job.run.StatusPublisher;
 import io.tenure.internal.recipe.job.stored.CellKind;
 import io.tenure.internal.recipe.job.stored.JobId;
 import io.tenure.internal.recipe.job.stored.KeyCensus;
@@ -18,6 +17,7 @@ import io.tenure.spi.Printable;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

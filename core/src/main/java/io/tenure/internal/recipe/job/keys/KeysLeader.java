@@ -1,7 +1,5 @@
 package io.tenure.internal.recipe.job.keys;
 
-import io.tenure.internal.recipe.job.spread.Rank;
-import java.util.Set;
 import io.tenure.JobBuilder;
 import io.tenure.Schedule;
 import io.tenure.internal.queue.QueueContext;
@@ -15,6 +13,7 @@ import io.tenure.internal.recipe.job.rules.Wait;
 import io.tenure.internal.recipe.job.run.RunReporter;
 import io.tenure.internal.recipe.job.run.Runner;
 import io.tenure.internal.recipe.job.spread.Mover;
+import io.tenure.internal.recipe.job.spread.Rank;
 import io.tenure.internal.recipe.job.stored.StatusRecord;
 import io.tenure.internal.recipe.task.TaskTerm;
 import java.time.Duration;
@@ -23,6 +22,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

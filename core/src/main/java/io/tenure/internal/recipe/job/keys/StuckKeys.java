@@ -1,8 +1,5 @@
 package io.tenure.internal.recipe.job.keys;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.List;
-import java.util.Map;
 import io.tenure.FencingToken;
 import io.tenure.SingletonTask;
 import io.tenure.internal.concurrent.Stages;
@@ -11,10 +8,13 @@ import io.tenure.internal.recipe.election.QueuedLatch;
 import io.tenure.internal.recipe.job.stored.JobId;
 import io.tenure.internal.recipe.task.IsolatedCalls;
 import io.tenure.spi.ClientLog;
+import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**

@@ -1,9 +1,9 @@
 package io.tenure.internal.recipe.job.rules;
 
-import java.time.Duration;
 import io.tenure.internal.recipe.job.stored.JobCommands;
 import io.tenure.internal.recipe.job.stored.JobProgress;
 import io.tenure.internal.recipe.job.stored.OpenRun;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 package io.tenure.internal.recipe.job.run;
 
 import static java.util.Objects.requireNonNull;
+
 import io.tenure.CoordinationException;
 import io.tenure.Versioned;
 import io.tenure.internal.concurrent.Stages;

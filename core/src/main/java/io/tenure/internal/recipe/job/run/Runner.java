@@ -1,6 +1,5 @@
 package io.tenure.internal.recipe.job.run;
 
-import java.time.Duration;
 import io.tenure.JobRun;
 import io.tenure.internal.recipe.job.rules.Action;
 import io.tenure.internal.recipe.job.rules.Cleanup;
@@ -17,6 +16,7 @@ import io.tenure.internal.recipe.job.stored.JobProgress;
 import io.tenure.internal.recipe.job.stored.KeyPresence;
 import io.tenure.internal.recipe.job.stored.OpenRun;
 import io.tenure.internal.recipe.job.stored.StatusRecord;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

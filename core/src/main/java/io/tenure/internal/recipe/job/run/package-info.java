@@ -11,7 +11,8 @@
  * </pre>
  *
  * <p>{@link JobScope.Host} connects a runner to the job or key that it runs. A {@link JobCell}
- * repeats each request until it is answered or the lease has ended.
+ * repeats each request until it is answered or the lease has ended. For a key's first steps, it
+ * takes its content from a {@link ReadAhead}.
  *
  * <p>An attempt that is stuck after its time limit or a cancel is <i>abandoned</i>, and its thread
  * takes no further step. For a job without keys, the lane records the failure and ends the term.

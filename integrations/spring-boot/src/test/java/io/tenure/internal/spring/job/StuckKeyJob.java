@@ -1,10 +1,10 @@
 package io.tenure.internal.spring.job;
 
-import io.tenure.FencingToken;
 import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
+import io.tenure.FencingToken;
 import io.tenure.JobStatus;
 import io.tenure.Jobs;
 import io.tenure.Lease;
