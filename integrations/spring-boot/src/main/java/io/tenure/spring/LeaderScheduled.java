@@ -115,8 +115,8 @@ public @interface LeaderScheduled {
    * How long an attempt may take, as {@link io.tenure.JobBuilder#timeLimit} describes. The method
    * is then interrupted. If it is still running after {@link #drainWithin}, another replica goes
    * on. The connection of a {@link #fenced} run is then aborted, but <b>any other stuck run
-   * overlaps the next run</b>. In a job with keys, only the stuck key waits, and this replica goes
-   * on with the others.
+   * overlaps the next run</b>. In a job with keys, the replica first lets the other keys finish
+   * their attempts.
    *
    * @return a duration such as {@code 30m}, or empty for no limit
    */

@@ -93,7 +93,7 @@ class ManyKeysTest {
     FaultyBackend second = FaultyBackend.around(Backend.connect(address));
     try (CoordinationClient client = lead(second, START.plus(Duration.ofHours(2)))) {
       eventually(PATIENCE, () -> assertThat(readsAtRuns).hasSize(OVERDUE));
-      eventually(PATIENCE, () -> assertThat(second.calls(StoreCall.GET)).isGreaterThan(6L * KEYS));
+      eventually(PATIENCE, () -> assertThat(second.calls(StoreCall.GET)).isGreaterThan(5L * KEYS));
       awaitQuiet(second);
       System.out.printf(
           "takeover: %d reads, %d writes; the overdue keys began after %d to %d reads; at most %d threads%n",
@@ -103,7 +103,7 @@ class ManyKeysTest {
           readsAtRuns.get(OVERDUE - 1),
           mostThreads.get());
 
-      assertThat(second.calls(StoreCall.GET)).isLessThan(6L * KEYS + 500);
+      assertThat(second.calls(StoreCall.GET)).isLessThan(5L * KEYS + 500);
       assertThat(second.calls(StoreCall.WRITE)).isLessThan(500);
       assertThat(readsAtRuns.get(0)).as("reads before the first overdue run").isLessThan(KEYS);
       assertThat(client.health().problems()).noneMatch(problem -> problem.contains("invoices"));
