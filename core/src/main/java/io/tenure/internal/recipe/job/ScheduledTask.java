@@ -1,11 +1,11 @@
 package io.tenure.internal.recipe.job;
 
-import io.tenure.internal.recipe.job.run.ClientJobs;
 import io.tenure.JobDetails;
 import io.tenure.JobStatus;
 import io.tenure.SingletonTask;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.job.control.JobFinder;
+import io.tenure.internal.recipe.job.run.ClientJobs;
 import io.tenure.internal.recipe.job.stored.JobId;
 import java.time.Duration;
 import java.util.Optional;

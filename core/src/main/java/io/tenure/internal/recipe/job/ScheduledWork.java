@@ -1,6 +1,5 @@
 package io.tenure.internal.recipe.job;
 
-import io.tenure.internal.recipe.job.run.ClientJobs;
 import static java.util.Objects.requireNonNull;
 
 import io.tenure.JobBuilder;
@@ -18,6 +17,7 @@ import io.tenure.internal.recipe.job.leader.JobLeader;
 import io.tenure.internal.recipe.job.leader.LocalJob;
 import io.tenure.internal.recipe.job.leader.MixedKindsCheck;
 import io.tenure.internal.recipe.job.rules.RunPolicy;
+import io.tenure.internal.recipe.job.run.ClientJobs;
 import io.tenure.internal.recipe.job.spread.Rank;
 import io.tenure.internal.recipe.job.stored.FixedDelay;
 import io.tenure.internal.recipe.job.stored.JobId;

@@ -1,6 +1,5 @@
 package io.tenure.internal.recipe.job;
 
-import io.tenure.internal.recipe.job.run.ClientJobs;
 import static java.util.Objects.requireNonNull;
 
 import io.tenure.JobBuilder;
@@ -17,6 +16,7 @@ import io.tenure.internal.recipe.job.control.GivenUpRuns;
 import io.tenure.internal.recipe.job.control.JobFinder;
 import io.tenure.internal.recipe.job.control.OperatorCells;
 import io.tenure.internal.recipe.job.control.StoredJob;
+import io.tenure.internal.recipe.job.run.ClientJobs;
 import io.tenure.internal.recipe.job.stored.Announcements;
 import io.tenure.internal.recipe.job.stored.CellKind;
 import io.tenure.internal.recipe.job.stored.JobCommands;
