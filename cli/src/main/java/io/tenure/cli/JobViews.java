@@ -33,7 +33,8 @@ record JobViews(Operator operator, Arguments arguments) {
     Optional<JobDetails> found = arguments.jobs(operator).details(arguments.name());
     if (found.isEmpty() && arguments.key().isPresent()) {
       throw new IllegalStateException(
-          "the job '%s' has no key '%s'".formatted(name(findInList()), arguments.key().get()));
+          "the job '%s' has no key '%s', or that key has never had a valid schedule"
+              .formatted(name(findInList()), arguments.key().get()));
     }
     JobDetails job = found.isPresent() ? found.get() : findInList();
     String election = "election/" + arguments.name();

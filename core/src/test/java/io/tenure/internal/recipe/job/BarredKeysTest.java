@@ -150,6 +150,40 @@ class BarredKeysTest extends KeysFixture {
   }
 
   @Test
+  void aLeaderDoesNotTrustAnAnswerFromBeforeTheKeyGotStuck() throws Exception {
+    table.put("often", Schedule.every(MINUTE));
+    keyed("one");
+    keyed("two");
+    passUntil(at(1).plusSeconds(5));
+    jobs.forKey("a").cancel(JOB);
+    passUntil(at(1).plusSeconds(10));
+    failTheFunction();
+
+    assertThat(resignationsAt(at(10))).isZero();
+    assertThat(events(JobEvent.KeyStuck.class)).hasSize(1);
+    assertThat(runs).contains("often@10");
+  }
+
+  @Test
+  void reloadsThatKeepTheFunctionBusyDoNotPreventTheResignation() throws Exception {
+    keyed("one");
+    passUntil(at(1).minusSeconds(20));
+    function =
+        () -> {
+          take(SECOND.multipliedBy(3)).run(null, null);
+          return table;
+        };
+    jobs.forKey("a").cancel(JOB);
+
+    for (int second = -20; second < 20; second++) {
+      jobs.reload(JOB);
+      passUntil(at(1).plusSeconds(second + 1));
+    }
+
+    assertThat(events(CoordinationEvent.Resigning.class)).hasSize(1);
+  }
+
+  @Test
   void aNewTermWithAStuckCallWaitsForTheFunction() throws Exception {
     hang = HOUR;
     addBusyKey(MINUTE.plusSeconds(5));

@@ -46,6 +46,9 @@ final class Resignation {
   /** The age of the term at which the present hold ends. */
   private OptionalLong holdEndsNanos = OptionalLong.empty();
 
+  /** When the function was asked for the sake of this resignation. */
+  private OptionalLong askedNanos = OptionalLong.empty();
+
   private long holdNanos = FIRST_HOLD_NANOS;
 
   /** The keys whose attempts have outlasted the last hold, and are still in progress. */
@@ -82,11 +85,18 @@ final class Resignation {
     }
     outlasting.retainAll(agenda.running());
     obstacle = isNeeded ? Optional.of(firstObstacle(isRead)) : Optional.empty();
+    boolean asks = is(Obstacle.FUNCTION) && askedNanos.isEmpty();
+    if (asks) {
+      // An older success says little, because a sick database stops keys and function alike.
+      askedNanos = OptionalLong.of(ticker.read());
+      source.reload();
+    }
     if (!isNeeded) {
       holdEndsNanos = OptionalLong.empty();
+      askedNanos = OptionalLong.empty();
     } else if (holdEndsNanos.isPresent()) {
       continueHold(holdEndsNanos.getAsLong());
-    } else if (is(Obstacle.ATTEMPTS) && outlasting.isEmpty()) {
+    } else if ((asks || is(Obstacle.ATTEMPTS)) && outlasting.isEmpty()) {
       holdEndsNanos = OptionalLong.of(ageNanos() + holdNanos);
     }
   }
@@ -99,7 +109,9 @@ final class Resignation {
       return Obstacle.YOUNG_TERM;
     }
     // While the function fails, this leader has its last answer, but a successor would run nothing.
-    return source.checkUpToDate() ? Obstacle.ATTEMPTS : Obstacle.FUNCTION;
+    return askedNanos.stream().anyMatch(source::checkSuccessSince)
+        ? Obstacle.ATTEMPTS
+        : Obstacle.FUNCTION;
   }
 
   private void continueHold(long endsNanos) {

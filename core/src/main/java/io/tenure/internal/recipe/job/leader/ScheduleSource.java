@@ -13,6 +13,7 @@ import io.tenure.spi.Scheduler;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -45,6 +46,11 @@ public final class ScheduleSource<T> implements AutoCloseable {
   private volatile boolean isUpToDate;
   private volatile boolean isAwaited;
   private volatile long firstAnswerAskedNanos;
+
+  /** When the last call that has ended began, or empty if that call has failed. */
+  private volatile OptionalLong lastSuccessAskedNanos = OptionalLong.empty();
+
+  private long askedNanos;
   private Scheduler.Cancellable slow = () -> {};
   private Scheduler.Cancellable timer = () -> {};
   private boolean isCalling;
@@ -104,6 +110,15 @@ public final class ScheduleSource<T> implements AutoCloseable {
   }
 
   /**
+   * Returns whether the last call that has ended has succeeded, and began at the given time or
+   * later. If not, the signal is raised at the next success. Any thread may call this method.
+   */
+  public boolean checkSuccessSince(long nanos) {
+    isAwaited = true;
+    return lastSuccessAskedNanos.stream().anyMatch(begunNanos -> begunNanos - nanos >= 0);
+  }
+
+  /**
    * Returns the ticker's time at the start of the call that has brought the first answer. Any
    * thread may call this method.
    */
@@ -133,8 +148,9 @@ public final class ScheduleSource<T> implements AutoCloseable {
     isRequested = isCalling;
     if (!isCalling && !isClosed && term.isActive()) {
       isCalling = true;
+      askedNanos = context.ticker.read();
       if (!hasAnswered) {
-        firstAnswerAskedNanos = context.ticker.read();
+        firstAnswerAskedNanos = askedNanos;
       }
       timer.cancel();
       timer = context.after(EVERY_NANOS, this::hangs);
@@ -187,7 +203,8 @@ public final class ScheduleSource<T> implements AutoCloseable {
       context.problems.clear(problem);
     }
     isUpToDate = failure.isEmpty() && !isRequested;
-    if (isUpToDate && isAwaited) {
+    lastSuccessAskedNanos = failure.isEmpty() ? OptionalLong.of(askedNanos) : OptionalLong.empty();
+    if (failure.isEmpty() && isAwaited) {
       isAwaited = false;
       signal.raise();
     }
