@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.LeaderLatch;
 import io.tenure.LossReason;
+import io.tenure.SingletonTask;
 import io.tenure.internal.execution.OwnWaits;
 import io.tenure.internal.queue.HeldLease;
 import io.tenure.internal.queue.Script;
@@ -26,6 +27,7 @@ class ClosingInOutageTest {
   private static final Duration STEP = Duration.ofMillis(10);
   private static final Duration TIMEOUT = Script.REQUEST_TIMEOUT;
   private static final Duration LAST_WAIT = TIMEOUT.dividedBy(5);
+  private static final Duration DRAIN = Duration.ofNanos(QueuedLatch.DEFAULT_DRAIN_NANOS);
 
   private final Script script = new Script();
   private final ScriptedStore store = script.store;
@@ -143,6 +145,49 @@ class ClosingInOutageTest {
     latch.add(new Work(work));
 
     assertThat(timeOf(client::close)).isEqualTo(work.plus(LAST_WAIT));
+  }
+
+  /** Starts a task, whose thread ends only when the test runs it, and fails for the given time. */
+  private LeaderLatch taskInOutage(Duration lasted) {
+    LeaderLatch latch = leader("a", 1);
+    SingletonTask.start(latch, lease -> {});
+    assertThat(background).hasSize(1);
+    store.readsGenerationAtOnce = false;
+    script.failFor(lasted);
+    return latch;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-1, 1})
+  void theWorkOfALostTermKeepsItsDrainTime(int secondsSinceLoss) {
+    taskInOutage(Script.USABLE.plusSeconds(secondsSinceLoss));
+    Duration work = DRAIN.dividedBy(2);
+    script.time.schedule(background.get(0), work.toNanos());
+
+    assertThat(timeOf(client::close)).isEqualTo(work.plus(LAST_WAIT));
+  }
+
+  @Test
+  void theClientWaitsForTheLostWorkOfALatchThatIsClosingAlready() {
+    ((QueuedLatch) taskInOutage(Script.USABLE)).closeAsync();
+    script.failFor(TIMEOUT);
+
+    assertThat(timeOf(client::close)).isEqualTo(DRAIN.minus(TIMEOUT).plus(LAST_WAIT));
+  }
+
+  @Test
+  void aLossDoesNotRestartTheDrainTime() {
+    LeaderLatch latch = taskInOutage(Script.USABLE.minusSeconds(1));
+
+    assertThat(timeOf(latch::close)).isEqualTo(DRAIN);
+    assertThat(timeOf(client::close)).isEqualTo(LAST_WAIT);
+  }
+
+  @Test
+  void stuckWorkIsNotWaitedForAgain() {
+    taskInOutage(Script.USABLE.plus(DRAIN));
+
+    assertThat(timeOf(client::close)).isEqualTo(LAST_WAIT);
   }
 
   /** Work that takes some time to stop. */

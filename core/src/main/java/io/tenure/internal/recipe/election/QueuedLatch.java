@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *
  * A resignation takes these steps in order: the listeners drain, the lease is released, the
  * listeners are notified, the queue entry is removed, and the latch enters the election again. If
- * the lease is lost instead, there is no drain.
+ * the lease is lost instead, the work stops afterwards, and only closing waits for it.
  */
 
 /** Implements a latch on top of a {@link Candidacy}. */
@@ -410,6 +410,11 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
    */
   void left() {
     standings.close();
+    // The latch stays a resource meanwhile, so that a closing client waits for the work too.
+    listeners.lostTermsDrained().thenRun(this::flush);
+  }
+
+  private void flush() {
     context.resources.remove(this);
     listeners.flushed().whenComplete((done, error) -> context.lane.execute(this::dismiss));
   }

@@ -68,6 +68,12 @@ public final class TermListeners {
     joining.clear();
   }
 
+  /** Combines {@link TermListener#lostTermDrained} of all listeners. */
+  CompletableFuture<Void> lostTermsDrained() {
+    return CompletableFuture.allOf(
+        present.stream().map(TermListener::lostTermDrained).toArray(CompletableFuture<?>[]::new));
+  }
+
   /** Returns a future that completes when all listeners have processed all notifications so far. */
   CompletableFuture<Void> flushed() {
     return CompletableFuture.allOf(
@@ -91,6 +97,14 @@ public final class TermListeners {
 
     /** An empty {@code loss} means that the lease was released. */
     void ended(HeldLease lease, Optional<LossReason> loss);
+
+    /**
+     * Returns a future that completes on the lane when the work of a lost term has stopped or has
+     * used up its drain time. A closing latch waits for it.
+     */
+    default CompletableFuture<Void> lostTermDrained() {
+      return CompletableFuture.completedFuture(null);
+    }
 
     /** Returns a future that completes when all notifications so far have been processed. */
     CompletableFuture<Void> flushed();

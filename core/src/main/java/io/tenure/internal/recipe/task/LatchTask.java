@@ -288,6 +288,7 @@ public final class LatchTask implements SingletonTask, TermListener {
     if (term == null) {
       return CompletableFuture.completedFuture(null);
     }
+    term.beginDrain();
     if (again || !term.stopping) {
       term.stopping = true;
       if (!again && term.isFinishing()) {
@@ -338,9 +339,16 @@ public final class LatchTask implements SingletonTask, TermListener {
   }
 
   @Override
+  public CompletableFuture<Void> lostTermDrained() {
+    return running != null && running.lease.lossReason().isPresent() && !running.drained
+        ? running.drainOver
+        : CompletableFuture.completedFuture(null);
+  }
+
+  @Override
   public CompletableFuture<Void> flushed() {
     // Return a completed future, because a task, unlike a user's listener, has no queue of pending
-    // notifications. The latch already interrupted and awaited the task's work when it resigned.
+    // notifications. The latch has already interrupted and awaited the task's work.
     return CompletableFuture.completedFuture(null);
   }
 

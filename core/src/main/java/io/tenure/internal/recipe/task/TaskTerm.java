@@ -12,6 +12,7 @@ import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.election.QueuedLatch;
 import io.tenure.internal.warning.Causes;
 import io.tenure.spi.ClientLog;
+import io.tenure.spi.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,10 @@ public final class TaskTerm {
   public final HeldLease lease;
   final long begunAtNanos;
   final CompletableFuture<Void> done = new CompletableFuture<>();
+
+  /** Completes on the lane when the work has returned, or its drain time has passed. */
+  final CompletableFuture<Void> drainOver = done.copy();
+
   volatile boolean stopping;
   private volatile @Nullable Thread thread;
   private volatile boolean wasInterrupted;
@@ -83,6 +88,12 @@ public final class TaskTerm {
     requireNonNull(
             context.config.threadFactory().newThread(this::run), "the thread factory returned null")
         .start();
+  }
+
+  /** Starts the drain time, which a later call does not extend. Only the lane may call this. */
+  void beginDrain() {
+    Scheduler.Cancellable timer = context.after(drainNanos(), () -> drainOver.complete(null));
+    drainOver.thenRun(timer::cancel);
   }
 
   boolean isFinishing() {
