@@ -204,7 +204,7 @@ public interface LeaderLatch extends AutoCloseable {
    * in {@link #resignAsync()}, releases its lease and leaves the queue. No listener is called after
    * this method has returned, unless an interrupt ended the wait. This method is idempotent, never
    * throws, and blocks for at most the drain time plus the request timeout. Once the work has
-   * stopped, it does not wait for a store that has been unreachable for a request timeout. An
+   * stopped, it waits only briefly for a store that has been unreachable for a request timeout. An
    * interrupt ends the wait and leaves the thread's interrupt flag set, while closing continues.
    *
    * <p>To avoid a deadlock, this method does not wait if it is called by a listener of this latch

@@ -54,12 +54,6 @@ public final class StandardClient
   private static final ClientLog log = ClientLog.of("io.tenure.StandardClient");
   private static final int MAX_NAMES_IN_WARNING = 10;
 
-  /**
-   * After an outage has been waited out, the backend gets this fraction of the request timeout to
-   * close. That is enough for a store that has just come back.
-   */
-  private static final int LAST_WAIT_DIVISOR = 5;
-
   private final QueueContext context;
   private final StoreJobs jobs;
   private final AtomicBoolean closing = new AtomicBoolean();
@@ -335,7 +329,7 @@ public final class StandardClient
     CompletableFuture<Void> done =
         CompletableFuture.runAsync(context.store::close, this::runInNewThread);
     try {
-      context.await(done, context.config.requestTimeoutNanos() / LAST_WAIT_DIVISOR);
+      context.await(done, context.outage.lastWaitNanos());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * others.
  */
 public final class Outage {
+  private static final int LAST_WAIT_DIVISOR = 5;
+
   private final Context context;
 
   /** The parts of the client that are going to repeat a failed request. */
@@ -31,6 +33,9 @@ public final class Outage {
 
   /** For how long the client had asked in vain between its last answer and its last break. */
   private final AtomicLong askedEarlierNanos = new AtomicLong();
+
+  /** When the latest shared last wait ends, if one has begun since the last answer. */
+  private OptionalLong lastWaitEndNanos = OptionalLong.empty();
 
   private volatile @Nullable StoreException newestFailure;
 
@@ -73,6 +78,7 @@ public final class Outage {
   void answered() {
     newestFailure = null;
     askedEarlierNanos.set(0);
+    lastWaitEndNanos = OptionalLong.empty();
     askingSinceNanos = isAsking() ? now() : OptionalLong.empty();
   }
 
@@ -166,16 +172,41 @@ public final class Outage {
     return context.config.requestTimeoutNanos() - askedEarlierNanos.get() - lastedNanos();
   }
 
+  /**
+   * Returns how long a shutdown still waits after the outage has been waited out. That is enough
+   * for a store that has just come back.
+   */
+  public long lastWaitNanos() {
+    return context.config.requestTimeoutNanos() / LAST_WAIT_DIVISOR;
+  }
+
+  /**
+   * Like {@link #whenWaitedOut}, but gives the store at least the last wait. Calls that follow
+   * within a request timeout share that wait, so that it does not add up over many latches.
+   */
+  public void afterLastWait(CompletableFuture<?> wait, Runnable task) {
+    long nowNanos = context.ticker.read();
+    if (lastWaitEndNanos.isEmpty()
+        || nowNanos - lastWaitEndNanos.getAsLong() >= context.config.requestTimeoutNanos()) {
+      lastWaitEndNanos = OptionalLong.of(nowNanos + lastWaitNanos());
+    }
+    after(lastWaitEndNanos.getAsLong() - nowNanos, wait, () -> whenWaitedOut(wait, task));
+  }
+
   /** Runs a task as soon as {@link #isWaitedOut} is true, unless the wait has ended by then. */
   public void whenWaitedOut(CompletableFuture<?> wait, Runnable task) {
+    long leftNanos = waitLeftNanos();
+    after(leftNanos, wait, leftNanos <= 0 ? task : () -> whenWaitedOut(wait, task));
+  }
+
+  private void after(long nanos, CompletableFuture<?> wait, Runnable task) {
     if (wait.isDone()) {
       return;
     }
-    long leftNanos = waitLeftNanos();
-    if (leftNanos <= 0) {
+    if (nanos <= 0) {
       task.run();
     } else {
-      Scheduler.Cancellable timer = context.after(leftNanos, () -> whenWaitedOut(wait, task));
+      Scheduler.Cancellable timer = context.after(nanos, task);
       wait.thenRun(timer::cancel);
     }
   }

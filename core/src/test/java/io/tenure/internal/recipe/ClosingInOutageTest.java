@@ -106,6 +106,30 @@ class ClosingInOutageTest {
   }
 
   @Test
+  void aLatchReleasesItsLeaseIfTheStoreHasJustComeBack() {
+    LeaderLatch latch = leader("a", 1);
+    script.failFor(Script.RENEW_EVERY.plus(TIMEOUT));
+    outage = script.time::pass;
+    script.time.schedule(() -> store.take("remove 1").complete(true), STEP.toNanos());
+
+    assertThat(timeOf(latch::close)).isEqualTo(STEP);
+    assertThat(client.health().cleaning()).isZero();
+  }
+
+  @Test
+  void latchesShareTheLastWaitUnlessTheyCloseFarApart() {
+    LeaderLatch first = leader("a", 1);
+    LeaderLatch second = leader("b", 2);
+    LeaderLatch late = leader("c", 3);
+    script.failFor(Script.RENEW_EVERY.plus(TIMEOUT));
+
+    assertThat(timeOf(first::close)).isEqualTo(LAST_WAIT);
+    assertThat(timeOf(second::close)).isZero();
+    script.failFor(TIMEOUT);
+    assertThat(timeOf(late::close)).isEqualTo(LAST_WAIT);
+  }
+
+  @Test
   void anAnswerGivesTheStoreAnotherRequestTimeout() {
     LeaderLatch second = leader("b", 1);
     leader("a", 2).close();

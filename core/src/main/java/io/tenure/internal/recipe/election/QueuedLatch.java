@@ -401,7 +401,12 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
    * still retries the removal, because a renewed session would keep the entry forever.
    */
   private void limitWaitForRemoval() {
-    context.outage.whenWaitedOut(closed, this::left);
+    if (context.resources.isClosed()) {
+      // A closing client has its own last wait, in which the session takes all entries with it.
+      context.outage.whenWaitedOut(closed, this::left);
+    } else {
+      context.outage.afterLastWait(closed, this::left);
+    }
   }
 
   /**
