@@ -179,9 +179,9 @@ public final class ClientBuilder {
    * again, and throws a {@link BackendUnavailableException}.
    *
    * <p>Only calls that block a thread and have a timeout give up in this way: {@code tryAcquire}
-   * and {@code tryLock}, with or without an argument. Calls that began before the outage was known
-   * keep their timeouts. {@code acquire()}, {@code lock()}, asynchronous calls, elections and jobs
-   * never give up early.
+   * and {@code tryLock}, with or without an argument. Of the calls that began before the outage was
+   * known, the newest give up too, until the limit is kept. {@code acquire()}, {@code lock()},
+   * asynchronous calls, elections and jobs never give up early.
    *
    * @param threads 1 or more; by default there is no limit
    * @return this builder

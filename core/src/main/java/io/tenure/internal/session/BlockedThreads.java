@@ -10,14 +10,16 @@ import io.tenure.spi.ClientLog;
 import io.tenure.spi.Scheduler;
 import io.tenure.spi.StoreException;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
  * Counts the threads that are blocked in calls for locks, and applies {@link
- * ClientBuilder#maxWaitingInOutage} to each new call. Only the lane may use this class.
+ * ClientBuilder#maxWaitingInOutage} to them. Only the lane may use this class.
  */
 public final class BlockedThreads {
   private static final ClientLog log = ClientLog.of(DistributedLock.class);
@@ -35,6 +37,10 @@ public final class BlockedThreads {
   /** The blocked threads, without those that are about to give up. */
   private int count;
 
+  /** The counted calls that have a timeout, with the newest last. */
+  private final Set<TimedCall> timed = new LinkedHashSet<>();
+
+  private boolean isCheckScheduled;
   private boolean hasWarned;
 
   /**
@@ -52,6 +58,7 @@ public final class BlockedThreads {
   /** Counts a thread that never gives up early. Cancel the result when its call has ended. */
   public Scheduler.Cancellable add() {
     count++;
+    watchSurplus();
     return () -> count--;
   }
 
@@ -62,7 +69,35 @@ public final class BlockedThreads {
    * @param giveUp ends the call with the given exception
    */
   public Scheduler.Cancellable add(Supplier<String> what, Consumer<CoordinationException> giveUp) {
-    return obstacleOfTooMany().isPresent() ? new Surplus(what, giveUp) : add();
+    TimedCall call = new TimedCall(what, giveUp);
+    if (obstacleOfTooMany().isPresent()) {
+      call.pause();
+    } else {
+      call.stay();
+    }
+    return call;
+  }
+
+  /** Returns how many of the counted calls would have to give up in an outage. */
+  private int surplus() {
+    int limit = context.config.maxWaitingInOutage().orElse(Integer.MAX_VALUE);
+    return Math.min(timed.size(), count - limit);
+  }
+
+  /** Keeps checking for an outage while there is a surplus, because no event announces one. */
+  private void watchSurplus() {
+    if (!isCheckScheduled && surplus() > 0) {
+      isCheckScheduled = true;
+      context.after(PAUSE_NANOS, this::checkSurplus);
+    }
+  }
+
+  private void checkSurplus() {
+    isCheckScheduled = false;
+    if (surplus() > 0 && outage.obstacle().isPresent()) {
+      timed.stream().skip(timed.size() - surplus()).toList().forEach(TimedCall::pause);
+    }
+    watchSurplus();
   }
 
   /** Returns what the blocked threads wait for, if they are too many. */
@@ -92,18 +127,26 @@ public final class BlockedThreads {
         : new BackendUnavailableException(message, cause);
   }
 
-  /** A call that has found too many threads blocked. It keeps asking the store during its pause. */
-  private final class Surplus implements Scheduler.Cancellable {
+  /** A call with a timeout. It keeps asking the store during the pause before it gives up. */
+  private final class TimedCall implements Scheduler.Cancellable {
     private final Supplier<String> what;
     private final Consumer<CoordinationException> giveUp;
-    private Scheduler.Cancellable pauseOrCount;
+    private Scheduler.Cancellable pauseOrCount = () -> {};
     private boolean hasEnded;
 
-    Surplus(Supplier<String> what, Consumer<CoordinationException> giveUp) {
+    TimedCall(Supplier<String> what, Consumer<CoordinationException> giveUp) {
       this.what = what;
       this.giveUp = giveUp;
-      this.pauseOrCount =
-          context.after(PAUSE_NANOS, () -> afterQuarantine.accept(this::checkAgain));
+    }
+
+    void stay() {
+      timed.add(this);
+      pauseOrCount = add();
+    }
+
+    void pause() {
+      stopCounting();
+      pauseOrCount = context.after(PAUSE_NANOS, () -> afterQuarantine.accept(this::checkAgain));
     }
 
     private void checkAgain(Optional<Duration> sinceQuarantine) {
@@ -117,18 +160,23 @@ public final class BlockedThreads {
               .isPresent();
       Optional<Obstacle> obstacle = wasHeldBack ? Optional.empty() : obstacleOfTooMany();
       if (obstacle.isEmpty()) {
-        pauseOrCount = add();
+        stay();
       } else if (context.config.maxWaitingInOutage().isPresent()) {
         giveUp.accept(unavailable(what.get(), obstacle.get()));
       } else {
         warn(obstacle.get());
-        pauseOrCount = add();
+        stay();
       }
     }
 
     @Override
     public void cancel() {
       hasEnded = true;
+      stopCounting();
+    }
+
+    private void stopCounting() {
+      timed.remove(this);
       pauseOrCount.cancel();
     }
   }

@@ -99,9 +99,37 @@ class WaitingInOutageTest {
   @Test
   void aCallWaitsWhileTheOutageIsShorterThanARequestTimeout() {
     fillUp();
-    script.failFor(Script.REQUEST_TIMEOUT.minus(PAUSE));
+    script.failFor(Script.REQUEST_TIMEOUT.minus(PAUSE.multipliedBy(2)));
 
     assertWaits(block("b", TIMED));
+  }
+
+  @Test
+  void theNewestTimedCallsAboveTheLimitGiveUpWhenTheOutageBecomesKnown() {
+    LockCall oldest = block("a", TIMED);
+    LockCall queued = block("a", TIMED);
+    LockCall asking = block("b", TIMED);
+    LockCall untimed = block("c", WaitTimeout.NONE);
+    script.failFor(Script.REQUEST_TIMEOUT);
+
+    assertGivesUp(queued);
+    assertThat(asking.result).isCompletedExceptionally();
+    script.failFor(Script.REQUEST_TIMEOUT);
+    assertWaits(oldest);
+    assertWaits(untimed);
+  }
+
+  @Test
+  void callsAboveTheLimitWaitForABusyLockUntilTheStoreFails() {
+    fillUp();
+    script.store.enqueued(1, 7, 91);
+    LockCall third = block("a", TIMED);
+    script.time.pass(Script.RENEW_EVERY.multipliedBy(2));
+    assertThat(third.result).isNotDone();
+
+    script.failFor(Script.RENEW_EVERY.plus(Script.REQUEST_TIMEOUT));
+
+    assertGivesUp(third);
   }
 
   @Test
