@@ -75,7 +75,9 @@ public interface LeaseLock extends Lock {
    *
    * @param time how long to wait for other holders; zero or less means not to wait for them
    * @param unit the unit of {@code time}
-   * @return as for {@link #tryLock()}
+   * @return as for {@link #tryLock()}. A call that takes over the place of a thread that gave up
+   *     also takes over the store's last answer, so on a store whose clients poll it can return
+   *     false for a lock that has been free for up to 400 ms
    * @throws InterruptedException if the thread is interrupted; the call does not count
    * @throws BackendUnavailableException as for {@link #tryLock()}, but not before {@code time} has
    *     passed, unless {@link ClientBuilder#maxWaitingInOutage} ends the call
