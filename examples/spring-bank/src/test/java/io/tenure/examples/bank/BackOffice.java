@@ -1,5 +1,8 @@
 package io.tenure.examples.bank;
 
+import static io.tenure.testkit.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tenure.CoordinationClient;
 import io.tenure.CoordinationEvent;
 import io.tenure.CoordinationException;
@@ -11,6 +14,7 @@ import java.time.Instant;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.springframework.boot.context.event.ApplicationStartedEvent;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Profile;
@@ -72,25 +76,50 @@ class BackOffice {
   @Profile(PROFILE)
   @Service
   static class Work {
+    private final ConfigurableApplicationContext context;
+    private final ThreadPoolExecutor exports;
+
+    Work(ConfigurableApplicationContext context, ThreadPoolTaskExecutor exports) {
+      this.context = context;
+      this.exports = exports.getThreadPoolExecutor();
+    }
+
+    /** An export that meets a shutdown makes Spring wait for it, however slow the machine is. */
     @WithLock(name = "export")
     public void export() {
-      Ledger.printBody("export", 5_000);
+      Ledger.printBody(
+          "export",
+          () -> {
+            work(5_000);
+            if (context.isClosed()) {
+              eventually(() -> assertThat(exports.isShutdown()).isTrue());
+              work(3_000);
+            }
+          });
+    }
+
+    private static void work(long millis) {
+      try {
+        Thread.sleep(millis);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
     }
 
     @WithLock(name = "counter")
     public void count() {
-      Ledger.printBody("counter", 5);
+      Ledger.printBody("counter", () -> work(5));
     }
 
     @WithLock(name = "offer", waitFor = "100ms")
     public void order() {
-      Ledger.printBody("offer", 5);
+      Ledger.printBody("offer", () -> work(5));
     }
 
     @LeaderScheduled(name = "interest", every = "1s")
     public void addInterest(Instant due) {
       Ledger.printDue("interest", due);
-      Ledger.printBody("interest", 100);
+      Ledger.printBody("interest", () -> work(100));
     }
   }
 

@@ -30,13 +30,9 @@ final class Ledger {
   private final Map<Bank.Process, Long> killedAtNanos = new ConcurrentHashMap<>();
 
   /** Does the work of a replica, and prints when it begins and ends. */
-  static void printBody(String name, long millis) {
+  static void printBody(String name, Runnable work) {
     System.out.println("ledger " + name + " begins " + System.nanoTime());
-    try {
-      Thread.sleep(millis);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    work.run();
     System.out.println("ledger " + name + " ends " + System.nanoTime());
   }
 
