@@ -357,6 +357,10 @@ public final class LatchTask implements SingletonTask, TermListener {
     closed = true;
     failures.close();
     stopTimer.cancel();
+    if (running != null) {
+      // The latch waits no longer, and the drain's timer must not outlive it.
+      running.drainOver.complete(null);
+    }
     if (running != null && !running.lease.isHeld() && running.lease.lossReason().isEmpty()) {
       // The drain time has ended with the release, but the latch has closed before the timer fired.
       calls.abandonAll();
