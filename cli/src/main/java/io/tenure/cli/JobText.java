@@ -103,6 +103,7 @@ record JobText(OverviewText times) {
         job.state() == JobDetails.State.IDLE || job.state() == JobDetails.State.NO_LEADER;
     return job.status()
         .nextDue()
+        .filter(due -> job.state() != JobDetails.State.DISABLED)
         .map(due -> due + (isAwaited ? " (" + times.until(due) + ")" : ""))
         .orElse("none");
   }

@@ -105,6 +105,7 @@ class JobKeysTest {
         () ->
             assertThat(tenure("job show invoices --for acme").out())
                 .containsPattern("State: +disabled")
+                .containsPattern("Next due: +none")
                 .containsPattern("Problem: +the key's schedule is invalid"));
     assertThat(tenure("job keys invoices").out())
         .containsPattern("acme +disabled.*invalid schedule");
