@@ -31,7 +31,7 @@ public final class Outage {
   /** Since when the client has been asking without an answer, and without a break. */
   private volatile OptionalLong askingSinceNanos = OptionalLong.empty();
 
-  /** For how long the client had asked in vain between its last answer and its last break. */
+  /** How long requests had gone unanswered between the last answer and the last break. */
   private final AtomicLong askedEarlierNanos = new AtomicLong();
 
   /** When the latest shared last wait ends, if one has begun since the last answer. */
@@ -127,7 +127,7 @@ public final class Outage {
     return sinceNanos.isEmpty() ? 0 : context.ticker.read() - sinceNanos.getAsLong();
   }
 
-  /** Returns whether the client has been asking in vain for a request timeout, and still is. */
+  /** Returns whether requests have gone unanswered for a request timeout, and still do. */
   public boolean isKnown() {
     return lastedNanos() >= context.config.requestTimeoutNanos();
   }

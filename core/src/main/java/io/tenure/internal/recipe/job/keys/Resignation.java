@@ -23,7 +23,7 @@ final class Resignation {
   private static final long FIRST_HOLD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** A key that gets stuck every time must not keep the replicas busy with takeovers. */
-  private static final long SHORTEST_TERM_NANOS = TimeUnit.MINUTES.toNanos(5);
+  private static final long MIN_TERM_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private static final int TAKEOVERS_PER_TERM = 10;
 
@@ -41,7 +41,7 @@ final class Resignation {
   private final long begunNanos;
 
   /** How long this term has to last. It is empty until all keys have been read once. */
-  private OptionalLong shortestTermNanos = OptionalLong.empty();
+  private OptionalLong minTermNanos = OptionalLong.empty();
 
   /** The age of the term at which the present hold ends. */
   private OptionalLong holdEndsNanos = OptionalLong.empty();
@@ -77,11 +77,11 @@ final class Resignation {
    * @param isRead whether the function's latest answer is adopted, and all its keys have been read
    */
   void update(boolean isNeeded, boolean isRead) {
-    if (isRead && shortestTermNanos.isEmpty()) {
+    if (isRead && minTermNanos.isEmpty()) {
       long takeoverNanos = ticker.read() - source.firstAnswerAskedNanos();
-      shortestTermNanos =
+      minTermNanos =
           OptionalLong.of(
-              isFirst ? 0 : Math.max(SHORTEST_TERM_NANOS, TAKEOVERS_PER_TERM * takeoverNanos));
+              isFirst ? 0 : Math.max(MIN_TERM_NANOS, TAKEOVERS_PER_TERM * takeoverNanos));
     }
     outlasting.retainAll(agenda.running());
     obstacle = isNeeded ? Optional.of(firstObstacle(isRead)) : Optional.empty();
@@ -105,7 +105,7 @@ final class Resignation {
     if (!isRead) {
       return Obstacle.UNREAD_KEYS;
     }
-    if (ageNanos() < shortestTermNanos.orElseThrow()) {
+    if (ageNanos() < minTermNanos.orElseThrow()) {
       return Obstacle.YOUNG_TERM;
     }
     // While the function fails, this leader has its last answer, but a successor would run nothing.
@@ -138,7 +138,7 @@ final class Resignation {
 
   /** Returns how long it is until time alone changes the decision. */
   long checkInNanos() {
-    OptionalLong atNanos = is(Obstacle.YOUNG_TERM) ? shortestTermNanos : holdEndsNanos;
+    OptionalLong atNanos = is(Obstacle.YOUNG_TERM) ? minTermNanos : holdEndsNanos;
     return atNanos.isPresent() ? atNanos.getAsLong() - ageNanos() : Long.MAX_VALUE;
   }
 
@@ -150,7 +150,7 @@ final class Resignation {
               case UNREAD_KEYS -> "it has read all keys";
               case YOUNG_TERM ->
                   "its term has lasted "
-                      + Durations.format(Duration.ofNanos(shortestTermNanos.orElseThrow()));
+                      + Durations.format(Duration.ofNanos(minTermNanos.orElseThrow()));
               case FUNCTION -> "the function for the schedules has answered";
               case ATTEMPTS -> "no other key has an attempt in progress";
             });
