@@ -28,7 +28,15 @@ class KeyTakeoverTest extends KeysFixture {
     while (unanswered.size() == 1) {
       answer();
     }
-    assertThat(unanswered).hasSize(5);
+    assertThat(unanswered).hasSize(2);
+  }
+
+  /** Goes on until the store has read all cells of the first key, and still owes one answer. */
+  private void takeOverUpToTheLastCell() {
+    takeOverUpToTheFirstKey();
+    answer();
+    answer();
+    assertThat(unanswered).hasSize(1);
   }
 
   private void answer() {
@@ -44,7 +52,7 @@ class KeyTakeoverTest extends KeysFixture {
   }
 
   @Test
-  void aKeyCostsOneRoundTripOfFiveReads() {
+  void aKeyCostsThreeRoundTripsOfAtMostTwoReads() {
     IntStream.range(0, 100).forEach(i -> table.put("a" + i, minutes(30)));
     keyed("one").close();
     takeOverUpToTheFirstKey();
@@ -55,7 +63,7 @@ class KeyTakeoverTest extends KeysFixture {
       answer();
     }
 
-    assertThat(roundTrips).hasSizeBetween(100, 105).allMatch(reads -> reads <= 5);
+    assertThat(roundTrips).hasSizeBetween(300, 305).allMatch(reads -> reads <= 2);
     answerFromNowOn();
   }
 
@@ -64,7 +72,7 @@ class KeyTakeoverTest extends KeysFixture {
     table.put("a", minutes(5));
     keyed("one").close();
     passUntil(at(10));
-    takeOverUpToTheFirstKey();
+    takeOverUpToTheLastCell();
 
     store.answersOfReads = Runnable::run;
     store.losesWakes = true;
@@ -87,7 +95,7 @@ class KeyTakeoverTest extends KeysFixture {
     jobs.forKey("a").pause(JOB);
     one.close();
     passUntil(at(5).minusSeconds(22));
-    takeOverUpToTheFirstKey();
+    takeOverUpToTheLastCell();
 
     store.answersOfReads = Runnable::run;
     jobs.forKey("a").resume(JOB);

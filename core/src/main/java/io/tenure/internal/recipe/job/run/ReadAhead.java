@@ -16,34 +16,43 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
- * The five cells of one key, which are read at once for its first steps in a term. Those steps make
- * no attempt. A leader reads only one key at a time, so that the client's locks never queue behind
- * more than these five requests. Only the job's thread uses this class.
+ * The five cells of one key, which are read in advance for its first steps in a term. Those steps
+ * make no attempt. Only the job's thread uses this class, and for one key at a time.
  */
 public final class ReadAhead {
+  /** A client sends PostgreSQL three requests at once, and one has to stay free for its locks. */
+  private static final int MAX_READS = 2;
+
   private final Map<String, Optional<Versioned>> cells = new HashMap<>();
 
   /** Reads the cells, and keeps none of them if any read fails. */
   public void fill(QueueContext context, JobId id) {
-    StoreCells store = new StoreCells(context);
-    Map<String, CompletableFuture<Optional<Versioned>>> reads = new LinkedHashMap<>();
-    for (CellKind kind : CellKind.values()) {
-      reads.put(id.cell(kind), store.read(id.cell(kind)));
-    }
+    List<String> names = Stream.of(CellKind.values()).map(id::cell).toList();
     try {
-      context.await(Stages.all(List.copyOf(reads.values())));
+      for (int from = 0; from < names.size(); from += MAX_READS) {
+        readTogether(context, names.subList(from, Math.min(from + MAX_READS, names.size())));
+      }
     } catch (CoordinationException | InterruptedException e) {
       // The runner reads each cell itself, reports the failure, and notices the end of the term.
+      clear();
       return;
     }
-    reads.forEach((name, read) -> cells.put(name, read.join()));
     String commands = id.cell(CellKind.COMMANDS);
     if (JobCommands.in(get(commands)).paused().isPresent()) {
       // A pause skips due times up to the moment of its read, so that moment must be known.
       forget(commands);
     }
+  }
+
+  private void readTogether(QueueContext context, List<String> names) throws InterruptedException {
+    StoreCells store = new StoreCells(context);
+    Map<String, CompletableFuture<Optional<Versioned>>> reads = new LinkedHashMap<>();
+    names.forEach(name -> reads.put(name, store.read(name)));
+    context.await(Stages.all(List.copyOf(reads.values())));
+    reads.forEach((name, read) -> cells.put(name, read.join()));
   }
 
   boolean has(String cell) {
