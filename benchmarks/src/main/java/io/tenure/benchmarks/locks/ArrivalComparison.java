@@ -10,7 +10,8 @@ import java.util.concurrent.ExecutorService;
 /**
  * Measures the time that a lock adds to calls that {@linkplain ArrivalRound arrive at random} at
  * four clients. It takes {@code --stores}, {@code --warm-up}, {@code --rounds}, {@code
- * --round-trip-ms}, {@code --calls} for each round, and {@code --rates} in calls a second.
+ * --round-trip-ms}, {@code --names}, {@code --calls} for each round, and {@code --rates} in calls a
+ * second.
  */
 public final class ArrivalComparison {
   private static final int CLIENTS = 4;
@@ -43,7 +44,8 @@ public final class ArrivalComparison {
             .takeTurns(
                 options.rounds(),
                 (round, pool, own) ->
-                    new ArrivalRound(round, CLIENTS, rate, options.calls()).run(pool, own))
+                    new ArrivalRound(round, CLIENTS, rate, options.calls(), options.newNames())
+                        .run(pool, own))
             .forEach((library, own) -> rows.add(row(store.title(), rate, library.title(), own)));
       }
     }
@@ -58,7 +60,8 @@ public final class ArrivalComparison {
       ExecutorService pool, List<WaitingLocks> clients, Options options) throws Exception {
     BusyRound.run(pool, clients, CasComparison.THREADS, ArrivalRound.ACCOUNTS, 1.5);
     int rate = Collections.max(options.rates());
-    return new ArrivalRound(System.nanoTime(), CLIENTS, rate, rate).run(pool, clients);
+    return new ArrivalRound(System.nanoTime(), CLIENTS, rate, rate, options.newNames())
+        .run(pool, clients);
   }
 
   /** Formats the quantiles of all calls, and the range of the rounds' own 99th percentiles. */

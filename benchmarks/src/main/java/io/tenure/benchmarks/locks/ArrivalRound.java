@@ -9,7 +9,8 @@ import java.util.concurrent.Future;
 
 /**
  * A schedule of calls that arrive at random, as a Poisson process. Each call goes to a random
- * client, and holds one of 100 {@link Accounts} for 5 ms. Every library runs the same schedule.
+ * client, and holds a lock for 5 ms: either one of 100 {@link Accounts}, or one with a new name.
+ * Every library runs the same schedule.
  *
  * <p>No call waits for an earlier one to start or end, and its time counts from when it was due. A
  * library that stalls is therefore charged for all calls that arrive meanwhile.
@@ -20,17 +21,22 @@ final class ArrivalRound {
   /** The number of calls at the start that only fill the queues. */
   static final int UNCOUNTED_CALLS = 40;
 
-  private final Accounts accounts = new Accounts(ACCOUNTS, Duration.ofMillis(5));
+  private final Accounts accounts;
   private final List<Call> calls = new ArrayList<>();
 
-  private record Call(long offsetNanos, int client, int account) {}
+  private record Call(long offsetNanos, int client, int account, String lock) {}
 
-  ArrivalRound(long seed, int clients, int callsPerSecond, int countedCalls) {
+  ArrivalRound(long seed, int clients, int callsPerSecond, int countedCalls, boolean newNames) {
+    int count = UNCOUNTED_CALLS + countedCalls;
+    accounts = new Accounts(newNames ? count : ACCOUNTS, Duration.ofMillis(5));
     SplittableRandom random = new SplittableRandom(seed);
     long offsetNanos = 0;
-    for (int i = 0; i < UNCOUNTED_CALLS + countedCalls; i++) {
+    for (int i = 0; i < count; i++) {
       offsetNanos += (long) (-Math.log(1 - random.nextDouble()) * 1e9 / callsPerSecond);
-      calls.add(new Call(offsetNanos, random.nextInt(clients), accounts.choose(random)));
+      int client = random.nextInt(clients);
+      int account = newNames ? i : accounts.choose(random);
+      String lock = newNames ? Turns.newName() : Accounts.lockName(account);
+      calls.add(new Call(offsetNanos, client, account, lock));
     }
   }
 
@@ -46,7 +52,7 @@ final class ArrivalRound {
     for (Call call : calls) {
       long dueNanos = begunNanos + call.offsetNanos;
       Turns.sleepUntil(dueNanos);
-      running.add(pool.submit(() -> addedNanos(clients.get(call.client), call.account, dueNanos)));
+      running.add(pool.submit(() -> addedNanos(clients.get(call.client), call, dueNanos)));
     }
     List<Long> added = new ArrayList<>();
     for (Future<Long> call : running) {
@@ -55,12 +61,12 @@ final class ArrivalRound {
     return added.subList(UNCOUNTED_CALLS, added.size());
   }
 
-  private long addedNanos(WaitingLocks locks, int account, long dueNanos) throws Exception {
-    AutoCloseable held = locks.acquirer().acquire(Accounts.lockName(account));
+  private long addedNanos(WaitingLocks locks, Call call, long dueNanos) throws Exception {
+    AutoCloseable held = locks.acquirer().acquire(call.lock);
     long workedNanos;
     try (held) {
       long grantedNanos = System.nanoTime();
-      accounts.hold(account, grantedNanos);
+      accounts.hold(call.account, grantedNanos);
       workedNanos = System.nanoTime() - grantedNanos;
     }
     return System.nanoTime() - dueNanos - workedNanos;

@@ -17,6 +17,11 @@ final class Turns {
 
   private Turns() {}
 
+  /** Returns a name that no lock of this JVM has had. */
+  static String newName() {
+    return "orders-" + NEXT_NAME.incrementAndGet();
+  }
+
   /**
    * Returns how often per second some threads acquire and release a lock of their own, which has a
    * new name each time if {@code newNames} is set.
@@ -33,7 +38,7 @@ final class Turns {
               () -> {
                 int cycles = 0;
                 do {
-                  locker.cycle(newNames ? "orders-" + NEXT_NAME.incrementAndGet() : name);
+                  locker.cycle(newNames ? newName() : name);
                   cycles++;
                 } while (System.nanoTime() - begun < seconds * 1e9);
                 return cycles;

@@ -58,6 +58,16 @@ class ArrivalRoundTest {
     assertThat(callsOf(round(2))).hasSize(ALL_CALLS).isEqualTo(callsOf(round(2)));
   }
 
+  @Test
+  void noNewNameComesBackInALaterRound() throws Exception {
+    List<String> calls = new ArrayList<>();
+    for (int round = 0; round < 2; round++) {
+      calls.addAll(callsOf(new ArrivalRound(1, 1, NEARLY_AT_ONCE, CALLS, true)));
+    }
+
+    assertThat(calls).hasSize(2 * ALL_CALLS).doesNotHaveDuplicates();
+  }
+
   private List<String> callsOf(ArrivalRound round) throws Exception {
     List<String> calls = new CopyOnWriteArrayList<>();
     List<WaitingLocks> clients = new ArrayList<>();
@@ -74,7 +84,7 @@ class ArrivalRoundTest {
   }
 
   private static ArrivalRound round(int clients) {
-    return new ArrivalRound(1, clients, NEARLY_AT_ONCE, CALLS);
+    return new ArrivalRound(1, clients, NEARLY_AT_ONCE, CALLS, false);
   }
 
   private static WaitingLocks client(WaitingLocks.Acquirer acquirer) {

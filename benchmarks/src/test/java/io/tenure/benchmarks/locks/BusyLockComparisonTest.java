@@ -61,6 +61,13 @@ class BusyLockComparisonTest {
   }
 
   @Test
+  @NeedsStore("redis")
+  void aTakeoverGetsARowWithTheTimesOfALockBesideIt() throws Exception {
+    assertThat(TakeoverBenchmark.row("redis", BRIEFLY, 20))
+        .matches("\\| Redis .* \\| \\d+ s( \\| [\\d.]+ ms \\(\\d+\\)){2} \\|");
+  }
+
+  @Test
   void theShareComparesTheUnluckiestClientWithTheLuckiest() {
     assertThat(new BusyRound.Result(0, List.of(), List.of(40L, 10L, 20L)).share()).isEqualTo(0.25);
     assertThat(new BusyRound.Result(0, List.of(), List.of(0L, 0L)).share()).isZero();
