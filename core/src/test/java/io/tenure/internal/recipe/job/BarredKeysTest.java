@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,6 +29,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class BarredKeysTest extends KeysFixture {
   private static final Duration SECOND = Duration.ofSeconds(1);
+  private static final Callable<Map<String, Schedule>> DOWN =
+      () -> {
+        throw new IOException("the database is down");
+      };
 
   private final List<FencingToken> tokens = new ArrayList<>();
   private Duration hang = MINUTE.multipliedBy(2);
@@ -164,6 +170,48 @@ class BarredKeysTest extends KeysFixture {
     assertThat(runs).contains("often@10");
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {5, 90})
+  void aLeaderDoesNotTrustAnAnswerFromBeforeTheLastAttemptEnded(int seconds) throws Exception {
+    addBusyKey(MINUTE.plusSeconds(seconds));
+    table.put("often", Schedule.every(MINUTE));
+    keyed("one");
+    keyed("two");
+    getStuckAt(1);
+    passUntil(at(1).plusSeconds(seconds - 1));
+    failTheFunction();
+
+    assertThat(resignationsAt(at(10))).isZero();
+    assertThat(runs).contains("often@10");
+  }
+
+  @Test
+  void aFunctionThatIsKnownToFailHoldsNoKeyBack() throws Exception {
+    table.put("often", Schedule.every(SECOND.multipliedBy(2)));
+    keyed("one");
+    failTheFunction();
+    getStuckAt(1);
+
+    passUntil(at(2));
+    assertThat(dropped()).isEmpty();
+  }
+
+  @Test
+  void aFunctionThatOutlastsTheHoldDoesNotPreventTheResignation() throws Exception {
+    table.put("often", Schedule.every(SECOND.multipliedBy(2)));
+    works.put("often", take(SECOND.multipliedBy(2)));
+    keyed("one");
+    function =
+        () -> {
+          take(SECOND.multipliedBy(15)).run(null, null);
+          return table;
+        };
+    getStuckAt(1);
+
+    assertThat(resignationsAt(at(2))).isOne();
+    table.remove("often");
+  }
+
   @Test
   void reloadsThatKeepTheFunctionBusyDoNotPreventTheResignation() throws Exception {
     keyed("one");
@@ -189,16 +237,22 @@ class BarredKeysTest extends KeysFixture {
     addBusyKey(MINUTE.plusSeconds(5));
     keyed("one");
     getStuckAt(1);
-    failTheFunction();
+    afterTheResignation(DOWN);
 
     assertThat(resignationsAt(at(3))).isOne();
     assertThat(details().problem().orElseThrow()).startsWith("nothing runs");
   }
 
   private void failTheFunction() {
+    function = DOWN;
+  }
+
+  /** Replaces the function after its next call, which the leader makes just before it resigns. */
+  private void afterTheResignation(Callable<Map<String, Schedule>> next) {
     function =
         () -> {
-          throw new IOException("the database is down");
+          function = next;
+          return table;
         };
   }
 
@@ -225,12 +279,12 @@ class BarredKeysTest extends KeysFixture {
     keyed("one");
     getStuckAt(1);
     var quick = function;
-    function =
+    afterTheResignation(
         () -> {
           function = quick;
           turns.sleep(SECOND.multipliedBy(takeoverSeconds));
           return table;
-        };
+        });
     getStuckInAManualRunAt(3);
 
     assertThat(resignationsAt(at(minutes - 1))).isOne();
@@ -243,7 +297,7 @@ class BarredKeysTest extends KeysFixture {
     addBusyKey(MINUTE.plusSeconds(5));
     keyed("one");
     getStuckAt(1);
-    failTheFunction();
+    afterTheResignation(DOWN);
     passUntil(at(20));
     function = () -> table;
 

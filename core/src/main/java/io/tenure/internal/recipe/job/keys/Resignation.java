@@ -85,20 +85,28 @@ final class Resignation {
     }
     outlasting.retainAll(agenda.running());
     obstacle = isNeeded ? Optional.of(firstObstacle(isRead)) : Optional.empty();
-    boolean asks = is(Obstacle.FUNCTION) && askedNanos.isEmpty();
-    if (asks) {
-      // An older success says little, because a sick database stops keys and function alike.
-      askedNanos = OptionalLong.of(ticker.read());
-      source.reload();
+    if (isDue() && askedNanos.isEmpty()) {
+      askTheFunction();
     }
     if (!isNeeded) {
       holdEndsNanos = OptionalLong.empty();
       askedNanos = OptionalLong.empty();
     } else if (holdEndsNanos.isPresent()) {
       continueHold(holdEndsNanos.getAsLong());
-    } else if ((asks || is(Obstacle.ATTEMPTS)) && outlasting.isEmpty()) {
+    } else if (is(Obstacle.ATTEMPTS) && outlasting.isEmpty()) {
       holdEndsNanos = OptionalLong.of(ageNanos() + holdNanos);
     }
+  }
+
+  /**
+   * An older success says little, because a sick database ends the attempts and the function alike.
+   * The leader asks only once, so that a function that outlasts the hold cannot block it forever.
+   */
+  private void askTheFunction() {
+    askedNanos = OptionalLong.of(ticker.read());
+    obstacle = Optional.of(Obstacle.FUNCTION);
+    holdEndsNanos = OptionalLong.of(holdEndsNanos.orElse(ageNanos() + FIRST_HOLD_NANOS));
+    source.reload();
   }
 
   private Obstacle firstObstacle(boolean isRead) {
@@ -109,7 +117,7 @@ final class Resignation {
       return Obstacle.YOUNG_TERM;
     }
     // While the function fails, this leader has its last answer, but a successor would run nothing.
-    return askedNanos.stream().anyMatch(source::checkSuccessSince)
+    return source.checkSuccessSince(askedNanos.orElse(begunNanos))
         ? Obstacle.ATTEMPTS
         : Obstacle.FUNCTION;
   }
