@@ -180,7 +180,7 @@ public final class TaskTerm {
    * begun.
    */
   public boolean isActive() {
-    return !stopping && lease.isHeld();
+    return !stopping && !context.resources.isClosed() && lease.isHeld();
   }
 
   /** Runs the work once. Returns true if it need not run again in this term. */
