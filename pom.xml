@@ -1124,6 +1124,8 @@
             <executions>
               <execution>
                 <id>javadoc</id>
+                <!-- The modules do not inherit the plugin itself, because its settings above are for the site. -->
+                <inherited>true</inherited>
                 <goals>
                   <goal>jar</goal>
                 </goals>
