@@ -967,13 +967,18 @@
         <tests.leaveOutUnavailable>false</tests.leaveOutUnavailable>
         <dependencies.unchecked>false</dependencies.unchecked>
         <servers.version>newest</servers.version>
-        <older-libraries.phase>test</older-libraries.phase>
       </properties>
     </profile>
 
-    <!-- mvn -Pfull,older-versions verify: only the tests with the tag "safety", on the older versions, except those of the stage "oldest". -->
+    <!--
+      mvn -Pfull,older-versions verify: the tests with the tag "safety" on older stores, except those of the stage
+      "oldest", and the integrations' tests on older libraries.
+    -->
     <profile>
       <id>older-versions</id>
+      <properties>
+        <older-libraries.phase>test</older-libraries.phase>
+      </properties>
       <build>
         <plugins>
           <plugin>

@@ -48,6 +48,7 @@ final class DrillTest {
   }
 
   @Test
+  @Tag("release")
   void anInterruptedDrillStopsItsReplicas() throws IOException, InterruptedException {
     try (ChildProgram drill = start("--ttl", "3s")) {
       eventually(Programs.BOUND, () -> assertThat(drill.output()).contains("FROZEN"));
@@ -59,6 +60,7 @@ final class DrillTest {
   }
 
   @Test
+  @Tag("release")
   void theReplicasOfAKilledDrillEndEvenAPausedOne() throws IOException {
     try (ChildProgram drill = start("--ttl", "3s")) {
       eventually(Programs.BOUND, () -> assertThat(drill.output()).contains("FROZEN"));
@@ -97,6 +99,7 @@ final class DrillTest {
   }
 
   @Test
+  @Tag("release")
   void aStoreThatDoesNotAnswerIsAFailureAndNotAWait() throws IOException, InterruptedException {
     try (ChildProgram drill = start("--store", "zookeeper://127.0.0.1:1")) {
       assertThat(drill.exitCode()).isEqualTo(1);

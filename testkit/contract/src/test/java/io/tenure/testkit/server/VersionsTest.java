@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class VersionsTest {
   /** The other versions are for the backends' tests: building them all would delay these. */
-  @Tag("full")
+  @Tag("release")
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
@@ -25,7 +25,7 @@ class VersionsTest {
     }
   }
 
-  @Tag("full")
+  @Tag("release")
   @Test
   void aNodeIsUpgradedOnItsData() throws Exception {
     Client client = Client.of(Store.ETCD);
