@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** The client of one simulated process, with the user's executor and thread factory. */
 final class ReplicaClient {
   private static final int USUAL_NANOS = 1_000_000;
+  private static final StackWalker STACK =
+      StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
   private final Replica replica;
   private final World world;
@@ -83,7 +85,11 @@ final class ReplicaClient {
     if (activeFaults.is(FaultKind.NO_THREADS) && scheduler.isInUserCodeThread()) {
       throw new OutOfMemoryError("unable to create native thread, in this simulation");
     }
-    return new WorkThread(replica, world, work);
+    // The client itself asks for a thread only to close. That thread outlives the leases, and must
+    // not count as a leader's work.
+    return CoordinationClient.class.isAssignableFrom(STACK.getCallerClass())
+        ? new SimulatedThread(replica, world.eventLoop(), work)
+        : new WorkThread(replica, world, work);
   }
 
   /** Returns the client's session, if it has one. */

@@ -150,6 +150,21 @@ class UserCodeTest {
   }
 
   @Test
+  void theThreadThatClosesAClientForItsTaskIsNotTheLeadersWork() {
+    assertPasses(
+        sim ->
+            sim.replicas(
+                1,
+                replica ->
+                    SingletonTask.start(
+                        replica.client().leaderLatch("a"),
+                        lease -> {
+                          replica.client().close();
+                          replica.sleep(Duration.ofHours(1));
+                        })));
+  }
+
+  @Test
   void aThreadWaitsForAnAnswerInSimulatedTime() {
     Consumer<Simulation> scenario =
         inAThread(
