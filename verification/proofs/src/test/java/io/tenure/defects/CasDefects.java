@@ -44,7 +44,7 @@ final class CasDefects {
                   "return rule.silence(PAUSE);",
                   "return rule.silence(PAUSE).multipliedBy(2);")
               .inSchedules("LOCK", "CAS_FAILOVER", Set.of("PARTITION"), UNSAFE),
-          // The check "one holder" knows a lease by its token, so a repeated token can fail it too.
+          // The first two checks know a lease by its token, so a repeated token can fail them too.
           defect(
                   "TOKENS_IGNORE_THE_CLOCK_OF_THE_STORE",
                   "Change",
@@ -55,6 +55,7 @@ final class CasDefects {
                   "CAS_FAILOVER",
                   Set.of(),
                   "one holder",
+                  "reports come in order",
                   "tokens grow",
                   "tokens are unique",
                   "grants come in order"));
