@@ -444,7 +444,6 @@ final class KubernetesSession implements StoreSession {
       return CompletableFuture.completedFuture(null);
     }
     closed = true;
-    store.forget(this);
     return store
         .writer()
         .change(transaction -> transaction.endSession(id))
@@ -452,6 +451,8 @@ final class KubernetesSession implements StoreSession {
         .thenApply(
             done -> {
               deleted = true;
+              // A closing connection waits only for the sessions that it still knows.
+              store.forget(this);
               return null;
             });
   }

@@ -70,6 +70,25 @@ class OutageTest extends StoreTest {
         view -> view.entries().stream().anyMatch(it -> it.id().equals(added.self().id())));
   }
 
+  /** Just after an outage, a client closes its connection without awaiting its session's end. */
+  @Test
+  void aClosingConnectionAwaitsASessionThatIsAlreadyClosing() throws IOException {
+    try (TcpProxy proxy = TcpProxy.to("127.0.0.1", cluster.server().port())) {
+      Store store = passive(cluster.builder(proxy.port()));
+      StoreSession session = answer(store.openSession());
+      enqueue(session, X);
+
+      proxy.cut();
+      session.close();
+      CompletableFuture<Void> closed = CompletableFuture.runAsync(store::close);
+      throughout(TIMEOUT, () -> assertThat(closed).isNotDone());
+      proxy.heal();
+      answer(closed);
+    }
+
+    assertThat(answer(passive(cluster.builder()).read(X, Detail.NAMES)).entries()).isEmpty();
+  }
+
   /** One timeout for each of them would take longer than this test waits. */
   @Test
   void idleConnectionsDieWithoutAWord() throws IOException {
