@@ -5,12 +5,14 @@ import static io.tenure.testkit.Eventually.eventually;
 import static io.tenure.testkit.Eventually.throughout;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.ClientBuilder;
 import io.tenure.DistributedLock;
 import io.tenure.Lease;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -114,13 +116,15 @@ abstract class SharedContract extends ContractGroup {
   @Test
   @Tag("full")
   void aReleaseWakesAsManyOfAHundredWaitersAsThereArePermits() throws InterruptedException {
+    // All these clients close at once, and each gives up after its request timeout.
+    Consumer<ClientBuilder> patient = settings -> settings.requestTimeout(Eventually.BOUND);
     List<Lease> held = new ArrayList<>();
     for (int i = 0; i < PERMITS; i++) {
-      held.add(permit("holder" + i).acquire());
+      held.add(clients.join("holder" + i, patient).lock("x").sharedBy(PERMITS).acquire());
     }
     List<TestClient> waiters = new ArrayList<>();
     for (int i = 1; i <= Math.min(WAITERS, fixture.mostWaiters()); i++) {
-      TestClient waiter = clients.join("w" + i);
+      TestClient waiter = clients.join("w" + i, patient);
       waiters.add(waiter);
       waiter.lock("x").sharedBy(PERMITS).acquireAsync();
       awaitEntries(lockQueue("x"), PERMITS + i);
