@@ -29,17 +29,19 @@ class ElectionTest {
   private static final int AT_ONCE = 100;
   private static final String LOCKS = "tenure/default/lock/";
 
+  /** A slow machine cannot serve 10,000 locks within the default TTL. A move may take this long. */
+  private static final Duration LONG_TTL = Duration.ofMinutes(5);
+
   private static String[] urls(StoreCluster cluster) {
     return cluster.nodes().stream().map(StoreServer::url).toArray(String[]::new);
   }
 
-  /** A slow machine cannot serve this many locks within the default TTL. */
   @Test
   void tenThousandLocksAreKept() throws Exception {
     try (StoreCluster cluster = Servers.etcd().unsafeNoFsync().startCluster(3);
         CoordinationClient client =
             CoordinationClient.builder(EtcdBackend.connect(urls(cluster)))
-                .leaseTtl(Duration.ofMinutes(5))
+                .leaseTtl(LONG_TTL)
                 .renewEvery(Duration.ofSeconds(5))
                 .build();
         Etcd etcd = through(cluster, UnaryOperator.identity())) {
@@ -113,10 +115,12 @@ class ElectionTest {
   }
 
   private static void awaitMove(Etcd etcd, String prefix, Set<Long> formerLeases) {
-    Eventually.until(
-        "the keys under " + prefix + " have moved",
+    Eventually.eventually(
+        LONG_TTL,
         () ->
-            etcd.under(prefix).stream().map(KeyValue::getLease).noneMatch(formerLeases::contains));
+            assertThat(etcd.under(prefix).stream().map(KeyValue::getLease).distinct())
+                .as("etcd leases of the keys under %s", prefix)
+                .doesNotContainAnyElementsOf(formerLeases));
   }
 
   private static List<Lease> acquireAll(CoordinationClient client, int count) {
