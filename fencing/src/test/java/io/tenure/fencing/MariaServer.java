@@ -77,7 +77,7 @@ final class MariaServer implements DatabaseServer {
   private void unpack() throws IOException {
     URL home = MariaServer.class.getResource(PROGRAMS);
     if (home == null) {
-      throw new IOException("MariaDB's programs for Linux are not on the class path");
+      throw new IOException("MariaDB's programs are not on the class path; build with -Pfull");
     }
     URI archive = URI.create(home.toString().substring(0, home.toString().indexOf("!/")));
     try (FileSystem files = FileSystems.newFileSystem(archive, Map.of())) {
