@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Each package of the core uses only those below it, and the API. */
@@ -73,10 +74,15 @@ class LayersTest {
   private static final Pattern REFERENCE =
       Pattern.compile("\\s+(io\\.tenure\\.[\\w.]+)\\S*\\s+-> (io\\.tenure\\.[\\w.]+).*");
 
-  @Test
-  void noReferenceRunsUpwards() throws URISyntaxException {
-    List<MatchResult> references = REFERENCE.matcher(references()).results().toList();
+  private static List<MatchResult> references;
 
+  @BeforeAll
+  static void findReferences() throws URISyntaxException {
+    references = REFERENCE.matcher(jdeps()).results().toList();
+  }
+
+  @Test
+  void noReferenceRunsUpwards() {
     assertThat(references).hasSizeGreaterThan(1_000);
     assertThat(references)
         .filteredOn(it -> !DOORS.contains(it.group(1)) && layer(it.group(1)) < layer(it.group(2)))
@@ -89,11 +95,9 @@ class LayersTest {
    * jobs form none.
    */
   @Test
-  void noCycleGrows() throws URISyntaxException {
+  void noCycleGrows() {
     Map<String, Set<String>> reached = new HashMap<>();
-    REFERENCE
-        .matcher(references())
-        .results()
+    references.stream()
         .filter(it -> it.group(1).startsWith(INTERNAL))
         .forEach(
             it -> reached.computeIfAbsent(it.group(1), type -> new HashSet<>()).add(it.group(2)));
@@ -112,8 +116,8 @@ class LayersTest {
   }
 
   @Test
-  void theRulesOfJobsCanReachNeitherTheStoreNorTheLog() throws URISyntaxException {
-    assertThat(REFERENCE.matcher(references()).results())
+  void theRulesOfJobsCanReachNeitherTheStoreNorTheLog() {
+    assertThat(references)
         .filteredOn(it -> it.group(1).startsWith(JOBS + "rules."))
         .extracting(it -> it.group(2))
         .filteredOn(type -> !type.startsWith(JOBS + "rules.") && !type.startsWith(JOBS + "stored."))
@@ -131,7 +135,7 @@ class LayersTest {
   }
 
   /** A line for each pair of compiled classes of which the first one refers to the second. */
-  private static String references() throws URISyntaxException {
+  private static String jdeps() throws URISyntaxException {
     Path classes =
         Path.of(
             CoordinationClient.class.getProtectionDomain().getCodeSource().getLocation().toURI());
