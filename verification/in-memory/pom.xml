@@ -25,7 +25,7 @@
     <module.name>io.tenure.verification</module.name>
     <surefire.forks>2</surefire.forks>
     <!-- The quick suite runs the whole contract on the memory store. -->
-    <tests.elsewhere>none</tests.elsewhere>
+    <tests.elsewhere>slow</tests.elsewhere>
   </properties>
 
   <!-- The test kit depends on the modules that are tested here, so they cannot have these tests themselves. -->

@@ -25,7 +25,7 @@
     <module.name>io.tenure.proofs</module.name>
     <surefire.forks>2</surefire.forks>
     <!-- The quick suite runs no long simulation. -->
-    <tests.elsewhere>simulation</tests.elsewhere>
+    <tests.elsewhere>slow,simulation</tests.elsewhere>
     <!-- The schedules that SimulationTest runs; -Pproofs runs more. -->
     <tenure.sim.total>5000</tenure.sim.total>
   </properties>

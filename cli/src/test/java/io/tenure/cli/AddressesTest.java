@@ -11,11 +11,13 @@ import io.tenure.spi.StoreAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The URIs of all stores, which each backend reads itself. */
+@Tag("slow")
 class AddressesTest {
   private static Backend connect(String uri) {
     return StoreAddress.parseConfidential("TENURE_STORE", uri, "elsewhere")

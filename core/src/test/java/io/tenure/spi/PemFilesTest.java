@@ -14,6 +14,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.Signature;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files that OpenSSL 3 has written, and what becomes of them on the way to their users. */
+@Tag("slow")
 class PemFilesTest {
   private static final char[] PASSWORD = "password".toCharArray();
   private static final byte[] MESSAGE = {1, 2, 3};

@@ -10,6 +10,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -256,6 +257,7 @@ class RequestGroupsTest {
 
   /** On many threads, and without a timer that would hide a forgotten request. */
   @Test
+  @Tag("slow")
   void everyConcurrentRequestIsAnswered() {
     RequestGroups<Integer, Integer> busy =
         new RequestGroups<>(

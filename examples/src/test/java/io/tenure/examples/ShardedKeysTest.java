@@ -12,9 +12,11 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the sample of docs/guides/scheduled-jobs.md that divides keys among the replicas. */
+@Tag("slow")
 class ShardedKeysTest {
   private static final List<Tenant> TENANTS =
       Stream.of("a", "b", "c", "d").map(id -> new Tenant(id, "1,3 * * * *", "UTC")).toList();

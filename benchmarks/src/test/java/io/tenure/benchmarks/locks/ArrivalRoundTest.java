@@ -11,11 +11,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The random arrivals treat all libraries alike, and hide no wait. */
 @Timeout(120)
+@Tag("slow")
 class ArrivalRoundTest {
   private static final int CALLS = 10;
   private static final int ALL_CALLS = ArrivalRound.UNCOUNTED_CALLS + CALLS;

@@ -7,8 +7,10 @@ import java.security.KeyPairGenerator;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class PrivateKeysTest {
   @Test
   void aKeyBelongsOnlyToItsOwnPublicKeyWhateverTheAlgorithms() throws NoSuchAlgorithmException {

@@ -25,10 +25,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
+@Tag("slow")
 final class KubernetesGuideTest {
   private static final Path GUIDE = Path.of("..", "..", "docs", "guides", "kubernetes.md");
   private static final Path STORE_PAGE = Path.of("..", "..", "docs", "backends", "kubernetes.md");

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TenureMetricsTest {
@@ -111,6 +112,7 @@ class TenureMetricsTest {
   }
 
   @Test
+  @Tag("slow")
   void twoThousandElectionsThatAreWonAtOnceAreTwoThousandLeaders() {
     TenureMetrics.bind(other, registry, "store", "many");
     for (int i = 0; i < 2_000; i++) {

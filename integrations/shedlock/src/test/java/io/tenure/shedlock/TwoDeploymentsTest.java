@@ -27,12 +27,14 @@ import net.javacrumbs.shedlock.support.LockException;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Old, mixed and new replicas side by side, with ShedLock's own provider as the old one. */
+@Tag("slow")
 class TwoDeploymentsTest {
   private static final Duration AN_HOUR = Duration.ofHours(1);
 

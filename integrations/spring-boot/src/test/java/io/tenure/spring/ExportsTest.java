@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tenure.FencingToken;
 import java.util.ArrayList;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** The test of a method that calls {@code CurrentLease.get()} in docs/guides/testing.md. */
+@Tag("slow")
 class ExportsTest {
   static class Exports {
     private final Consumer<FencingToken> storage;

@@ -20,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.Lock;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -34,6 +35,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.messaging.MessageChannel;
 
 /** The migration guide's {@code LockRegistry}, under Spring Integration's own components. */
+@Tag("slow")
 class LockRegistryTest {
   private static final int GROUPS = 30;
   private static final int PARTS = 4;

@@ -3,6 +3,7 @@ package io.tenure.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.Lease;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,6 +18,7 @@ import org.springframework.context.aot.ApplicationContextAotGenerator;
 import org.springframework.javapoet.ClassName;
 
 /** What Spring's preparation of a native image finds of us. */
+@Tag("slow")
 class NativeImageTest {
   public static class Locked {
     @WithLock(name = "exports")

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 final class HaltPolicyTest {
   private static final int EXIT_CODE = 42;
   private static final String MESSAGE = "another replica writes now, so this one ends";

@@ -31,6 +31,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Real threads use every form of acquire, while they are interrupted, answers get lost and clients
  * close. The seed fixes each thread's choices, but not how the threads interleave.
  */
+@Tag("slow")
 final class ApiStressTest {
   private static final int THREADS = 8;
   private static final int STEPS = 150;

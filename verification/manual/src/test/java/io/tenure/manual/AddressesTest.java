@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The table of addresses that every backend has to pass, both in {@link Backend#connect} and in its
  * own method. No backend connects to these hosts, because no client is created.
  */
+@Tag("slow")
 final class AddressesTest {
   private static final List<AddressedStore> ALL = List.of(AddressedStore.values());
   private static final List<AddressedStore> WITH_SEVERAL_HOSTS =

@@ -18,6 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * How a leader gets a new token for the key "a". An operator cancels its attempts, which are stuck
  * ten seconds later, so that the other keys need no time limit.
  */
+@Tag("slow")
 class BarredKeysTest extends KeysFixture {
   private static final Duration SECOND = Duration.ofSeconds(1);
   private static final Callable<Map<String, Schedule>> DOWN =

@@ -14,6 +14,7 @@ import io.tenure.internal.recipe.job.stored.ChangedKeys;
 import io.tenure.internal.recipe.job.stored.JobCommands;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -202,6 +203,7 @@ class KeyCommandsTest extends KeysFixture {
   }
 
   @Test
+  @Tag("slow")
   void aFullListOfChangedKeysStandsForAllKeys() throws Exception {
     Optional<Versioned> cell = Optional.empty();
     for (int i = 0; i < 400; i++) {

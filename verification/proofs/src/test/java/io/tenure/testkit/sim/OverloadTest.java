@@ -8,11 +8,13 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A lock keeps granting at nearly its full rate, however many callers time out. */
+@Tag("slow")
 class OverloadTest {
   private static final int CLIENTS = 4;
   private static final Duration HOLD = Duration.ofMillis(20);

@@ -14,11 +14,13 @@ import java.net.URLClassLoader;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** With devtools, an application's classes have another class loader than its libraries. */
+@Tag("slow")
 class ClassLoaderTest {
   private final Map<String, ClassLoader> seen = new ConcurrentHashMap<>();
   private final CountDownLatch calls = new CountDownLatch(3);

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +34,7 @@ import org.springframework.context.ApplicationContext;
 import reactor.core.publisher.Mono;
 
 /** What surrounds a run: its observation, and the time that it gets at a shutdown. */
+@Tag("slow")
 class RunSettingsTest {
   private final ApplicationContextRunner application =
       new ApplicationContextRunner()
