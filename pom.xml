@@ -151,7 +151,7 @@
 
     <!--
       Tests with the tag "full" run with -Pfull, and tests with the tag "release" run in .ci/release. Of the tests that
-      need a store, the quick suite runs only a sample. -Dtests.elsewhere= adds the rest, and the slow tests.
+      need a store, the quick suite runs only a sample, and it leaves out the tag "slow".
     -->
     <tests.elsewhere>slow,store &amp; !every-store</tests.elsewhere>
     <tests.excluded>full,release,${tests.elsewhere}</tests.excluded>
