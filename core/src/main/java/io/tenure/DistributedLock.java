@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * reentrant {@link java.util.concurrent.locks.Lock}, use {@link #asLock()}.
  *
  * <p>The callers of one client are served in the order of their arrival. Different clients take
- * turns, so no caller starves. There is no global order. A caller that waits behind another caller
- * of the same client is queued only locally, so a later caller of another client can get the lock
- * first.
+ * turns, so a call without a timeout is served if the holders release. There is no global order. A
+ * caller that waits behind another caller of the same client is queued only locally, so a later
+ * caller of another client can get the lock first.
  *
  * <p>An uncontended acquire takes one round trip and one quorum write. On etcd, ZooKeeper and
  * Consul, the store notifies waiters. On the other servers, they poll, either instead of
@@ -36,6 +36,13 @@ import org.jspecify.annotations.Nullable;
  * the lock later. Its entry in the store's queue is removed in the background, or passes to its
  * client's next caller if that one waits for the same kind of lease. An overloaded lock therefore
  * keeps granting. Readers, single attempts and calls for several names pass nothing on.
+ *
+ * <p>An entry passes only to a call that began before the entry was made, or within its
+ * <em>grace</em>: five round trips for each waiter ahead and five for the holders, where a round
+ * trip counts as at most 100 ms. So once a call has its entry, only calls that began earlier, or
+ * within such a grace, can hold it up. <b>A short timeout may fail every time</b>, even in a busy
+ * client, and clients are not promised equal shares. For each client that waits, allow the time
+ * that it holds the lock plus ten round trips.
  *
  * <p>Instances are thread-safe, come from {@link CoordinationClient#lock}, and need not be closed.
  */

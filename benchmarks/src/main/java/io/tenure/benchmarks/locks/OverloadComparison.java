@@ -11,11 +11,12 @@ import java.util.function.ToDoubleFunction;
 
 /**
  * Measures how much of a lock's capacity is still used when calls with a timeout {@linkplain
- * OverloadRound arrive} at four clients at twice and at five times that capacity. It takes {@code
- * --stores}, {@code --warm-up}, {@code --seconds}, {@code --rounds} and {@code --round-trip-ms}.
+ * OverloadRound arrive} at four clients at twice and at five times that capacity, and what a fifth
+ * client with one caller gets. It takes {@code --stores}, {@code --warm-up}, {@code --seconds},
+ * {@code --rounds} and {@code --round-trip-ms}.
  */
 public final class OverloadComparison {
-  private static final int CLIENTS = 4;
+  private static final int CLIENTS = 5;
 
   private OverloadComparison() {}
 
@@ -27,7 +28,7 @@ public final class OverloadComparison {
     Options options = Options.parse(args);
     System.out.println(
         "| Store | Library | Capacity, in grants a second | Used at twice the capacity |"
-            + " Used at five times | Share |");
+            + " Used at five times | Quiet client |");
     System.out.println("|---|---|--:|--:|--:|--:|");
     for (String store : options.stores()) {
       rows(store, options).forEach(System.out::println);
@@ -88,7 +89,13 @@ public final class OverloadComparison {
         median(rounds, Round::capacity),
         median(rounds, it -> it.twice().grantsPerSecond() / it.capacity()),
         median(rounds, it -> it.fiveTimes().grantsPerSecond() / it.capacity()),
-        median(rounds, it -> it.fiveTimes().share()));
+        median(rounds, it -> quietShare(it.fiveTimes())));
+  }
+
+  /** Returns the quiet client's grants as a fraction of the average of all clients. */
+  private static double quietShare(Result result) {
+    long all = result.grantsOfBusiest().stream().mapToLong(Long::longValue).sum();
+    return (double) result.grantsOfBusiest().get(CLIENTS - 1) * CLIENTS / Math.max(1, all);
   }
 
   private static double median(List<Round> rounds, ToDoubleFunction<Round> figure) {

@@ -48,26 +48,31 @@ final class OverloadRound {
     List<Callable<Boolean>> callers = new ArrayList<>();
     for (int i = 0; i < clients.size() * PATIENT_THREADS; i++) {
       int client = i % clients.size();
-      callers.add(() -> callUntilTheEnd(client));
+      callers.add(() -> callUntilTheEnd(client, PATIENT));
     }
     return result(pool.invokeAll(callers)).grantsPerSecond();
   }
 
-  private boolean callUntilTheEnd(int client) throws Exception {
+  private boolean callUntilTheEnd(int client, Duration timeout) throws Exception {
     while (System.nanoTime() - toNanos < 0) {
-      call(client, PATIENT);
+      call(client, timeout);
     }
     return true;
   }
 
-  /** Lets calls with a timeout arrive at random clients, as a Poisson process. */
+  /**
+   * Lets calls with a timeout arrive at random clients, as a Poisson process. The last client is
+   * quiet: it has only one caller, which asks again after each call.
+   */
   Result overload(long seed, double callsPerSecond) throws Exception {
     SplittableRandom random = new SplittableRandom(seed);
     List<Future<Boolean>> calls = new ArrayList<>();
+    int quiet = clients.size() - 1;
+    calls.add(pool.submit(() -> callUntilTheEnd(quiet, TIMEOUT)));
     long dueNanos = System.nanoTime();
     while (dueNanos - toNanos < 0) {
       Turns.sleepUntil(dueNanos);
-      int client = random.nextInt(clients.size());
+      int client = random.nextInt(quiet);
       calls.add(pool.submit(() -> call(client, TIMEOUT)));
       dueNanos += (long) (random.nextExponential() * 1e9 / callsPerSecond);
     }

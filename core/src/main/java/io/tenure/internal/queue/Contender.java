@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *  5. QueueEntry asks GrantRule whether the entries ahead allow its entry to hold the lock, and
  *     passes the answer to EntryMachine. While the entry is blocked, Predecessors watches the
  *     entries ahead and reads the queue again when necessary. If the caller gives up meanwhile,
- *     EntryPassing lets the client's next caller continue with the entry.
+ *     EntryPassing may let the client's next caller continue with the entry.
  *  6. When the entry may hold the lock (allowed), the contender grants the lock (grant). No other
  *     code grants a lock.
  *  7. The grant creates the HeldLease, which the caller receives if the lease is still held.
@@ -426,6 +426,11 @@ public final class Contender
   @Override
   public boolean hasPassableEntry(boolean promptly) {
     return entries.stream().anyMatch(it -> it.isPassable() && (!promptly || it.isPrompt()));
+  }
+
+  @Override
+  public boolean beganInTimeFor(Contender leaving) {
+    return leaving.entries.stream().allMatch(it -> enteredAtNanos - it.graceEndsAtNanos() <= 0);
   }
 
   @Override

@@ -61,6 +61,18 @@ public final class GrantRule {
     return ahead.size() < limit;
   }
 
+  /** Returns how many entries at the front of a queue may hold the lock. */
+  static int holders(List<Entry> queue) {
+    int limit = Integer.MAX_VALUE;
+    for (int ahead = 0; ahead < queue.size(); ahead++) {
+      limit = Math.min(limit, limit(queue.get(ahead).kind()));
+      if (ahead >= limit) {
+        return ahead;
+      }
+    }
+    return queue.size();
+  }
+
   /**
    * Returns the entries that a waiting entry must watch. The waiting entry cannot get the lock
    * before at least one of them is deleted.

@@ -53,6 +53,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   private @Nullable List<Input> queued;
 
   private final long createdMillis;
+  private final long createdAtNanos;
 
   /**
    * The contender's identity and metadata when the entry was created. See {@link EntryUpdates} for
@@ -71,6 +72,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
   private @Nullable Entry own;
 
   private long enqueuedAtNanos;
+  private int waitersAtEnqueue;
 
   /** The store's version at which this client last saw the queue. Watches begin after it. */
   private long version;
@@ -106,6 +108,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     this.asksPromptly = contender.isPrompt();
     this.slot = session.entries().add(queue, this);
     this.createdMillis = context.config.clock().millis();
+    this.createdAtNanos = context.ticker.read();
     this.description = contender.payload();
   }
 
@@ -168,6 +171,7 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     enqueue = null;
     own = answer.self();
     enqueuedAtNanos = context.ticker.read();
+    waitersAtEnqueue = answer.ahead().size() - GrantRule.holders(answer.ahead());
     session
         .released
         .check(slot, answer, enqueueMayArriveLate)
@@ -289,6 +293,12 @@ public final class QueueEntry implements SessionEntries.Member, EntryWatch.Owner
     return (state == State.ENQUEUING || state == State.WAITING || state == State.READING)
         && failure() == null
         && !session.isSuspect();
+  }
+
+  /** See {@link EntryPassing#graceNanos}. Until the store has answered, this is a lower bound. */
+  long graceEndsAtNanos() {
+    long roundTripNanos = (own == null ? context.ticker.read() : enqueuedAtNanos) - createdAtNanos;
+    return createdAtNanos + EntryPassing.graceNanos(roundTripNanos, waitersAtEnqueue);
   }
 
   void passTo(Contender heir) {

@@ -98,6 +98,8 @@ class GrantRuleTest {
       for (int i = 0; i < queue.size(); i++) {
         assertThat(holds(queue, i)).as("%s at %d", queue, i).isEqualTo(i < holders);
       }
+      List<Entry> entries = queue.stream().map(kind -> entry(1, kind)).toList();
+      assertThat(GrantRule.holders(entries)).as("%s", queue).isEqualTo(holders);
     }
   }
 

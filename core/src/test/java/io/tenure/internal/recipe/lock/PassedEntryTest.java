@@ -17,6 +17,7 @@ import io.tenure.spi.QueueName;
 import io.tenure.spi.StoreException.Outcome;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -87,6 +88,52 @@ class PassedEntryTest {
     lease(third).release();
     store.take("remove 1").complete(true);
     assertThat(store.asked()).containsExactly("enqueue 2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "10, 0, 50, true",
+    "10, 0, 51, false",
+    "10, 2, 150, true",
+    "10, 2, 151, false",
+    "400, 0, 500, true",
+    "400, 0, 501, false"
+  })
+  void aLaterCallInheritsOnlyIfItBeganDuringTheGrace(
+      int roundTripMillis, int waiters, int calledAtMillis, boolean inherits) {
+    tryAcquire(EXCLUSIVE, SHORT);
+    script.time.pass(Duration.ofMillis(roundTripMillis));
+    store.enqueued(1, 7, LongStream.rangeClosed(HOLDER, HOLDER + waiters).toArray());
+    script.time.pass(Duration.ofMillis(calledAtMillis - roundTripMillis));
+    tryAcquire(EXCLUSIVE, LONG);
+
+    script.time.pass(SHORT);
+
+    assertThat(store.asked()).isEqualTo(inherits ? List.of() : List.of("remove 1", "enqueue 2"));
+  }
+
+  @Test
+  void anHeirDoesNotRenewTheGrace() {
+    tryAcquire(EXCLUSIVE, SHORT);
+    tryAcquire(EXCLUSIVE, SHORT.multipliedBy(2));
+    store.enqueued(1, 7, HOLDER);
+    script.time.pass(SHORT);
+    tryAcquire(EXCLUSIVE, LONG);
+
+    script.time.pass(SHORT);
+
+    assertThat(store.asked()).containsExactly("remove 1", "enqueue 2");
+  }
+
+  @Test
+  void anUnansweredEntryHasABoundedGraceToo() {
+    tryAcquire(EXCLUSIVE, SHORT);
+    script.time.pass(Duration.ofMillis(501));
+    tryAcquire(EXCLUSIVE, LONG);
+
+    script.time.pass(SHORT);
+
+    assertThat(store.asked()).contains("enqueue 2");
   }
 
   @Test

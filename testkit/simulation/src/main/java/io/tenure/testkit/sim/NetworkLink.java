@@ -27,6 +27,7 @@ final class NetworkLink {
   private final SplittableRandom random;
   private long limitNanos = Long.MAX_VALUE;
   private long reserveNanos;
+  private long addedRoundTripNanos;
   private long lastArrivalNanos;
   private long lastAnswerNanos;
   private long slowUntilNanos;
@@ -77,6 +78,11 @@ final class NetworkLink {
    */
   long settlingNanos() {
     return reserveNanos;
+  }
+
+  /** Moves the process further from the store. Only Tenure's own simulations do that. */
+  void addToRoundTrip(long nanos) {
+    addedRoundTripNanos += nanos;
   }
 
   /** Sets the timeout after which an unanswered request fails with an unknown outcome. */
@@ -246,7 +252,7 @@ final class NetworkLink {
    * network.
    */
   private long oneWayDelay() {
-    long usual = 100_000 + random.nextLong(USUAL_NANOS);
+    long usual = addedRoundTripNanos / 2 + 100_000 + random.nextLong(USUAL_NANOS);
     double chance = random.nextDouble();
     boolean slow = random.nextBoolean();
     if (!activeFaults.is(FaultKind.SLOW) || !slow) {

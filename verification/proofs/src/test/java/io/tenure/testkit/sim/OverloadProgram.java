@@ -16,13 +16,15 @@ import java.util.function.Consumer;
 
 /**
  * More callers want one lock than it can serve, so most of them give up, by every means, and their
- * entries pass on. In each schedule, the lock is mostly exclusive or mostly a semaphore.
+ * entries pass on. In each schedule, the lock is mostly exclusive or mostly a semaphore. The
+ * clients differ in their distance, their timeouts and their number of callers.
  */
 final class OverloadProgram implements Consumer<Simulation> {
   private static final String NAME = "busy";
-  private static final int ASYNC_CALLERS = 4;
+  private static final int MAX_ASYNC_CALLERS = 7;
+  private static final long MAX_DISTANCE_NANOS = 30_000_000;
   private static final int THREADS = 2;
-  private static final int MOST_WAIT_MILLIS = 6_000;
+  private static final int MAX_WAIT_MILLIS = 12_000;
 
   @Override
   public void accept(Simulation sim) {
@@ -34,8 +36,10 @@ final class OverloadProgram implements Consumer<Simulation> {
         3,
         replica -> {
           replica.client(settings -> settings.maxWaitingInOutage(1));
-          Callers callers = new Callers(sim, replica, ledger, permits);
-          for (int i = 0; i < ASYNC_CALLERS; i++) {
+          replica.link().addToRoundTrip(replica.random().nextLong(MAX_DISTANCE_NANOS));
+          int waitMillis = 1 + replica.random().nextInt(MAX_WAIT_MILLIS);
+          Callers callers = new Callers(sim, replica, ledger, permits, waitMillis);
+          for (int i = replica.random().nextInt(MAX_ASYNC_CALLERS); i >= 0; i--) {
             callers.rest();
           }
           for (int i = 0; i < threads; i++) {
@@ -44,7 +48,8 @@ final class OverloadProgram implements Consumer<Simulation> {
         });
   }
 
-  private record Callers(Simulation sim, Replica replica, Ledger ledger, int permits) {
+  private record Callers(
+      Simulation sim, Replica replica, Ledger ledger, int permits, int waitMillis) {
     private Duration millis(int most) {
       return Duration.ofMillis(1 + replica.random().nextInt(most));
     }
@@ -76,9 +81,9 @@ final class OverloadProgram implements Consumer<Simulation> {
       if (replica.isEnding()) {
         return;
       }
-      CompletableFuture<Optional<Lease>> call = lock().tryAcquireAsync(millis(MOST_WAIT_MILLIS));
+      CompletableFuture<Optional<Lease>> call = lock().tryAcquireAsync(millis(waitMillis));
       if (replica.random().nextInt(3) == 0) {
-        replica.after(millis(MOST_WAIT_MILLIS), () -> call.cancel(false));
+        replica.after(millis(waitMillis), () -> call.cancel(false));
       }
       Futures.whenOver(
           call,
@@ -137,7 +142,7 @@ final class OverloadProgram implements Consumer<Simulation> {
     }
 
     private void tryLock(LeaseLock lock) throws InterruptedException {
-      if (lock.tryLock(millis(MOST_WAIT_MILLIS).toNanos(), TimeUnit.NANOSECONDS)) {
+      if (lock.tryLock(millis(waitMillis).toNanos(), TimeUnit.NANOSECONDS)) {
         try {
           replica.sleep(use(lock.lease()));
         } finally {
