@@ -103,7 +103,8 @@ public interface JobBuilder {
 
   /**
    * Sets how many {@linkplain #scheduleEach keys} may run at once, each in its own thread of the
-   * leader. The default is 1. The runs of one key, and those of a job without keys, never overlap.
+   * leader. The default is 1. One key, or a job without keys, has one attempt at a time, but a
+   * {@linkplain #timeLimit stuck} attempt can overlap the next.
    *
    * <p>Up to {@code max(4, runs)} {@linkplain JobEvent.KeyStuck stuck} calls do not count towards
    * this limit. If further stuck calls leave no room for a run, the replica stays out of the

@@ -65,9 +65,9 @@ class BarredKeysTest extends KeysFixture {
     hang = Duration.ZERO;
   }
 
-  private void getStuckInAManualRunAt(int minutes) throws InterruptedException {
+  private void getStuckInAManualRunAt(int minutes, Duration call) throws InterruptedException {
     passUntil(at(minutes).minusSeconds(30));
-    hang = MINUTE;
+    hang = call;
     jobs.forKey("a").runNow(JOB);
     getStuckAt(minutes);
   }
@@ -272,10 +272,8 @@ class BarredKeysTest extends KeysFixture {
     assertThat(events(JobEvent.KeyStuck.class)).hasSize(1);
   }
 
-  @ParameterizedTest
-  @CsvSource({"0, 6", "50, 10"})
-  void aLaterTermLastsFiveMinutesAndTenTakeovers(int takeoverSeconds, int minutes)
-      throws Exception {
+  /** Lets a second term begin at 1:05. */
+  private void takeOverIn(int takeoverSeconds) throws Exception {
     addBusyKey(MINUTE.plusSeconds(5));
     hang = MINUTE.plusSeconds(1);
     keyed("one");
@@ -287,7 +285,44 @@ class BarredKeysTest extends KeysFixture {
           turns.sleep(SECOND.multipliedBy(takeoverSeconds));
           return table;
         });
-    getStuckInAManualRunAt(3);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 150", "55, 175"})
+  void anIdleLeaderResignsAfterTwoTakeoversOnceTheCallHasReturned(int takeoverSeconds, int second)
+      throws Exception {
+    takeOverIn(takeoverSeconds);
+    passUntil(at(2).plusSeconds(10));
+    hang = SECOND.multipliedBy(20);
+    jobs.forKey("a").runNow(JOB);
+    passUntil(at(2).plusSeconds(11));
+    jobs.forKey("a").cancel(JOB);
+
+    assertThat(resignationsAt(at(0).plusSeconds(second - 1))).isOne();
+    assertThat(resignationsAt(at(0).plusSeconds(second + 2))).isEqualTo(2);
+  }
+
+  @Test
+  void aReturnedCallHoldsNoKeyOfABusyJobBackInAYoungTerm() throws Exception {
+    table.put("long", minutes(2));
+    works.put("long", take(MINUTE.multipliedBy(3)));
+    takeOverIn(0);
+    getStuckInAManualRunAt(3, MINUTE);
+    table.put("often", Schedule.every(SECOND.multipliedBy(2)));
+    reload();
+
+    assertThat(resignationsAt(at(5).minusSeconds(1))).isOne();
+    assertThat(dropped()).isEmpty();
+    assertThat(resignationsAt(at(5).plusSeconds(2))).isEqualTo(2);
+    table.remove("often");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 6", "50, 10"})
+  void aLaterTermLastsFiveMinutesAndTenTakeoversWhileTheCallIsStuck(
+      int takeoverSeconds, int minutes) throws Exception {
+    takeOverIn(takeoverSeconds);
+    getStuckInAManualRunAt(3, MINUTE.multipliedBy(20));
 
     assertThat(resignationsAt(at(minutes - 1))).isOne();
     assertThat(key("a").problem().orElseThrow()).contains("once its term has lasted");
@@ -303,7 +338,7 @@ class BarredKeysTest extends KeysFixture {
     passUntil(at(20));
     function = () -> table;
 
-    getStuckInAManualRunAt(25);
+    getStuckInAManualRunAt(25, MINUTE.multipliedBy(2));
 
     assertThat(resignationsAt(at(26))).isEqualTo(2);
   }

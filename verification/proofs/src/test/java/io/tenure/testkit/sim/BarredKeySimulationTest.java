@@ -35,7 +35,22 @@ class BarredKeySimulationTest {
     simulate(
         job -> {
           job.start(1);
-          job.atEnd(() -> assertThat(job.attempts(STUCK)).hasSizeBetween(4, 5));
+          job.atEnd(() -> assertThat(job.attempts(STUCK)).hasSizeBetween(10, 11));
+        });
+  }
+
+  @Test
+  void aKeyRunsAgainSoonAfterASlowSpell() {
+    simulate(
+        job -> {
+          job.recovery = Duration.ofMinutes(2);
+          job.start(1);
+          job.atEnd(
+              () -> {
+                assertThat(job.attempts(STUCK).stream().map(Attempt::token).distinct()).hasSize(3);
+                assertThat(gaps(job.attempts(STUCK)))
+                    .allMatch(gap -> gap.compareTo(job.hang.plusSeconds(10)) < 0);
+              });
         });
   }
 
@@ -114,6 +129,9 @@ class BarredKeySimulationTest {
     /** How long each call of the stuck key ignores its interrupts. */
     private Duration hang = LIMIT.plusSeconds(20);
 
+    /** From when on new calls of the stuck key are healthy. */
+    private Duration recovery = FOREVER;
+
     /** The longest time between two runs of the healthy key. */
     private Duration longestGap = Duration.ofSeconds(20);
 
@@ -156,7 +174,7 @@ class BarredKeySimulationTest {
     }
 
     private void hang(Replica replica) {
-      Duration end = sim.now().plus(hang);
+      Duration end = sim.now().plus(sim.now().compareTo(recovery) < 0 ? hang : MINUTE);
       while (!isOver && sim.now().compareTo(end) < 0) {
         try {
           replica.sleep(SECOND.multipliedBy(5));

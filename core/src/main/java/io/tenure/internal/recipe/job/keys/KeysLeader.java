@@ -171,7 +171,7 @@ public final class KeysLeader implements JobLeader {
   private void planResignation(KeyRoster roster, KeySummary summary) {
     Set<String> keys = barred.find(roster::contains);
     boolean isRead = answer.get().isEmpty() && !agenda.hasChores();
-    resignation.update(!keys.isEmpty(), isRead);
+    resignation.update(!keys.isEmpty(), isRead, stuck.hasReturnedUnder(term.lease.token()));
     agenda.holdBack(resignation.holdsBack());
     summary.stuck(stuck.names(), keys, resignation.condition());
   }

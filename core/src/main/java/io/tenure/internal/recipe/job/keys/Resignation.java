@@ -26,6 +26,7 @@ final class Resignation {
   private static final long MIN_TERM_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private static final int TAKEOVERS_PER_TERM = 10;
+  private static final int TAKEOVERS_PER_SHORT_TERM = 2;
 
   private enum Obstacle {
     UNREAD_KEYS,
@@ -40,8 +41,11 @@ final class Resignation {
   private final boolean isFirst;
   private final long begunNanos;
 
-  /** How long this term has to last. It is empty until all keys have been read once. */
-  private OptionalLong minTermNanos = OptionalLong.empty();
+  /** How long it took to read all keys for the first time. It is empty until then. */
+  private OptionalLong takeoverNanos = OptionalLong.empty();
+
+  /** Whether resigning now would need no hold, and would let a key run even in this replica. */
+  private boolean mayEndEarly;
 
   /** The age of the term at which the present hold ends. */
   private OptionalLong holdEndsNanos = OptionalLong.empty();
@@ -75,14 +79,13 @@ final class Resignation {
    *
    * @param isNeeded whether any key is barred
    * @param isRead whether the function's latest answer is adopted, and all its keys have been read
+   * @param hasReturned whether the stuck call of a barred key has returned
    */
-  void update(boolean isNeeded, boolean isRead) {
-    if (isRead && minTermNanos.isEmpty()) {
-      long takeoverNanos = ticker.read() - source.firstAnswerAskedNanos();
-      minTermNanos =
-          OptionalLong.of(
-              isFirst ? 0 : Math.max(MIN_TERM_NANOS, TAKEOVERS_PER_TERM * takeoverNanos));
+  void update(boolean isNeeded, boolean isRead, boolean hasReturned) {
+    if (isRead && takeoverNanos.isEmpty()) {
+      takeoverNanos = OptionalLong.of(ticker.read() - source.firstAnswerAskedNanos());
     }
+    mayEndEarly = hasReturned && agenda.running().isEmpty();
     outlasting.retainAll(agenda.running());
     obstacle = isNeeded ? Optional.of(firstObstacle(isRead)) : Optional.empty();
     if (isDue() && askedNanos.isEmpty()) {
@@ -113,13 +116,21 @@ final class Resignation {
     if (!isRead) {
       return Obstacle.UNREAD_KEYS;
     }
-    if (ageNanos() < minTermNanos.orElseThrow()) {
+    if (!isFirst && ageNanos() < minTermNanos()) {
       return Obstacle.YOUNG_TERM;
     }
     // While the function fails, this leader has its last answer, but a successor would run nothing.
     return source.checkSuccessSince(askedNanos.orElse(begunNanos))
         ? Obstacle.ATTEMPTS
         : Obstacle.FUNCTION;
+  }
+
+  private long minTermNanos() {
+    return mayEndEarly ? TAKEOVERS_PER_SHORT_TERM * takeoverNanos.orElseThrow() : fullTermNanos();
+  }
+
+  private long fullTermNanos() {
+    return Math.max(MIN_TERM_NANOS, TAKEOVERS_PER_TERM * takeoverNanos.orElseThrow());
   }
 
   private void continueHold(long endsNanos) {
@@ -146,7 +157,8 @@ final class Resignation {
 
   /** Returns how long it is until time alone changes the decision. */
   long checkInNanos() {
-    OptionalLong atNanos = is(Obstacle.YOUNG_TERM) ? minTermNanos : holdEndsNanos;
+    OptionalLong atNanos =
+        is(Obstacle.YOUNG_TERM) ? OptionalLong.of(minTermNanos()) : holdEndsNanos;
     return atNanos.isPresent() ? atNanos.getAsLong() - ageNanos() : Long.MAX_VALUE;
   }
 
@@ -158,7 +170,8 @@ final class Resignation {
               case UNREAD_KEYS -> "it has read all keys";
               case YOUNG_TERM ->
                   "its term has lasted "
-                      + Durations.format(Duration.ofNanos(minTermNanos.orElseThrow()));
+                      + Durations.format(Duration.ofNanos(fullTermNanos()))
+                      + ", or sooner if a stuck call has returned and no key runs";
               case FUNCTION -> "the function for the schedules has answered";
               case ATTEMPTS -> "no other key has an attempt in progress";
             });

@@ -86,6 +86,11 @@ public final class StuckKeys implements IsolatedCalls {
     return spentTokens.keySet().stream().filter(key -> token.equals(spentTokens.get(key))).toList();
   }
 
+  /** Returns whether a key lacks only a greater token, because its stuck call has returned. */
+  boolean hasReturnedUnder(FencingToken token) {
+    return !calls.keySet().containsAll(stuckUnder(token));
+  }
+
   Set<String> names() {
     return Set.copyOf(calls.keySet());
   }
