@@ -139,6 +139,10 @@ public interface LeaderLatch extends AutoCloseable {
    * tasks have up to the {@linkplain #drainWithin drain time} to stop before the lease is released.
    * Does nothing if this candidate does not lead.
    *
+   * <p>If the application ends three terms in a row within a second each, by resigning or by
+   * closing the lease, the latch pauses for up to two seconds before it rejoins. It warns once, and
+   * {@link CoordinationClient#health()} lists the problem while it lasts.
+   *
    * @return completes on the client's executor when the former leader's entry is known to be gone
    *     from the store
    */

@@ -62,6 +62,7 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private volatile Phase phase = Phase.NEW;
   private final Candidacy candidacy;
+  private final ShortTerms shortTerms;
   private volatile @Nullable HeldLease leading;
   private volatile Runnable onUnfit = () -> {};
 
@@ -95,6 +96,7 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
     this.fitness = fitness;
     this.waiting = new LeadershipFutures(context, what, this::lease);
     this.candidacy = new Candidacy(context, name, policy, fitness, this);
+    this.shortTerms = new ShortTerms(context, what);
     this.standings = new StandingReader(context, this, candidacy::compare);
   }
 
@@ -199,12 +201,18 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
 
   void granted(HeldLease lease) {
     leading = lease;
+    shortTerms.elected();
     listeners.elected(lease);
     waiting.elected(lease);
   }
 
   /** Ends the current term. An empty {@code loss} means that the lease was released. */
   void ended(HeldLease lease, Optional<LossReason> loss) {
+    if (loss.isEmpty()) {
+      // Without a resignation, the application has closed the lease itself.
+      countEndByApplication();
+    }
+    shortTerms.ended();
     leading = null;
     // The lease may be lost while a resignation is still waiting for the listeners to stop their
     // work. Forget that resignation, so that it is not mistaken for a resignation from the next
@@ -291,7 +299,8 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
   @Override
   public CompletableFuture<Void> resignAsync() {
     CompletableFuture<Void> users = new CompletableFuture<>();
-    context.lane.execute(() -> context.deliver("LeaderLatch.resignAsync", resignInLane(), users));
+    context.lane.execute(
+        () -> context.deliver("LeaderLatch.resignAsync", resignForApplication(), users));
     return users;
   }
 
@@ -299,9 +308,20 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
   public void resign() throws InterruptedException {
     CompletableFuture<Void> resigned = new CompletableFuture<>();
     context.lane.execute(
-        () -> resignInLane().whenComplete((done, error) -> resigned.complete(null)));
+        () -> resignForApplication().whenComplete((done, error) -> resigned.complete(null)));
     if (!context.dispatcher.isCallingFor(this)) {
       context.await(resigned, drainNanos + context.config.requestTimeoutNanos());
+    }
+  }
+
+  private CompletableFuture<Void> resignForApplication() {
+    countEndByApplication();
+    return resignInLane();
+  }
+
+  private void countEndByApplication() {
+    if (leading != null && resignation == null) {
+      candidacy.pauseBeforeNext(shortTerms.endedByApplication());
     }
   }
 
@@ -319,7 +339,8 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
     return resignation != null;
   }
 
-  CompletableFuture<Void> resignInLane() {
+  /** Resigns for one of Tenure's own reasons, which {@link ShortTerms} does not count. */
+  public CompletableFuture<Void> resignInLane() {
     HeldLease lease = leading;
     if (lease == null) {
       return departing == null
@@ -388,6 +409,7 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
     }
     phase = Phase.CLOSED;
     waiting.close();
+    shortTerms.reset();
     if (leading == null) {
       limitWaitForRemoval();
     } else {

@@ -249,7 +249,7 @@ public final class TaskTerm {
     context.lane.execute(
         () -> {
           if (lease.isHeld()) {
-            latch.resignAsync();
+            latch.resignInLane();
           }
         });
   }

@@ -120,6 +120,6 @@ public final class FunctionWatch {
           "job '%s': a call of the function for its schedules has not returned, and this replica cannot run the job until it does; give the function's query a timeout"
               .formatted(latch.name()));
     }
-    latch.resignAsync();
+    latch.resignInLane();
   }
 }
