@@ -85,7 +85,10 @@ public interface SingletonTask extends AutoCloseable {
   enum OnFailure {
     /** The work runs again in the same term, after a backoff with jitter. This is the default. */
     RETRY,
-    /** The latch resigns, so that another process can try, and this process becomes a standby. */
+    /**
+     * The latch resigns, so that another process can try, and this process becomes a standby.
+     * Repeated failures are slowed down as in {@link LeaderLatch#resignAsync()}.
+     */
     RESIGN,
     /** The latch is closed, and {@link SingletonTask#completion()} fails. */
     FAIL
@@ -145,8 +148,8 @@ public interface SingletonTask extends AutoCloseable {
    * Tenure reports this as {@link CoordinationEvent.RunInterrupted} and in {@link
    * Health#problems()}.
    *
-   * <p>Runs do not overlap. Due times that pass during a run, or while no replica leads, are
-   * missed. Tenure catches up only the latest missed due time, and {@link
+   * <p>Runs do not overlap, unless one is stuck. Due times that pass during a run, or while no
+   * replica leads, are missed. Tenure catches up only the latest missed due time, and {@link
    * CoordinationEvent.RunsMissed} lists the earlier due times. Nothing is due before the first
    * leader has started with this schedule, so a changed schedule catches up only on a time that the
    * old schedule had too. {@link Schedule#never()} disables the task.
@@ -199,6 +202,10 @@ public interface SingletonTask extends AutoCloseable {
    * the shard does not run in the same process again until that work has returned. Each shard has
    * its own thread and its own entry in the store, but all shards share the client's session. The
    * owner of shard 3 of 16 is the leader of the election {@code <name>/16/3}.
+   *
+   * <p>If a replica leaves or crashes within three TTLs of joining, those that joined after it get
+   * no further shards until they are three TTLs old, unless one of them is the oldest replica. This
+   * guards against a crash loop, and lasts for ten minutes.
    *
    * @param latch an unstarted latch that serves only as a template and is never started. It
    *     provides the task's name, and the drain time and loss policy of each shard. While its

@@ -41,8 +41,11 @@ record ShardTable(List<Long> owners) {
    * Returns a table in which the members' numbers of shards differ by at most one. If the shards
    * cannot be divided evenly, the extra shards go to the members with the least load from other
    * tasks. Within these rules, as few shards as possible move to another member.
+   *
+   * @param onProbation the members that get no further shards. They keep those that they have, or
+   *     one crash at the start of a fleet would move all shards to the planner
    */
-  ShardTable balanced(List<Long> members, ToIntFunction<Long> otherLoad) {
+  ShardTable balanced(List<Long> members, Set<Long> onProbation, ToIntFunction<Long> otherLoad) {
     Map<Long, Deque<Integer>> owned = new LinkedHashMap<>();
     members.forEach(member -> owned.put(member, new ArrayDeque<>()));
     Queue<Integer> free = new ArrayDeque<>();
@@ -56,15 +59,17 @@ record ShardTable(List<Long> owners) {
     }
     List<Deque<Integer>> shares =
         owned.entrySet().stream()
+            .filter(share -> !onProbation.contains(share.getKey()))
             .sorted(
                 Comparator.<Map.Entry<Long, Deque<Integer>>>comparingInt(
                         share -> otherLoad.applyAsInt(share.getKey()))
                     .thenComparingInt(share -> -share.getValue().size()))
             .map(Map.Entry::getValue)
             .toList();
+    int movable = free.size() + shares.stream().mapToInt(Deque::size).sum();
     Map<Integer, Integer> missing = new HashMap<>();
     for (int i = 0; i < shares.size(); i++) {
-      int size = owners.size() / shares.size() + (i < owners.size() % shares.size() ? 1 : 0);
+      int size = movable / shares.size() + (i < movable % shares.size() ? 1 : 0);
       Deque<Integer> share = shares.get(i);
       while (share.size() > size) {
         free.add(share.removeLast());

@@ -11,8 +11,10 @@ import io.tenure.internal.queue.PlannedLoads;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.queue.QueueObserver;
 import io.tenure.internal.recipe.election.QueuedLatch;
+import io.tenure.spi.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,6 +57,8 @@ public final class ShardedTask implements SingletonTask {
   private final List<CompletableFuture<Void>> leaving = new ArrayList<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final CompletableFuture<Void> completion = new CompletableFuture<>();
+  private final Probation probation;
+  private Scheduler.Cancellable endOfProbation = () -> {};
   private ShardTable latest;
   private List<Candidate> seen = List.of();
   private boolean closed;
@@ -75,6 +79,7 @@ public final class ShardedTask implements SingletonTask {
     this.member = member;
     this.shards = shards;
     this.work = work;
+    this.probation = new Probation(context.config.ttlNanos());
     this.latest = ShardTable.empty(shards);
     this.observer =
         new QueueObserver<>(
@@ -149,8 +154,14 @@ public final class ShardedTask implements SingletonTask {
             .flatMap(text -> ShardTable.decode(text, shards));
     latest = published.orElse(latest);
     long own = member.revision().getAsLong();
-    if (members.get(0).token().revision() == own) {
-      ShardTable next = plan(members);
+    List<Long> revisions = members.stream().map(each -> each.token().revision()).toList();
+    Map<Long, Long> onProbation = probation.update(revisions, own, context.ticker.read());
+    endOfProbation.cancel();
+    if (revisions.get(0) == own) {
+      if (!onProbation.isEmpty()) {
+        endOfProbation = context.after(Collections.min(onProbation.values()), planner::planAgain);
+      }
+      ShardTable next = plan(members, onProbation.keySet());
       if (!published.equals(Optional.of(next))) {
         member.updateMetadata(metadata(next.encode()));
       }
@@ -160,12 +171,13 @@ public final class ShardedTask implements SingletonTask {
     published.ifPresent(table -> follow(table.ownedBy(own)));
   }
 
-  private ShardTable plan(List<Candidate> members) {
+  private ShardTable plan(List<Candidate> members, Set<Long> onProbation) {
     Map<Long, String> ids = new LinkedHashMap<>();
     members.forEach(each -> ids.put(each.token().revision(), each.id()));
     ShardTable next =
         latest.balanced(
             List.copyOf(ids.keySet()),
+            onProbation,
             revision -> context.plannedLoads.elsewhere(planner, requireNonNull(ids.get(revision))));
     Map<String, Integer> loads = new HashMap<>();
     next.owners().forEach(owner -> loads.merge(requireNonNull(ids.get(owner)), 1, Integer::sum));
@@ -175,6 +187,7 @@ public final class ShardedTask implements SingletonTask {
 
   /** Gives up all shards of this member, and stops assigning shards to the other members. */
   private void standAside() {
+    endOfProbation.cancel();
     context.plannedLoads.remove(planner);
     follow(Set.of());
   }

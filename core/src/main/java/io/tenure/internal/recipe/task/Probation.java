@@ -1,0 +1,59 @@
+package io.tenure.internal.recipe.task;
+
+import static java.util.stream.Collectors.toSet;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Finds the members of a sharded task that may be the next start of a replica in a crash loop. Each
+ * crash would leave that replica's shards idle for a TTL.
+ *
+ * <p>A member is <i>young</i> for three TTLs. After a young member has vanished, the young members
+ * that joined after it are on probation. Every member keeps this record, because it may become the
+ * planner. It knows the ages only of those that joined after itself, so a planner is never on
+ * probation. Members are identified as in {@link ShardTable}. Only the lane may use this class.
+ */
+final class Probation {
+  private static final int YOUNG_TTLS = 3;
+  private static final long MEMORY_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+  private final long youngNanos;
+  private final Map<Long, Long> joinedAtNanos = new HashMap<>();
+
+  /** The members that have vanished while they were young. */
+  private final NavigableMap<Long, Long> vanishedAtNanos = new TreeMap<>();
+
+  Probation(long ttlNanos) {
+    this.youngNanos = YOUNG_TTLS * ttlNanos;
+  }
+
+  /**
+   * Records the present members.
+   *
+   * @return those on probation, each with the nanoseconds for which it is still young
+   */
+  Map<Long, Long> update(List<Long> members, long own, long nowNanos) {
+    Set<Long> later = members.stream().filter(member -> member > own).collect(toSet());
+    later.forEach(member -> joinedAtNanos.putIfAbsent(member, nowNanos));
+    Map<Long, Long> young = new HashMap<>();
+    joinedAtNanos.forEach(
+        (member, atNanos) -> {
+          long leftNanos = youngNanos - (nowNanos - atNanos);
+          if (leftNanos > 0 && later.contains(member)) {
+            young.put(member, leftNanos);
+          } else if (leftNanos > 0 && member > own) {
+            vanishedAtNanos.put(member, nowNanos);
+          }
+        });
+    joinedAtNanos.keySet().retainAll(later);
+    vanishedAtNanos.values().removeIf(atNanos -> nowNanos - atNanos >= MEMORY_NANOS);
+    young.keySet().removeIf(member -> vanishedAtNanos.lowerKey(member) == null);
+    return young;
+  }
+}

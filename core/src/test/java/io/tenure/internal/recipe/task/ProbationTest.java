@@ -1,0 +1,61 @@
+package io.tenure.internal.recipe.task;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** What the member 2 concludes from its views, with a TTL of ten seconds. */
+class ProbationTest {
+  private final Probation probation = new Probation(SECONDS.toNanos(10));
+  private long own = 2;
+
+  private Set<Long> at(int second, Long... members) {
+    return probation.update(List.of(members), own, SECONDS.toNanos(second)).keySet();
+  }
+
+  @Test
+  void onlyThoseThatJoinedAfterAShortLivedMemberWaitUntilTheyAreThreeTtlsOld() {
+    assertThat(at(0, 2L, 3L, 4L)).isEmpty();
+    assertThat(at(5, 2L, 3L, 4L, 5L)).isEmpty();
+
+    assertThat(at(29, 2L, 3L, 5L, 6L)).containsOnly(5L, 6L);
+    assertThat(at(35, 2L, 3L, 5L, 6L)).containsOnly(6L);
+  }
+
+  @Test
+  void membersThatAreOldOrOfUnknownAgeMayVanish() {
+    at(0, 1L, 2L, 3L);
+
+    assertThat(at(1, 2L, 3L, 4L)).isEmpty();
+    assertThat(at(30, 2L, 4L, 5L)).isEmpty();
+  }
+
+  @Test
+  void aShortLivedMemberIsForgottenAfterTenMinutes() {
+    at(0, 2L, 3L);
+    at(1, 2L);
+
+    assertThat(at(600, 2L, 4L)).containsOnly(4L);
+    assertThat(at(601, 2L, 4L, 5L)).isEmpty();
+  }
+
+  @Test
+  void anOutageAfterWhichAllMembersRejoinIsNoCrash() {
+    at(0, 2L, 3L);
+    own = 4;
+
+    assertThat(at(20, 4L, 5L)).isEmpty();
+  }
+
+  @Test
+  void aMemberIsNeverOnItsOwnProbation() {
+    at(0, 2L, 3L);
+    at(1, 2L, 4L);
+    own = 4;
+
+    assertThat(at(2, 4L, 5L)).containsOnly(5L);
+  }
+}
