@@ -113,7 +113,9 @@ public interface LeaderLatch extends AutoCloseable {
   Standing standing();
 
   /**
-   * Adds a listener. If this candidate leads now, the listener is notified immediately.
+   * Adds a listener. If this candidate leads now, the listener is notified immediately. The copies
+   * that {@link #onLoss}, {@link #drainWithin} and {@link #fitness} return have no listeners, so
+   * call those methods first.
    *
    * @param listener notified of every term
    * @return a subscription that removes the listener when it is closed

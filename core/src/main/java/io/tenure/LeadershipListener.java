@@ -19,8 +19,9 @@ package io.tenure;
  * later calls, so <b>return from {@code elected}</b>, and use {@link SingletonTask} for work that
  * lasts as long as the term. Exceptions are logged and reported as events, and do not end the term.
  * A latch that is closed drops the calls that have not begun by the end of {@link
- * LeaderLatch#close()}. Calls may be late, but {@link Lease#isHeld()} of the given lease is always
- * accurate.
+ * LeaderLatch#close()}. If {@code elected} is still running then, or at the end of the client's
+ * {@code close()}, it is interrupted, and <b>has to stop what it has started itself</b>. Calls may
+ * be late, but {@link Lease#isHeld()} of the given lease is always accurate.
  */
 public interface LeadershipListener {
   /**

@@ -1,12 +1,15 @@
 package io.tenure.internal.recipe.election;
 
+import io.tenure.LeaderLatch;
 import io.tenure.LeadershipListener;
 import io.tenure.LossReason;
 import io.tenure.internal.concurrent.Lane;
 import io.tenure.internal.execution.Dispatcher;
+import io.tenure.internal.execution.Problems;
 import io.tenure.internal.queue.HeldLease;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.election.TermListeners.TermListener;
+import io.tenure.spi.ClientLog;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,9 +18,14 @@ import java.util.concurrent.CompletableFuture;
 
 /** Notifies a user's listener when a latch gains or loses the leadership, one call at a time. */
 final class ListenerAdapter implements TermListener {
+  private static final ClientLog log = ClientLog.of(LeaderLatch.class);
+
   private final LeadershipListener listener;
+  private final String what;
+  private final Problems problems;
   private final Dispatcher.Serial serial;
   private final Lane lane;
+  private final InterruptibleCall start = new InterruptibleCall();
   private final Map<Runnable, CompletableFuture<Void>> expected = new LinkedHashMap<>();
 
   /** Whether the listener has called {@link System#exit}, and so will never return. */
@@ -25,17 +33,26 @@ final class ListenerAdapter implements TermListener {
 
   ListenerAdapter(QueueContext context, QueuedLatch latch, LeadershipListener listener) {
     this.listener = listener;
+    this.what = "listener of election '" + latch.name() + "'";
+    this.problems = context.problems;
     this.lane = context.lane;
-    this.serial =
-        context.dispatcher.serial(
-            latch,
-            "listener of election '" + latch.name() + "'",
-            () -> lane.execute(this::giveUpExiting));
+    this.serial = context.dispatcher.serial(latch, what, () -> lane.execute(this::giveUpExiting));
   }
 
   @Override
   public void elected(HeldLease lease) {
-    serial.execute(() -> listener.elected(lease));
+    serial.execute(() -> start.run(() -> listener.elected(lease)));
+  }
+
+  /** Interrupts a call of {@code elected} for which closing has stopped waiting. */
+  void interruptStart() {
+    if (!exiting && start.interrupt()) {
+      String sentence =
+          "the %s was still in elected() when closing stopped waiting, and was interrupted; what it has started may still run beside the next leader, so return from elected() sooner, or raise drainWithin"
+              .formatted(what);
+      problems.report(what, sentence);
+      log.warn("{}", sentence);
+    }
   }
 
   @Override

@@ -19,6 +19,7 @@ import io.tenure.internal.recipe.election.TermListeners.Drain;
 import io.tenure.internal.recipe.election.TermListeners.TermListener;
 import io.tenure.internal.session.Failures;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -44,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 public final class QueuedLatch implements LeaderLatch, ClientResource {
   public static final long DEFAULT_DRAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private enum Phase {
+  enum Phase {
     NEW,
     STARTED,
     CLOSED
@@ -57,6 +58,7 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
   private final long drainNanos;
   private final @Nullable IntSupplier fitness;
   private final TermListeners listeners = new TermListeners();
+  private final DroppedListeners dropped;
   private final LeadershipFutures waiting;
   private final StandingReader standings;
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -88,12 +90,23 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
       LossPolicy policy,
       long drainNanos,
       @Nullable IntSupplier fitness) {
+    this(context, name, policy, drainNanos, fitness, new DroppedListeners(context.problems));
+  }
+
+  private QueuedLatch(
+      QueueContext context,
+      String name,
+      LossPolicy policy,
+      long drainNanos,
+      @Nullable IntSupplier fitness,
+      DroppedListeners dropped) {
     this.context = context;
     this.name = name;
     this.what = "election '" + name + "'";
     this.policy = policy;
     this.drainNanos = drainNanos;
     this.fitness = fitness;
+    this.dropped = dropped;
     this.waiting = new LeadershipFutures(context, what, this::lease);
     this.candidacy = new Candidacy(context, name, policy, fitness, this);
     this.shortTerms = new ShortTerms(context, what);
@@ -193,6 +206,7 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
     }
     if (context.resources.add(this)) {
       phase = Phase.STARTED;
+      checkListeners();
       candidacy.begin();
     } else {
       closeInLane();
@@ -239,11 +253,20 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
           } else {
             listeners.addLater(listener);
           }
+          checkListeners();
         });
   }
 
   public void remove(TermListener listener) {
-    context.lane.execute(() -> listeners.remove(listener));
+    context.lane.execute(
+        () -> {
+          listeners.remove(listener);
+          checkListeners();
+        });
+  }
+
+  private void checkListeners() {
+    dropped.update(this, phase, !listeners.ofApplication().isEmpty());
   }
 
   @Override
@@ -363,7 +386,8 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
 
   @Override
   public LeaderLatch onLoss(LossPolicy other) {
-    return new QueuedLatch(context, name, requireNonNull(other, "policy"), drainNanos, fitness);
+    return new QueuedLatch(
+        context, name, requireNonNull(other, "policy"), drainNanos, fitness, dropped);
   }
 
   @Override
@@ -371,12 +395,13 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
     if (requireNonNull(bound, "bound").isNegative()) {
       throw new IllegalArgumentException("a drain time must not be negative, but is " + bound);
     }
-    return new QueuedLatch(context, name, policy, Durations.nanos(bound), fitness);
+    return new QueuedLatch(context, name, policy, Durations.nanos(bound), fitness, dropped);
   }
 
   @Override
   public LeaderLatch fitness(IntSupplier function) {
-    return new QueuedLatch(context, name, policy, drainNanos, requireNonNull(function, "fitness"));
+    return new QueuedLatch(
+        context, name, policy, drainNanos, requireNonNull(function, "fitness"), dropped);
   }
 
   @Override
@@ -410,6 +435,7 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
     phase = Phase.CLOSED;
     waiting.close();
     shortTerms.reset();
+    checkListeners();
     if (leading == null) {
       limitWaitForRemoval();
     } else {
@@ -442,12 +468,20 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
   }
 
   private void flush() {
-    context.resources.remove(this);
+    if (context.resources.isClosed()) {
+      // The latch has to hear when the closing client stops waiting for the listeners.
+      closed.thenRun(() -> context.resources.remove(this));
+    } else {
+      context.resources.remove(this);
+    }
     listeners.flushed().whenComplete((done, error) -> context.lane.execute(this::dismiss));
   }
 
   private void dismiss() {
+    List<ListenerAdapter> dismissed = listeners.ofApplication();
     listeners.removeAll();
+    // Only now, because an interrupted listener would go on to its next call.
+    dismissed.forEach(ListenerAdapter::interruptStart);
     closed.complete(null);
   }
 
@@ -468,6 +502,7 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
       lease.lose(LossReason.CLIENT_CLOSED);
     }
     closeInLane();
+    listeners.ofApplication().forEach(ListenerAdapter::interruptStart);
   }
 
   @Override

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The listeners of one latch. */
@@ -46,6 +47,14 @@ public final class TermListeners {
 
   Collection<TermListener> present() {
     return present;
+  }
+
+  /** Returns the listeners that the application has added, without the tasks. */
+  List<ListenerAdapter> ofApplication() {
+    return Stream.concat(present.stream(), joining.stream())
+        .filter(ListenerAdapter.class::isInstance)
+        .map(ListenerAdapter.class::cast)
+        .toList();
   }
 
   void elected(HeldLease lease) {
