@@ -20,8 +20,10 @@ package io.tenure;
  * lasts as long as the term. Exceptions are logged and reported as events, and do not end the term.
  * A latch that is closed drops the calls that have not begun by the end of {@link
  * LeaderLatch#close()}. If {@code elected} is still running then, or at the end of the client's
- * {@code close()}, it is interrupted, and <b>has to stop what it has started itself</b>. Calls may
- * be late, but {@link Lease#isHeld()} of the given lease is always accurate.
+ * {@code close()}, it is interrupted, and <b>has to stop what it has started itself</b>. Closing
+ * neither awaits nor interrupts a listener that was removed. If the latch's own {@code close()} has
+ * not waited to its end, the remaining calls may still follow. Calls may be late, but {@link
+ * Lease#isHeld()} of the given lease is always accurate.
  */
 public interface LeadershipListener {
   /**

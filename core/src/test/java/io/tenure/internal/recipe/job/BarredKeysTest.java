@@ -288,8 +288,8 @@ class BarredKeysTest extends KeysFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 150", "55, 175"})
-  void anIdleLeaderResignsAfterTwoTakeoversOnceTheCallHasReturned(int takeoverSeconds, int second)
+  @CsvSource({"0, 150", "11, 175"})
+  void anIdleLeaderResignsAfterTenTakeoversOnceTheCallHasReturned(int takeoverSeconds, int second)
       throws Exception {
     takeOverIn(takeoverSeconds);
     passUntil(at(2).plusSeconds(10));

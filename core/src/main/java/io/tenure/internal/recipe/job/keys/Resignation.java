@@ -26,7 +26,6 @@ final class Resignation {
   private static final long MIN_TERM_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private static final int TAKEOVERS_PER_TERM = 10;
-  private static final int TAKEOVERS_PER_SHORT_TERM = 2;
 
   private enum Obstacle {
     UNREAD_KEYS,
@@ -126,11 +125,15 @@ final class Resignation {
   }
 
   private long minTermNanos() {
-    return mayEndEarly ? TAKEOVERS_PER_SHORT_TERM * takeoverNanos.orElseThrow() : fullTermNanos();
+    return mayEndEarly ? shortTermNanos() : fullTermNanos();
+  }
+
+  private long shortTermNanos() {
+    return TAKEOVERS_PER_TERM * takeoverNanos.orElseThrow();
   }
 
   private long fullTermNanos() {
-    return Math.max(MIN_TERM_NANOS, TAKEOVERS_PER_TERM * takeoverNanos.orElseThrow());
+    return Math.max(MIN_TERM_NANOS, shortTermNanos());
   }
 
   private void continueHold(long endsNanos) {
@@ -171,7 +174,9 @@ final class Resignation {
               case YOUNG_TERM ->
                   "its term has lasted "
                       + Durations.format(Duration.ofNanos(fullTermNanos()))
-                      + ", or sooner if a stuck call has returned and no key runs";
+                      + ", or "
+                      + Durations.format(Duration.ofNanos(shortTermNanos()))
+                      + " if a stuck call has returned and no key runs";
               case FUNCTION -> "the function for the schedules has answered";
               case ATTEMPTS -> "no other key has an attempt in progress";
             });
