@@ -779,6 +779,11 @@
                 <replaceregexp file="${json}" flags="g" match='("org\.springframework[^}]*)"requires"' replace='\1"prefers"'/>
                 <replaceregexp file="${json}" flags="g" match='("io\.micrometer"[^}]*)"requires"' replace='\1"requires": "[1.15,)", "prefers"'/>
                 <replaceregexp file="${json}" flags="g" match='("org\.mongodb"[^}]*)"requires"' replace='\1"requires": "[5.2,)", "prefers"'/>
+                <!--
+                  SLF4J 2 ignores a binding for 1.7. Programs may compile against the version 2 that they get from us, so only
+                  the runtime yields. A range would break every build that has failOnDynamicVersions().
+                -->
+                <replaceregexp file="${json}" flags="s" match='("runtimeElements".*"slf4j-api"[^}]*)"requires"' replace='\1"prefers"'/>
               </target>
             </configuration>
           </execution>

@@ -2,6 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <!-- do_not_remove: published-with-gradle-metadata -->
   <modelVersion>4.0.0</modelVersion>
 
   <parent>
@@ -18,6 +19,7 @@
 
   <properties>
     <module.name>io.tenure.servlet</module.name>
+    <gradle-metadata.phase>package</gradle-metadata.phase>
   </properties>
 
   <dependencies>

@@ -22,13 +22,6 @@ public final class ClientLog {
   private static final int CAPACITY = 1_000;
   private static final long IDLE_MILLIS = 100;
 
-  /**
-   * The service file that every SLF4J provider contains. Tenure warns if SLF4J logs nothing, but
-   * only if this file is missing too. If the file exists, the application has deliberately chosen a
-   * provider that logs nothing.
-   */
-  private static final String PROVIDER = "META-INF/services/org.slf4j.spi.SLF4JServiceProvider";
-
   private static final AtomicInteger dropped = new AtomicInteger();
   private static final AtomicInteger waiting = new AtomicInteger();
   private static final ThreadPoolExecutor writer =
@@ -42,14 +35,9 @@ public final class ClientLog {
 
   static {
     writer.allowCoreThreadTimeOut(true);
-    if (LoggerFactory.getILoggerFactory() instanceof NOPLoggerFactory
-        && ClassLoader.getSystemResource(PROVIDER) == null
-        && ClientLog.class.getResource("/" + PROVIDER) == null) {
-      write(
-          () ->
-              System.err.println(
-                  "Tenure: there is no SLF4J provider on the class path, so nothing is logged, not"
-                      + " even a lost lease. Add one, for example org.slf4j:slf4j-simple."));
+    if (LoggerFactory.getILoggerFactory() instanceof NOPLoggerFactory) {
+      SilentLog.advice(ClientLog::hasResource)
+          .ifPresent(advice -> write(() -> System.err.println("Tenure: " + advice)));
     }
   }
 
@@ -57,6 +45,11 @@ public final class ClientLog {
 
   private ClientLog(Logger logger) {
     this.logger = logger;
+  }
+
+  private static boolean hasResource(String name) {
+    return ClassLoader.getSystemResource(name) != null
+        || ClientLog.class.getResource("/" + name) != null;
   }
 
   /**

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 })
 final class GradleBuilds {
   private static final String VERSION = Maven.read("bom/pom.xml", "version");
+  private static final String PLAIN = plain("io.tenure:tenure-bom:" + VERSION);
   private static final String NEWEST_BOOT =
       Maven.read("integrations/spring-boot/pom.xml", "spring-boot.version");
 
@@ -97,7 +98,7 @@ final class GradleBuilds {
     String mongodb = tenure("backend-mongodb");
     Map<String, String> projects =
         Map.of(
-            "none", plain("io.tenure:tenure-bom:" + VERSION) + mongodb,
+            "none", PLAIN + mongodb,
             "too-old", plain(LibraryCombinations.MICRONAUT) + mongodb);
 
     Path root = Gradle.resolve("drivers", projects);
@@ -106,6 +107,48 @@ final class GradleBuilds {
       assertThat(jars(root.resolve(project)))
           .contains("mongodb-driver-sync-" + Maven.read("pom.xml", "mongodb.version") + ".jar");
     }
+  }
+
+  @Test
+  void anApplicationOnSlf4j17KeepsItsLogOrIsToldHow() throws Exception {
+    // Without the BOM, Gradle gives the two backends a mix of Netty, as the manual says.
+    String old =
+        plain("io.netty:netty-bom:" + Maven.read("pom.xml", "netty.version"))
+            + dependencies(Stream.of("org.slf4j:slf4j-simple:1.7.36"));
+    String pin = "org.slf4j:slf4j-api:1.7.36!!";
+    String lifted = old + tenure("backend-etcd", "backend-zookeeper");
+    Map<String, String> projects =
+        Map.of(
+            "kept", old + tenure("backend-postgresql", "cron", "grpc", "micrometer", "servlet"),
+            "lifted", lifted,
+            "pinned", lifted + dependencies(Stream.of(pin)));
+
+    Path root = Gradle.resolve("slf4j-1", projects);
+
+    assertThat(log(root.resolve("kept"), "postgresql")).contains("starts with Tenure");
+    assertThat(log(root.resolve("lifted"), "zookeeper")).contains(pin);
+    assertThat(log(root.resolve("pinned"), "zookeeper")).contains("starts with Tenure");
+    assertThat(log(root.resolve("pinned"), "etcd")).contains("starts with Tenure");
+  }
+
+  /** Jedis names SLF4J 1.7. */
+  @Test
+  void otherApplicationsStillGetSlf4j2() throws Exception {
+    String api = "slf4j-api-" + Maven.read("pom.xml", "slf4j.version") + ".jar";
+    String strict = "configurations.configureEach { resolutionStrategy.failOnDynamicVersions() }\n";
+    String compiles = "assert configurations.compileClasspath.asPath.contains('" + api + "')\n";
+    Map<String, String> projects =
+        Map.of(
+            "strict", PLAIN + tenure("backend-postgresql") + strict,
+            "compiles", PLAIN + tenure("backend-redis") + compiles);
+
+    assertThat(jars(Gradle.resolve("slf4j-2", projects).resolve("strict"))).contains(api);
+  }
+
+  private static String log(Path folder, String backend) throws Exception {
+    Application application = Application.with(Library.backend(backend));
+    assertThat(application.failures(folder, classPath(folder), stores.addresses())).isEmpty();
+    return Files.readString(folder.resolve(Application.LOG));
   }
 
   private static String plain(String platform) {
