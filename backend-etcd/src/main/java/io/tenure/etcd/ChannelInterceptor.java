@@ -18,6 +18,7 @@ import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.tenure.internal.connect.LibraryClash;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.time.Duration;
@@ -41,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 final class ChannelInterceptor implements ClientInterceptor {
   static final ChannelInterceptor INSTANCE = new ChannelInterceptor();
 
-  private static final String READ = KVGrpc.getRangeMethod().getFullMethodName();
+  private static final String READ = nameOfRead();
 
   /**
    * The pending probes, which are the reads that are sent only to find a client's channel. The
@@ -50,6 +51,15 @@ final class ChannelInterceptor implements ClientInterceptor {
   private final Map<String, CompletableFuture<GrpcChannel>> probes = new ConcurrentHashMap<>();
 
   private ChannelInterceptor() {}
+
+  /** This is the backend's first use of Protobuf, before a request could explain a clash. */
+  private static String nameOfRead() {
+    try {
+      return KVGrpc.getRangeMethod().getFullMethodName();
+    } catch (LinkageError e) {
+      throw new LinkageError(LibraryClash.describe(e), e);
+    }
+  }
 
   /**
    * Finds the gRPC channel of a jetcd client, by sending a read through the client that this

@@ -145,7 +145,17 @@ final class LibraryCombinations {
   static Stream<Clash> clashes() {
     Library reactor = Library.reactorNetty("1.3.0");
     String bridge = "org.jboss.logging:commons-logging-jboss-logging";
+    Library hadoop = unused("org.apache.hadoop:hadoop-common:3.4.1");
+    String protobuf = "com.google.protobuf:protobuf-java";
     return Stream.of(
+        new Clash(
+            with(hadoop, ZOOKEEPER),
+            "jars of Curator with one version",
+            with(hadoop, ZOOKEEPER, Library.curator("5.2.0"))),
+        new Clash(
+            with(ETCD, unused(protobuf + ":2.5.0")),
+            protobuf + " 3.25",
+            with(ETCD, unused(protobuf + ":3.25.9"))),
         new Clash(MIXED_NETTY, "io.netty:netty-bom", ONE_NETTY),
         // Its native library is too old for etcd's Netty, and its own request would hang.
         new Clash(
@@ -169,7 +179,14 @@ final class LibraryCombinations {
         with(LOGGER, ZOOKEEPER, reactor, unused("io.netty:netty-handler:4.2.20.Final"));
     String nettyBom = "io.netty:netty-bom:4.2.20.Final";
     String mongoBom = "org.mongodb:mongodb-driver-bom";
+    Library oldBinding = unused("org.slf4j:slf4j-simple:1.7.36");
+    String oldApi = "org.slf4j:slf4j-api:1.7.36";
+    Library core = unused("io.tenure:tenure-core:" + Maven.read("bom/pom.xml", "version"));
     return Stream.of(
+        new Clash(
+            with(core, ZOOKEEPER, oldBinding),
+            oldApi,
+            with(core, ZOOKEEPER, oldBinding, unused(oldApi))),
         // With a much older bson, the program would wait a minute for its lock.
         new Clash(
             with(LOGGER, MONGODB, unused("org.mongodb:bson:5.13.0")),
