@@ -136,7 +136,7 @@ final class JdbcAddress {
     JdbcAddress address =
         new JdbcAddress(
             Product.SQLITE,
-            requireDriver(Product.SQLITE),
+            DriverLookup.require(Product.SQLITE),
             List.of(prefix + file + (query.isEmpty() ? "" : "?" + query)),
             prefix + (Address.labelsPassword(file) ? "…" : file),
             parameters);
@@ -155,7 +155,11 @@ final class JdbcAddress {
     String prefix = Product.H2.urlPrefix();
     AddressParameters none = parameters(Address.of(prefix), UnaryOperator.identity(), List.of());
     return new JdbcAddress(
-        Product.H2, requireDriver(Product.H2), List.of(prefix + rest), prefix + database, none);
+        Product.H2,
+        DriverLookup.require(Product.H2),
+        List.of(prefix + rest),
+        prefix + database,
+        none);
   }
 
   private static JdbcAddress ofServer(Product product, Checked checked) {
@@ -167,13 +171,7 @@ final class JdbcAddress {
     String hosts = needsNoHost ? "" : checked.checkHosts(parts.hosts());
     // Check the schema here, because the builder's error would quote a part of the address.
     parameters.get("schema").ifPresent(SchemaChoice::checkName);
-    // The JDBC drivers of MySQL and MariaDB each work with both servers, so use the other driver if
-    // the driver that the URL names is not on the class path.
-    Product other = product == Product.MYSQL ? Product.MARIADB : Product.MYSQL;
-    Product speaker =
-        findDriver(product.urlPrefix()).isEmpty() && findDriver(other.urlPrefix()).isPresent()
-            ? other
-            : product;
+    Product speaker = DriverLookup.speakerFor(product);
     String mode = parts.mode().replace("//", "");
     boolean isWrapped = mode.equalsIgnoreCase(AWS_WRAPPER);
     String prefix =
@@ -188,7 +186,9 @@ final class JdbcAddress {
     JdbcAddress address =
         new JdbcAddress(
             product,
-            isWrapped ? requireWrapper(speaker, prefix) : requireDriver(speaker),
+            isWrapped
+                ? DriverLookup.requireWrapper(speaker, prefix)
+                : DriverLookup.require(speaker),
             Stream.of(candidates).map(url).toList(),
             url.apply(hosts),
             parameters);
@@ -261,33 +261,6 @@ final class JdbcAddress {
     } catch (SQLException e) {
       // The driver's message quotes the URL.
       throw new IllegalArgumentException("the JDBC driver rejects the URL's mode, hosts or path");
-    }
-  }
-
-  private static Driver requireDriver(Product product) {
-    return findDriver(product.urlPrefix())
-        .orElseThrow(
-            () -> missing("the JDBC driver for " + product.title(), product.driverArtifact()));
-  }
-
-  private static Driver requireWrapper(Product wrapped, String urlPrefix) {
-    requireDriver(wrapped);
-    return findDriver(urlPrefix)
-        .orElseThrow(
-            () -> missing("the AWS wrapper", "software.amazon.jdbc:aws-advanced-jdbc-wrapper"));
-  }
-
-  private static IllegalArgumentException missing(String driver, String artifact) {
-    return new IllegalArgumentException(
-        "%s is missing: add %s to the class path, which for the CLI is TENURE_CLASSPATH"
-            .formatted(driver, artifact));
-  }
-
-  private static Optional<Driver> findDriver(String urlPrefix) {
-    try {
-      return Optional.of(DriverManager.getDriver(urlPrefix + "//host/"));
-    } catch (SQLException e) {
-      return Optional.empty();
     }
   }
 

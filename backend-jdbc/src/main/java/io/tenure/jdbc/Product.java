@@ -6,17 +6,19 @@ import java.util.stream.Stream;
 
 /** The supported databases. */
 enum Product {
-  MYSQL("MySQL", "com.mysql:mysql-connector-j"),
-  MARIADB("MariaDB", "org.mariadb.jdbc:mariadb-java-client"),
-  SQLITE("SQLite", "org.xerial:sqlite-jdbc"),
-  H2("H2", "com.h2database:h2");
+  MYSQL("MySQL", "com.mysql:mysql-connector-j", "com.mysql.cj.jdbc.Driver"),
+  MARIADB("MariaDB", "org.mariadb.jdbc:mariadb-java-client", "org.mariadb.jdbc.Driver"),
+  SQLITE("SQLite", "org.xerial:sqlite-jdbc", "org.sqlite.JDBC"),
+  H2("H2", "com.h2database:h2", "org.h2.Driver");
 
   private final String title;
   private final String driverArtifact;
+  private final String driverClass;
 
-  Product(String title, String driverArtifact) {
+  Product(String title, String driverArtifact, String driverClass) {
     this.title = title;
     this.driverArtifact = driverArtifact;
+    this.driverClass = driverClass;
   }
 
   /** Finds a product by its scheme, or by the name that a JDBC driver reports. */
@@ -26,6 +28,10 @@ enum Product {
 
   String title() {
     return title;
+  }
+
+  String driverClass() {
+    return driverClass;
   }
 
   String driverArtifact() {

@@ -5,6 +5,7 @@ import io.tenure.internal.address.Address;
 import io.tenure.internal.address.AddressForm;
 import io.tenure.internal.address.AddressStart;
 import io.tenure.internal.support.Artifacts;
+import io.tenure.internal.support.Build;
 import io.tenure.spi.StoreProvider.Login;
 import java.util.List;
 import java.util.Optional;
@@ -175,9 +176,18 @@ public final class StoreAddress {
         .orElseThrow(
             () ->
                 Artifacts.ofScheme(scheme())
-                    .map(it -> withSchemeOnly() + " has no backend: add the dependency " + it)
+                    .map(it -> withSchemeOnly() + " has no backend: " + remedyFor(it))
                     .map(IllegalArgumentException::new)
                     .orElseGet(() -> unknown(any -> true)));
+  }
+
+  private static String remedyFor(String coordinates) {
+    return Build.of(coordinates.substring(coordinates.indexOf(':') + 1)).isEmpty()
+        ? "add the dependency " + coordinates
+        : coordinates
+            + " is on the class path, but META-INF/services does not list it. Merge the service"
+            + " files of a fat jar, with ServicesResourceTransformer in Maven or"
+            + " mergeServiceFiles() in Gradle";
   }
 
   /**

@@ -97,6 +97,12 @@ class ArtifactsTest {
         .isEmpty();
   }
 
+  @Test
+  void aBackendWhoseServiceFileWasLostIsNotSaidToBeMissing() {
+    assertThatThrownBy(() -> withVersions("1.0.0", "1.0.0", "findRedis"))
+        .hasMessageContainingAll("tenure-backend-redis is on the class path", "Merge the service");
+  }
+
   /** Runs a method of {@link Application} with its own copy of the core. */
   private Object withVersions(String core, String backend, String step) throws Throwable {
     declare("tenure-core", core);
@@ -139,6 +145,10 @@ class ArtifactsTest {
       try (CoordinationClient client = CoordinationClient.create(new Stub(ScriptedStore::new))) {
         return client.health().problems();
       }
+    }
+
+    public static Backend findRedis() {
+      return Backend.connect("redis://127.0.0.1:1");
     }
 
     public static void buildClient() {
