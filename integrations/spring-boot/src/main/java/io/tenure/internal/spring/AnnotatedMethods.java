@@ -9,6 +9,9 @@ import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.annotation.MergedAnnotation;
@@ -21,7 +24,33 @@ import org.springframework.core.type.classreading.SimpleMetadataReaderFactory;
 public final class AnnotatedMethods {
   private static final ClientLog log = ClientLog.of("io.tenure.spring.AnnotatedMethods");
 
+  private static final Misses checked = new Misses();
+  private static final Misses readable = new Misses();
+
   private AnnotatedMethods() {}
+
+  /**
+   * Remembers the annotations that a search has not found in a class, because each instance of a
+   * prototype bean would repeat it. Their names keep no class loader alive.
+   */
+  private static final class Misses extends ClassValue<Set<String>> {
+    @Override
+    protected Set<String> computeValue(Class<?> type) {
+      return ConcurrentHashMap.newKeySet();
+    }
+
+    <A> Map<Method, A> search(Class<?> type, Class<A> annotation, Supplier<Map<Method, A>> search) {
+      Set<String> absent = get(type);
+      if (absent.contains(annotation.getName())) {
+        return Map.of();
+      }
+      Map<Method, A> found = search.get();
+      if (found.isEmpty()) {
+        absent.add(annotation.getName());
+      }
+      return found;
+    }
+  }
 
   /**
    * Returns the methods of a class that have the annotation. Reflection fails if the signature of
@@ -31,6 +60,10 @@ public final class AnnotatedMethods {
    * @throws SetupException also if a composed annotation is placed where it would be ignored
    */
   public static <A extends Annotation> Map<Method, A> of(Class<?> type, Class<A> annotation) {
+    return checked.search(type, annotation, () -> check(type, annotation));
+  }
+
+  private static <A extends Annotation> Map<Method, A> check(Class<?> type, Class<A> annotation) {
     Map<Method, A> methods = read(type, annotation);
     refuseOnClass(type, annotation);
     methods.keySet().forEach(method -> refuseSeveral(method, annotation));
@@ -90,6 +123,11 @@ public final class AnnotatedMethods {
 
   /** Like {@link #of}, but finds nothing in a class whose methods cannot be read. */
   public static <A extends Annotation> Map<Method, A> ofReadable(
+      Class<?> type, Class<A> annotation) {
+    return readable.search(type, annotation, () -> reflectIfReadable(type, annotation));
+  }
+
+  private static <A extends Annotation> Map<Method, A> reflectIfReadable(
       Class<?> type, Class<A> annotation) {
     try {
       return reflect(type, annotation);
