@@ -1,5 +1,6 @@
 package io.tenure.internal.spring.lock;
 
+import io.tenure.internal.spring.SqlErrors;
 import io.tenure.spi.ClientLog;
 import io.tenure.spring.WithLock;
 import java.sql.Connection;
@@ -21,10 +22,6 @@ import org.hibernate.persister.entity.EntityPersister;
  */
 final class MissingTables {
   private static final ClientLog log = ClientLog.of(WithLock.class);
-
-  /** The SQL states for an unknown table in PostgreSQL, MySQL, MariaDB, H2, SQL Server and Db2. */
-  private static final Set<String> STATES =
-      Set.of("42P01", "42S02", "42S03", "42S04", "S0002", "42704");
 
   /** With these annotations, Hibernate loads an entity by the application's own query. */
   private static final Set<String> LOADERS = Set.of("SQLSelect", "HQLSelect", "Loader");
@@ -83,16 +80,8 @@ final class MissingTables {
         if (savepoint != null) {
           connection.rollback(savepoint);
         }
-        return isUnknownTable(e) ? Optional.of(true) : Optional.empty();
+        return SqlErrors.isUnknownTable(e) ? Optional.of(true) : Optional.empty();
       }
     }
-  }
-
-  /** Oracle and SQLite have no state of their own for it. */
-  private static boolean isUnknownTable(SQLException e) {
-    String message = String.valueOf(e.getMessage());
-    return STATES.contains(String.valueOf(e.getSQLState()))
-        || message.startsWith("ORA-00942")
-        || message.contains("no such table");
   }
 }

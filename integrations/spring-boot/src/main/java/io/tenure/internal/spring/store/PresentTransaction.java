@@ -2,6 +2,7 @@ package io.tenure.internal.spring.store;
 
 import io.tenure.internal.spring.Fencing.Answer;
 import io.tenure.internal.spring.KnownBeans;
+import io.tenure.internal.spring.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
@@ -15,6 +16,8 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.InvalidDataAccessApiUsageException;
+import org.springframework.jdbc.BadSqlGrammarException;
+import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.ConnectionHolder;
@@ -93,6 +96,23 @@ public final class PresentTransaction {
               "the transaction is read-only, but its guard has to lock a row: remove readOnly = true from the method or its caller, or do not fence a method that only reads",
               e)
           : e;
+    }
+  }
+
+  /** Like {@link #execute}, but names the cure if the guard's table is missing. */
+  public void executeOn(String table, ConnectionCallback<Boolean> work) {
+    try {
+      execute(work);
+    } catch (BadSqlGrammarException | UncategorizedSQLException e) {
+      if (!(e.getCause() instanceof SQLException cause) || !SqlErrors.isUnknownTable(cause)) {
+        throw e;
+      }
+      String advice =
+          "the guard's table %s does not exist, and a new one would admit the tokens of former holders, so Tenure does not create it now: create it in a migration, or call JdbcFencingGuard.createTable"
+              .formatted(table);
+      throw e instanceof BadSqlGrammarException
+          ? new BadSqlGrammarException(advice, table, cause)
+          : new UncategorizedSQLException(advice, null, cause);
     }
   }
 
