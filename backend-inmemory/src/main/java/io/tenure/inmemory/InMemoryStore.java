@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tenure.Versioned;
+import io.tenure.inmemory.model.RevisionClock;
 import io.tenure.inmemory.model.StoreModel;
 import io.tenure.inmemory.model.StoredSession;
 import io.tenure.spi.ClientLog;
@@ -89,6 +90,12 @@ public final class InMemoryStore {
    * timer cancelled. Both actions are queued in the outbox, and run after the lock is released.
    */
   private final class Model extends StoreModel {
+    @Override
+    protected long nextRevision() {
+      long lowest = ticker instanceof RevisionClock clock ? clock.epochMicros() : 0;
+      return raise(Math.max(1, lowest - super.revision()));
+    }
+
     @Override
     protected void changed(QueueName queue, Detail detail) {
       for (MemoryWatch watch : watches()) {

@@ -2,11 +2,14 @@ package io.tenure.spring;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.internal.spring.Libraries;
 import io.tenure.internal.spring.store.BundleFiles;
 import io.tenure.internal.spring.store.DatabaseStore;
+import io.tenure.internal.spring.store.MemoryStore;
 import io.tenure.internal.spring.store.MongoStore;
 import io.tenure.internal.spring.store.RedisDetails;
+import io.tenure.internal.spring.store.StoreProperties;
 import io.tenure.internal.spring.store.StoreUri;
 import io.tenure.internal.spring.store.TestStores;
 import io.tenure.spi.Backend;
@@ -40,9 +43,12 @@ final class BackendChoice {
 
   Backend backend(Consumer<String> warnings) {
     StoreUri.Settings settings = properties.settings(tls(), warnings);
+    StoreProperties.TENURE.reportPlaceholders(context, warnings);
     String store = properties.store();
     if (store != null && !store.isBlank()) {
-      return StoreUri.backend(store, properties.username(), properties.password(), settings);
+      Backend named =
+          StoreUri.backend(store, properties.username(), properties.password(), settings);
+      return named instanceof InMemoryBackend ? memory(warnings) : named;
     }
     if (properties.username() != null || properties.password() != null) {
       throw notSet(", but tenure.username or tenure.password is");
@@ -54,22 +60,33 @@ final class BackendChoice {
     boolean usesDatabase = source.isPresent() && context.containsBean(DatabaseStore.BEAN);
     Optional<RedisDetails> redis = usesDatabase ? Optional.empty() : RedisDetails.of(context);
     if (redis.isPresent() && hasRedisBackend()) {
+      StoreProperties.REDIS.reportPlaceholders(context, warnings);
       return redis.get().backend(settings, files);
     }
-    Optional<Backend> forTest = source.flatMap(database -> TestStores.find(context, database));
+    Optional<Backend> forTest = TestStores.find(context, source);
     if (forTest.isPresent()) {
       return forTest.get();
     }
     if (usesDatabase) {
+      StoreProperties.DATABASE.reportPlaceholders(context, warnings);
       return context.getBean(DatabaseStore.class).backend(settings, properties.parsedLeaseTtl());
     }
     // If another store's backend is on the class path, a replica that lacks that store's setting
     // must fail instead of electing a leader of its own in MongoDB.
     List<String> schemes = StoreUri.schemes();
     if (!schemes.isEmpty() && schemes.stream().allMatch(scheme -> scheme.startsWith("mongodb"))) {
+      StoreProperties.mongo(context).reportPlaceholders(context, warnings);
       return new MongoStore(context).backend(settings);
     }
     throw noStore(source, redis.isPresent());
+  }
+
+  private Backend memory(Consumer<String> warnings) {
+    MemoryStore memory = new MemoryStore(context);
+    if (!properties.singleProcess()) {
+      memory.warning().ifPresent(warnings);
+    }
+    return memory.backend();
   }
 
   private boolean hasRedisBackend() {
@@ -110,7 +127,8 @@ final class BackendChoice {
     }
     if (source.isEmpty() && Libraries.HAS_MONGO && StoreUri.schemes().isEmpty()) {
       return new IllegalArgumentException(
-          "tenure.store is not set, and the application has MongoDB: add the dependency io.tenure:tenure-backend-mongodb, or for a single process set tenure.store=memory:");
+          "tenure.store is not set, and the application has MongoDB: add the dependency io.tenure:tenure-backend-mongodb, or "
+              + MemoryStore.ADVICE);
     }
     return source
         .flatMap(DatabaseStore::productOf)
@@ -124,7 +142,8 @@ final class BackendChoice {
         "tenure.store is not set"
             + circumstance
             + (schemes.isEmpty()
-                ? ": add a backend such as io.tenure:tenure-backend-postgresql, or for a single process set tenure.store=memory:"
+                ? ": add a backend such as io.tenure:tenure-backend-postgresql, or "
+                    + MemoryStore.ADVICE
                 : ": set it to an address that begins with " + String.join(" or ", schemes)));
   }
 }

@@ -43,6 +43,7 @@ import org.springframework.core.env.Environment;
  * @param crashDirectory the directory through which other clients on this machine notice a crash
  * @param allowTwoHoldersAfterDataLoss whether to turn off the quarantine of Redis, MySQL and
  *     MariaDB
+ * @param singleProcess whether {@code memory:} is deliberate beside a store that replicas can share
  * @param refreshEntities whether locked methods refresh JPA entities. Their post-processor exists
  *     before this record, and reads the property itself
  * @param ssl the properties for TLS
@@ -66,6 +67,7 @@ record TenureProperties(
     @Nullable Integer maxWaitingInOutage,
     @Nullable String crashDirectory,
     @DefaultValue("false") boolean allowTwoHoldersAfterDataLoss,
+    @DefaultValue("false") boolean singleProcess,
     @Nullable Boolean refreshEntities,
     @DefaultValue Ssl ssl,
     @DefaultValue Jobs jobs,

@@ -3,18 +3,22 @@ package io.tenure.internal.spring;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.util.ClassUtils;
 
 /** Looks at the application's beans without creating a lazy one, whose creation may fail. */
 public final class KnownBeans {
   private KnownBeans() {}
 
   /** Returns the names of a type's beans. One that does not exist yet has its declared type. */
-  public static List<String> names(ConfigurableListableBeanFactory beans, Class<?> type) {
+  public static List<String> names(ListableBeanFactory beans, Class<?> type) {
     return List.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, type));
   }
 
@@ -34,6 +38,17 @@ public final class KnownBeans {
         && (factory.containsLocalBean(name)
             ? factory.containsSingleton(name)
             : isCreated(factory.getParentBeanFactory(), name));
+  }
+
+  /** Tells whether the application has a client of MongoDB, or Spring Data's factory for one. */
+  public static boolean includeMongo(ApplicationContext context) {
+    ClassLoader loader = context.getClassLoader();
+    return Stream.of(
+            "com.mongodb.client.MongoClient",
+            Libraries.REACTIVE_MONGO_CLIENT,
+            "org.springframework.data.mongodb.MongoDatabaseFactory")
+        .filter(type -> ClassUtils.isPresent(type, loader))
+        .anyMatch(type -> !names(context, ClassUtils.resolveClassName(type, loader)).isEmpty());
   }
 
   public static boolean isPrimary(ConfigurableListableBeanFactory beans, String name) {

@@ -63,6 +63,10 @@ public final class DatabaseStore {
   /** Returns empty if the database is down. */
   public static Optional<String> productOf(DataSource source) {
     try (Connection connection = source.getConnection()) {
+      if (connection == null) {
+        throw new IllegalArgumentException(
+            "tenure.store is not set, and the DataSource returns no connection: if it is a mock, set tenure.store=memory: in the test");
+      }
       return Optional.of(connection.getMetaData().getDatabaseProductName());
     } catch (SQLException e) {
       return Optional.empty();
@@ -80,7 +84,8 @@ public final class DatabaseStore {
       case "PostgreSQL" -> ": add the dependency io.tenure:tenure-backend-postgresql";
       case "MySQL", "MariaDB" -> ": add the dependency io.tenure:tenure-backend-jdbc";
       default ->
-          ", which cannot keep leases for several replicas: check spring.datasource.url, name a store, or for a single process set tenure.store=memory:";
+          ", which cannot keep leases for several replicas: check spring.datasource.url, name a store, or "
+              + MemoryStore.ADVICE;
     };
   }
 

@@ -8,10 +8,8 @@ import io.tenure.mongodb.MongoBackend;
 import io.tenure.spi.Backend;
 import java.util.List;
 import java.util.Optional;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.data.mongodb.MongoDatabaseFactory;
-import org.springframework.util.ClassUtils;
 
 /**
  * Uses the application's MongoDB as the store. This class is loaded only if {@code
@@ -19,17 +17,11 @@ import org.springframework.util.ClassUtils;
  */
 public final class MongoStore {
   private final ApplicationContext context;
-
-  /** Spring Boot 4 ignores the properties of Spring Boot 3, and the other way round. */
   private final String prefix;
 
   public MongoStore(ApplicationContext context) {
     this.context = context;
-    boolean isBoot3 =
-        ClassUtils.isPresent(
-            "org.springframework.boot.autoconfigure.mongo.MongoProperties",
-            context.getClassLoader());
-    prefix = isBoot3 ? "spring.data.mongodb." : "spring.mongodb.";
+    prefix = StoreProperties.mongo(context).prefix();
   }
 
   /**
@@ -78,9 +70,7 @@ public final class MongoStore {
   }
 
   private Optional<String> property(String name) {
-    String value =
-        Binder.get(context.getEnvironment()).bind(prefix + name, String.class).orElseGet(() -> "");
-    return Optional.of(value.strip()).filter(text -> !text.isEmpty());
+    return StoreProperties.value(context, prefix + name);
   }
 
   private static IllegalArgumentException notSet(String reason) {

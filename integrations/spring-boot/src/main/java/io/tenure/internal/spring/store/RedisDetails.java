@@ -1,10 +1,10 @@
 package io.tenure.internal.spring.store;
 
+import static io.tenure.internal.spring.store.Getters.get;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.tenure.spi.Backend;
 import io.tenure.spi.StoreAccess;
-import java.lang.reflect.Method;
 import java.net.URLEncoder;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +14,6 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.context.ApplicationContext;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Spring Boot's connection details for Redis. They are read by reflection, because Spring Boot 3
@@ -50,6 +49,16 @@ public final class RedisDetails {
                         .getIfUnique()))
         .findFirst()
         .flatMap(details -> configured(details, Binder.get(context.getEnvironment())));
+  }
+
+  /** Tells whether the application names a server. This method never throws. */
+  static boolean isConfigured(ApplicationContext context) {
+    try {
+      return StoreProperties.REDIS.isAnySet(context) || of(context).isPresent();
+    } catch (RuntimeException e) {
+      // Spring reports this itself if the application uses Redis.
+      return false;
+    }
   }
 
   private static Optional<RedisDetails> configured(Object details, Binder properties) {
@@ -138,15 +147,5 @@ public final class RedisDetails {
 
   private static Optional<String> text(Object target, String getter) {
     return get(target, getter).map(Object::toString).filter(text -> !text.isEmpty());
-  }
-
-  /** Returns empty if the value is null, or if this version of Spring Boot lacks the getter. */
-  private static Optional<Object> get(Object target, String getter) {
-    Method method = ReflectionUtils.findMethod(target.getClass(), getter);
-    if (method == null) {
-      return Optional.empty();
-    }
-    ReflectionUtils.makeAccessible(method);
-    return Optional.ofNullable(ReflectionUtils.invokeMethod(method, target));
   }
 }

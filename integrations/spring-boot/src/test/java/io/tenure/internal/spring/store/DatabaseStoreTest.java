@@ -190,7 +190,9 @@ class DatabaseStoreTest {
                         new SetupFailureAnalyzer()
                             .analyze(context.getStartupFailure())
                             .getDescription())
-                    .contains("the application's database is H2", "set tenure.store=memory:"));
+                    .contains(
+                        "the application's database is H2",
+                        "set tenure.store=memory: in a profile"));
     application(H2)
         .withPropertyValues("tenure.store=memory:")
         .run(context -> assertThat(context).hasSingleBean(CoordinationClient.class));

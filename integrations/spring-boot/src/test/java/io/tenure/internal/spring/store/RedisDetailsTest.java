@@ -42,7 +42,7 @@ class RedisDetailsTest {
   }
 
   /** The beans are lazy, so that Spring Data itself connects to nothing. */
-  private static ApplicationContextRunner application(String... properties) {
+  static ApplicationContextRunner application(String... properties) {
     return new ApplicationContextRunner()
         .withConfiguration(
             AutoConfigurations.of(type("RedisAutoConfiguration"), SslAutoConfiguration.class))
@@ -54,7 +54,7 @@ class RedisDetailsTest {
             Stream.of(properties).map(it -> "spring.data.redis." + it).toArray(String[]::new));
   }
 
-  private static ApplicationContextRunner withTenure(ApplicationContextRunner application) {
+  static ApplicationContextRunner withTenure(ApplicationContextRunner application) {
     return application
         .withConfiguration(AutoConfigurations.of(TenureAutoConfiguration.class))
         .withPropertyValues("tenure.allow-two-holders-after-data-loss=true", "tenure.lease-ttl=5m");

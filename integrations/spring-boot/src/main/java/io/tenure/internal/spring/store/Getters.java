@@ -1,0 +1,20 @@
+package io.tenure.internal.spring.store;
+
+import java.lang.reflect.Method;
+import java.util.Optional;
+import org.springframework.util.ReflectionUtils;
+
+/** Reads the settings of objects whose types differ between libraries or their versions. */
+final class Getters {
+  private Getters() {}
+
+  /** Returns empty if the value is null, or if the object lacks the getter. */
+  static Optional<Object> get(Object target, String getter) {
+    Method method = ReflectionUtils.findMethod(target.getClass(), getter);
+    if (method == null) {
+      return Optional.empty();
+    }
+    ReflectionUtils.makeAccessible(method);
+    return Optional.ofNullable(ReflectionUtils.invokeMethod(method, target));
+  }
+}

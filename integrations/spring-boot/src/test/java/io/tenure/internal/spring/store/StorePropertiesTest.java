@@ -1,0 +1,62 @@
+package io.tenure.internal.spring.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.CoordinationClient;
+import io.tenure.spring.TenureAutoConfiguration;
+import java.util.ArrayList;
+import java.util.List;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+@Tag("slow")
+class StorePropertiesTest {
+  /** This database is down, and is thus assumed to be PostgreSQL. */
+  private final ApplicationContextRunner application =
+      new ApplicationContextRunner()
+          .withConfiguration(AutoConfigurations.of(TenureAutoConfiguration.class))
+          .withBean(DataSource.class, () -> new DriverManagerDataSource("jdbc:none:"));
+
+  private static List<String> problems(ApplicationContextRunner application) {
+    List<String> problems = new ArrayList<>();
+    application.run(
+        context -> problems.addAll(context.getBean(CoordinationClient.class).health().problems()));
+    return problems;
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "tenure.store, postgresql://app:hunter2@127.0.0.1:1/${SHOP}",
+    "tenure.schema, ${SHOP}",
+    "spring.datasource.url, jdbc:postgresql://db/app?password=hunter2&currentSchema=${SHOP}",
+    "spring.datasource.hikari.schema, shop_${SHOP}",
+    "spring.datasource.hikari.data-source-properties.currentSchema, ${SHOP}"
+  })
+  void aPlaceholderIsReportedUntilItsVariableIsSet(String property, String value) {
+    ApplicationContextRunner unset = application.withPropertyValues(property + "=" + value);
+
+    assertThat(problems(unset))
+        .singleElement()
+        .asString()
+        .startsWith(property.replace("tSchema", "t-schema") + " contains a placeholder")
+        .doesNotContain("hunter2");
+    assertThat(problems(unset.withPropertyValues("SHOP=shop"))).isEmpty();
+  }
+
+  @Test
+  void thePropertiesOfRedisCountOnlyIfItIsTheStore() {
+    ApplicationContextRunner redis =
+        RedisDetailsTest.withTenure(
+            RedisDetailsTest.application("sentinel.master=${SHOP}", "sentinel.nodes=127.0.0.1:1"));
+
+    assertThat(problems(redis)).anyMatch(it -> it.contains("master contains a placeholder"));
+    assertThat(problems(application.withPropertyValues("spring.data.redis.host=${SHOP}")))
+        .isEmpty();
+  }
+}
