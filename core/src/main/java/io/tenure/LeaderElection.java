@@ -66,6 +66,12 @@ public interface LeaderElection {
    * a time, in order, on the client's executor. Intermediate changes may be skipped, but the latest
    * state is always reported. The observation recovers from store outages.
    *
+   * <p>A change of the leader's {@linkplain LeaderLatch#updateMetadata metadata} is reported too,
+   * so compare the tokens to recognize a new term. Metadata carries over into a latch's later
+   * terms, so a new leader may still show what it published in an earlier one.
+   *
+   * <p>An observer that is cut off from the store gets no call, and so keeps its last leader.
+   *
    * @param observer receives the leader, or empty while there is none; an exception that it throws
    *     is logged and does not end the observation
    * @return a subscription that ends the observation when it is closed
