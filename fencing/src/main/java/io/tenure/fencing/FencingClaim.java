@@ -87,11 +87,12 @@ public record FencingClaim(String name, String owner, FencingToken token, Option
    * @param owner the id that the client was built with
    * @return the claim
    * @throws IllegalArgumentException if the owner is not allowed
-   * @throws io.tenure.LeaseLostException if the lease is that of a key's stuck attempt
+   * @throws io.tenure.LeaseLostException if the lease is that of a job's attempt that Tenure has
+   *     stopped
    */
   public static FencingClaim of(Lease lease, String owner) {
-    // The receiver would accept the token of a stuck key's attempt, because the term goes on.
-    AttemptLease.refuseIfStuck(lease);
+    // The receiver would accept the token of a stopped attempt, because the term goes on.
+    AttemptLease.refuseIfEnded(lease);
     return new FencingClaim(lease.name(), owner, lease.token(), OptionalLong.empty());
   }
 

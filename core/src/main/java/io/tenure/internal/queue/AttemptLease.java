@@ -5,31 +5,38 @@ import io.tenure.Lease;
 import io.tenure.LeaseLostException;
 import io.tenure.LossReason;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The lease of a term as one attempt of a job's key sees it. Once that attempt is stuck, the view
- * behaves like a released lease, while the term goes on for the other keys. It is thread-safe.
+ * The lease of a term as one attempt sees it, in a job with keys or a time limit. The view ends
+ * when the attempt is stuck, or returns after its time limit or a cancel. It then behaves like a
+ * released lease, while the term may go on. It is thread-safe.
  */
 public final class AttemptLease implements Lease {
   private final HeldLease term;
-  private final String key;
+  private final Optional<String> key;
   private final CompletableFuture<Void> stuck = new CompletableFuture<>();
 
-  public AttemptLease(HeldLease term, String key) {
+  /** What the work has done to end this view, or empty if the view has not ended. */
+  private volatile Optional<String> end = Optional.empty();
+
+  public AttemptLease(HeldLease term, Optional<String> key) {
     this.term = term;
     this.key = key;
   }
 
-  /** Throws {@link LeaseLostException} for the lease of a stuck attempt, and accepts any other. */
-  public static void refuseIfStuck(Lease lease) {
-    if (lease instanceof AttemptLease view && view.stuck.isDone()) {
+  /** Throws {@link LeaseLostException} for a view that has ended, and accepts any other lease. */
+  public static void refuseIfEnded(Lease lease) {
+    if (lease instanceof AttemptLease view && view.end.isPresent()) {
+      String whom = view.key.map(it -> "the key '" + it + "'").orElse("this attempt");
       throw new LeaseLostException(
           view.name(),
           view.token(),
           view.term.lossReason(),
-          "has ended for the key '" + view.key + "', whose work has ignored its interrupt");
+          "has ended for " + whom + ", whose work " + view.end.get());
     }
   }
 
@@ -37,11 +44,17 @@ public final class AttemptLease implements Lease {
     return term;
   }
 
-  public String key() {
+  public Optional<String> key() {
     return key;
   }
 
+  /** Ends the view of an attempt that has returned after its time limit or a cancel. */
+  public void markStopped() {
+    end = Optional.of("has timed out or was cancelled");
+  }
+
   public void markStuck() {
+    end = Optional.of("has ignored its interrupt");
     stuck.complete(null);
   }
 
@@ -62,18 +75,18 @@ public final class AttemptLease implements Lease {
 
   @Override
   public boolean isHeld() {
-    return !stuck.isDone() && term.isHeld();
+    return end.isEmpty() && term.isHeld();
   }
 
   @Override
   public Duration remaining() {
-    return stuck.isDone() ? Duration.ZERO : term.remaining();
+    return end.isPresent() ? Duration.ZERO : term.remaining();
   }
 
   @Override
   public Lease ensureHeld(Duration atLeast) {
     term.ensureHeld(atLeast);
-    refuseIfStuck(this);
+    refuseIfEnded(this);
     return this;
   }
 
@@ -85,14 +98,32 @@ public final class AttemptLease implements Lease {
 
   @Override
   public CompletionStage<Void> releaseAsync() {
-    return stuck.isDone() ? stuck.minimalCompletionStage() : term.releaseAsync();
+    return end.isPresent() ? CompletableFuture.completedStage(null) : term.releaseAsync();
   }
 
   @Override
   public void close() {
-    if (!stuck.isDone()) {
+    if (end.isEmpty()) {
       term.close();
     }
+  }
+
+  /**
+   * Without keys, the views of a term are equal, so that work can recognize a new term by its
+   * lease.
+   */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return this == other
+        || (other instanceof AttemptLease view
+            && term == view.term
+            && key.isEmpty()
+            && view.key.isEmpty());
+  }
+
+  @Override
+  public int hashCode() {
+    return key.isEmpty() ? term.hashCode() : System.identityHashCode(this);
   }
 
   @Override

@@ -83,7 +83,8 @@ public final class SpringFencingGuard implements BeanFactoryAware {
    *
    * @param lease the lease under which the transaction writes
    * @throws io.tenure.fencing.StaleTokenException if there is a newer holder
-   * @throws io.tenure.LeaseLostException if the lease is that of a key's stuck attempt
+   * @throws io.tenure.LeaseLostException if the lease is that of a job's attempt that Tenure has
+   *     stopped
    * @throws IllegalStateException if there is no transaction of this guard's data source, or if a
    *     suspended transaction of this thread has admitted the same name
    * @throws org.springframework.dao.DataAccessException if the database refuses. After a {@link
@@ -96,8 +97,8 @@ public final class SpringFencingGuard implements BeanFactoryAware {
   private record Row(DataSource source, String table, String resource) {}
 
   void admit(String resource, Lease lease) {
-    // The token of a key's stuck attempt would be admitted, because the term continues.
-    AttemptLease.refuseIfStuck(lease);
+    // The token of a stopped attempt would be admitted, because the term continues.
+    AttemptLease.refuseIfEnded(lease);
     Row row = new Row(transaction.dataSource(), table, resource);
     SuspendedClaims.refuseLocked(row, resource);
     transaction.execute(

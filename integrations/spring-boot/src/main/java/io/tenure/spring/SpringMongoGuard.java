@@ -55,7 +55,8 @@ public final class SpringMongoGuard {
    *
    * @param lease the lease under which the transaction writes
    * @throws io.tenure.fencing.StaleTokenException if there is a newer holder
-   * @throws io.tenure.LeaseLostException if the lease is that of a key's stuck attempt
+   * @throws io.tenure.LeaseLostException if the lease is that of a job's attempt that Tenure has
+   *     stopped
    * @throws IllegalStateException if there is no transaction of this guard's database, if the
    *     server is standalone, or if a suspended transaction of this thread has admitted the name
    * @throws org.springframework.dao.DataAccessException if MongoDB refuses. After a write conflict,
@@ -68,8 +69,8 @@ public final class SpringMongoGuard {
   private record Mark(MongoDatabaseFactory database, String collection, String resource) {}
 
   void admit(Map<String, Lease> leases) {
-    // The token of a key's stuck attempt would be admitted, because the term continues.
-    leases.values().forEach(AttemptLease::refuseIfStuck);
+    // The token of a stopped attempt would be admitted, because the term continues.
+    leases.values().forEach(AttemptLease::refuseIfEnded);
     ClientSession session =
         MongoTransactions.session(database)
             .orElseThrow(

@@ -140,6 +140,7 @@ final class KeyIncidentProgram implements Consumer<Simulation> {
         }
         times.add(call.key(), due);
       } finally {
+        leases.attemptReturns(call.key(), lease);
         calls.remove(call);
       }
     }

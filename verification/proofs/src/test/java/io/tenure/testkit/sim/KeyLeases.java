@@ -24,7 +24,14 @@ final class KeyLeases {
     latest.put(new Use(key, lease.token()), lease);
   }
 
-  /** Only the lease of a stuck attempt ends before the other leases of its term. */
+  /** Forgets an attempt that is not stuck, because its lease may end once it has returned. */
+  void attemptReturns(String key, Lease lease) {
+    if (lease.isHeld()) {
+      latest.remove(new Use(key, lease.token()));
+    }
+  }
+
+  /** Only the lease of a stuck attempt ends during the attempt, while its term goes on. */
   boolean isBarred(String key, Lease ofTerm) {
     Lease before = latest.get(new Use(key, ofTerm.token()));
     return before != null && !before.isHeld() && ofTerm.isHeld();

@@ -75,7 +75,10 @@ public final class Attempt {
     this.policy = scope.policy();
     this.run = run;
     this.id = scope.id();
-    this.lease = id.key().isPresent() ? new AttemptLease(term.lease, id.key().get()) : term.lease;
+    this.lease =
+        id.key().isPresent() || policy.timeLimit().isPresent()
+            ? new AttemptLease(term.lease, id.key())
+            : term.lease;
     this.started = context.config.clock().instant();
     this.startedNanos = context.ticker.read();
 
@@ -111,6 +114,10 @@ public final class Attempt {
   private JobRun result(Optional<Throwable> thrown) {
     Optional<Exception> reason = stopped();
     if (reason.isPresent()) {
+      // The interrupt has not reached any threads to which the work has passed its lease.
+      if (lease instanceof AttemptLease view) {
+        view.markStopped();
+      }
       // The interrupt was meant for the work, and must not disturb the requests that follow.
       Thread.interrupted();
       thrown.ifPresent(reason.get()::addSuppressed);

@@ -305,7 +305,7 @@ final class FencedRun {
   }
 
   private void checkMain(GuardedTransaction main, Lease lease) {
-    AttemptLease.refuseIfStuck(lease);
+    AttemptLease.refuseIfEnded(lease);
     SecondTransaction.checkMain(main.status(), dataSource(Fencing.mainManager(beans)));
   }
 

@@ -37,7 +37,7 @@ final class StuckTransaction implements AutoCloseable {
   StuckTransaction(CoordinationClient client, Lease lease) {
     this.lease = lease;
     this.events = client.onEvent(this::abortIfStuck);
-    if (lease instanceof AttemptLease ofKey) {
+    if (lease instanceof AttemptLease ofKey && ofKey.key().isPresent()) {
       // The term outlasts a stuck key, and the other keys share its token.
       ofKey.whenStuck(this::abortAll);
     }
@@ -55,7 +55,7 @@ final class StuckTransaction implements AutoCloseable {
           body.run();
           // The abort may still be on its way, and MongoDB's transaction has no connection to
           // abort.
-          AttemptLease.refuseIfStuck(lease);
+          AttemptLease.refuseIfEnded(lease);
         } finally {
           replace(List.of());
         }
@@ -111,7 +111,10 @@ final class StuckTransaction implements AutoCloseable {
   }
 
   private void abort(Connection connection) {
-    String key = lease instanceof AttemptLease ofKey ? "key '" + ofKey.key() + "' of " : "";
+    String key =
+        lease instanceof AttemptLease view
+            ? view.key().map(it -> "key '" + it + "' of ").orElse("")
+            : "";
     try {
       connection.abort(Runnable::run);
       log.warn(

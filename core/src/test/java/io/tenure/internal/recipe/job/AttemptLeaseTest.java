@@ -1,0 +1,105 @@
+package io.tenure.internal.recipe.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.CoordinationClient;
+import io.tenure.CoordinationEvent;
+import io.tenure.JobEvent;
+import io.tenure.Lease;
+import io.tenure.LeaseLostException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the threads to which an attempt has passed its lease see after that attempt. */
+class AttemptLeaseTest extends KeysFixture {
+  private final List<Lease> leases = new ArrayList<>();
+  private final List<Boolean> firstWasHeld = new ArrayList<>();
+
+  private CoordinationClient start(boolean hasKeys) {
+    settings = job -> job.timeLimit(MINUTE.multipliedBy(2));
+    work = this::waitInFirstAttempt;
+    works.put("k", work);
+    hourly("k");
+    return hasKeys ? keyed("a") : replica("a");
+  }
+
+  private void waitInFirstAttempt(Lease lease, Instant due) throws Exception {
+    leases.add(lease);
+    firstWasHeld.add(leases.get(0).isHeld());
+    if (leases.size() == 1) {
+      take(HOUR).run(lease, due);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTimeLimitEndsTheAttemptsLeaseBeforeTheRetry(boolean hasKeys) {
+    CoordinationClient client = start(hasKeys);
+    passUntil(at(30));
+
+    assertThatOnlyTheFirstLeaseHasEnded(client);
+    assertThat(leases.stream().distinct()).hasSize(hasKeys ? 2 : 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCancelEndsTheAttemptsLease(boolean hasKeys) throws InterruptedException {
+    CoordinationClient client = start(hasKeys);
+    passUntil(NOON.plusSeconds(1));
+    assertThat((hasKeys ? jobs.forKey("k") : jobs).cancel(JOB, NOON)).isTrue();
+    passUntil(at(1));
+    assertThat(leases.get(0).isHeld()).isFalse();
+    passUntil(at(61));
+
+    assertThatOnlyTheFirstLeaseHasEnded(client);
+  }
+
+  private void assertThatOnlyTheFirstLeaseHasEnded(CoordinationClient client) {
+    Lease first = leases.get(0);
+    assertThat(firstWasHeld).containsExactly(true, false);
+    assertThat(first.remaining()).isZero();
+    assertThatThrownBy(() -> first.ensureHeld(Duration.ZERO))
+        .isInstanceOf(LeaseLostException.class)
+        .hasMessageContaining("timed out or was cancelled");
+
+    first.close();
+    assertThat(first.releaseAsync().toCompletableFuture()).isDone();
+
+    assertThat(problems(client)).isEmpty();
+    assertThat(leases.get(1).isHeld()).isTrue();
+    assertThat(leases.get(1).token()).isEqualTo(first.token());
+    assertThat(first.lost().toCompletableFuture()).isNotDone();
+    assertThat(events(CoordinationEvent.Resigning.class)).isEmpty();
+    assertThat(events(JobEvent.KeyStuck.class)).isEmpty();
+  }
+
+  @Test
+  void anInterruptedAttemptKeepsItsLeaseUntilItReturns() {
+    start(false);
+    work =
+        (lease, due) -> {
+          hang(Duration.ofSeconds(125)).run(lease, due);
+          firstWasHeld.add(lease.isHeld());
+        };
+    passUntil(at(3));
+
+    assertThat(firstWasHeld).containsExactly(true);
+  }
+
+  @Test
+  void theLeasesOfTwoTermsDiffer() {
+    CoordinationClient first = start(false);
+    replica("b");
+    passUntil(at(3));
+    first.close();
+    passUntil(at(30));
+
+    assertThat(leases).hasSize(2).doesNotHaveDuplicates();
+  }
+}
