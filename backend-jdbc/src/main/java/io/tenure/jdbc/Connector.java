@@ -1,6 +1,7 @@
 package io.tenure.jdbc;
 
 import io.tenure.internal.connect.RefusedPasswords;
+import io.tenure.internal.tls.MisplacedSecrets;
 import io.tenure.internal.tls.PemFault;
 import io.tenure.internal.tls.PemFile;
 import io.tenure.internal.tls.TlsFiles;
@@ -133,6 +134,10 @@ final class Connector {
     } catch (StoreException suspension) {
       throw new SQLException(suspension.getMessage(), suspension);
     } catch (SQLException e) {
+      Optional<String> hidden = MisplacedSecrets.quotedBy(e, properties);
+      if (hidden.isPresent()) {
+        throw new SQLException(hidden.get(), e.getSQLState());
+      }
       if (MySqlErrors.isWrongPassword(e)) {
         passwords.refused(url, password);
       } else if (fault.isPresent()) {

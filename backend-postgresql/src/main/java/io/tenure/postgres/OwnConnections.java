@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.tenure.internal.connect.RefusedPasswords;
 import io.tenure.internal.postgres.PemSocketFactory;
+import io.tenure.internal.tls.MisplacedSecrets;
 import io.tenure.internal.warning.Warnings;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -144,6 +145,10 @@ final class OwnConnections implements Connector {
       hasConnected = true;
       return connection;
     } catch (SQLException e) {
+      Optional<String> hidden = MisplacedSecrets.quotedBy(e, properties);
+      if (hidden.isPresent()) {
+        throw new SQLException(hidden.get(), e.getSQLState());
+      }
       files.blameFor(e);
       if (Failures.isRefusedLogin(e)) {
         refused.refused(hosts, password(properties));

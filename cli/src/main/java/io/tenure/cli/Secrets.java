@@ -24,9 +24,9 @@ final class Secrets {
     try {
       return SettingText.credential(file);
     } catch (IOException e) {
-      /* Do not print the file's name: users may have given the secret itself by mistake. */
+      // Leave out the file's name and the cause, because the name may be the secret itself.
       throw new IllegalArgumentException(
-          "cannot read the file with the secret: " + e.getClass().getSimpleName(), e);
+          "cannot read the file with the secret: " + e.getClass().getSimpleName());
     }
   }
 }

@@ -142,7 +142,7 @@ record StoreOptions(CommandLine line, Map<String, String> environment) {
     } catch (InvalidPathException e) {
       // Do not print the argument, because it may be a misplaced secret.
       throw new IllegalArgumentException(
-          "this locale cannot encode the file name after " + option + LocaleText.REMEDY, e);
+          "this locale cannot encode the file name after " + option + LocaleText.REMEDY);
     }
   }
 }

@@ -3,9 +3,11 @@ package io.tenure.cli;
 import static io.tenure.internal.testkit.FirstConnections.leads;
 import static io.tenure.internal.testkit.FirstConnections.refused;
 import static io.tenure.internal.testkit.FirstConnections.unavailable;
+import static io.tenure.internal.testkit.MistypedAddresses.printed;
 import static io.tenure.testkit.Eventually.answer;
 import static io.tenure.testkit.Eventually.eventually;
 import static io.tenure.testkit.Eventually.failure;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
@@ -19,6 +21,7 @@ import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
 import io.tenure.testkit.server.TlsFiles;
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -26,6 +29,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
 import java.util.Base64;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -82,6 +86,9 @@ class UnusablePemFilesTest {
           () -> checkTrust(server.url() + "&trust=", server),
           () -> check(app + "&sslkey=" + key + "&sslcert=", chain, key, "no certificate"),
           () -> check(app + "&sslcert=" + chain + "&sslkey=", key, chain, "no private key"),
+          () -> hidesTheKey(app + "&sslcert=" + chain + "&sslkey="),
+          () -> hidesTheKey(app + "&sslkey=" + key + "&sslcert="),
+          () -> hidesTheKey(server.url() + "&sslmode=verify-full&sslrootcert="),
           () -> leads(server.url() + "&sslmode=require&sslrootcert=" + key),
           () -> leads(server.url() + "&sslmode=disable&sslcert=" + key + "&sslkey=" + chain));
     }
@@ -97,6 +104,8 @@ class UnusablePemFilesTest {
       String root =
           "mariadb://root@" + server.address() + "/tenure?allowTwoHoldersAfterDataLoss=true";
       checkTrust(root + "&trust=", server);
+      hidesTheKey(root + "&sslMode=verify-full&serverSslCert=");
+      hidesTheKey(root + "&trust=" + authority + "&keyStore=");
       leads(root + "&sslMode=trust&serverSslCert=" + key);
     }
   }
@@ -137,6 +146,22 @@ class UnusablePemFilesTest {
       Files.createSymbolicLink(late, right);
 
       answer(waiter).close();
+    }
+  }
+
+  /** Gives the key itself in the place of a file's path. */
+  private static void hidesTheKey(String start) throws IOException {
+    String pem = Files.readString(key);
+    String body = pem.replaceAll("-----.*|\\s", "");
+    for (String secret : List.of(pem, body)) {
+      Backend backend = Backend.connect(start + URLEncoder.encode(secret, UTF_8));
+      try (CoordinationClient client = CoordinationClient.create(backend)) {
+        eventually(
+            () ->
+                assertThat(printed(failure(client.cells().getAsync("k"))))
+                    .contains("is not shown")
+                    .doesNotContain(body.substring(0, 16)));
+      }
     }
   }
 

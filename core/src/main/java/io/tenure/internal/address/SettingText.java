@@ -3,6 +3,7 @@ package io.tenure.internal.address;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tenure.internal.tls.MisplacedSecrets;
 import io.tenure.spi.Printable;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -165,7 +166,12 @@ public final class SettingText {
 
   /** Reads a secret from a file, without the byte order mark and line break that editors add. */
   public static Optional<String> credential(Path file) throws IOException {
-    ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+    ByteBuffer bytes;
+    try {
+      bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+    } catch (IOException e) {
+      throw MisplacedSecrets.inPath(file).orElse(e);
+    }
     // Detect UTF-16, which Windows PowerShell writes, by the first byte of its byte order mark.
     // That byte is 0xFE or 0xFF, and no UTF-8 text begins with either.
     boolean isWide = bytes.hasRemaining() && (bytes.get(0) & 0xFE) == 0xFE;

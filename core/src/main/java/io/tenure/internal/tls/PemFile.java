@@ -80,10 +80,14 @@ public record PemFile(Path path, String text) {
       // because the PEM blocks are pure ASCII.
       boolean wide = bytes.length > 1 && (bytes[0] & 0xff) + (bytes[1] & 0xff) == 0xfe + 0xff;
       return new PemFile(path, new String(bytes, wide ? UTF_16 : ISO_8859_1));
-    } catch (NoSuchFileException e) {
-      throw new IllegalArgumentException("there is no file " + path, e);
     } catch (IOException e) {
-      throw unusable(path, e);
+      Optional<IOException> hidden = MisplacedSecrets.inPath(path);
+      if (hidden.isPresent()) {
+        throw new IllegalArgumentException("cannot read a PEM file: " + hidden.get().getMessage());
+      }
+      throw e instanceof NoSuchFileException
+          ? new IllegalArgumentException("there is no file " + path, e)
+          : unusable(path, e);
     }
   }
 
