@@ -1,6 +1,7 @@
 package io.tenure.spring;
 
 import io.tenure.internal.spring.KnownBeans;
+import io.tenure.internal.spring.job.LeaderScheduledTasks;
 import io.tenure.spi.ClientLog;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.data.mongodb.MongoDatabaseFactory;
@@ -31,9 +32,12 @@ final class UnfencedTemplates {
               if (bean instanceof MongoTemplate template
                   && bypasses(template.getMongoDatabaseFactory(), guarded)
                   && mentions.isFirst(name)) {
-                log.warn(
-                    "the MongoTemplate '{}' does not have the transaction manager's MongoDatabaseFactory, so it does not join the transaction of a fenced job or method, and neither its writes nor those of its repositories are fenced: create the template and the MongoTransactionManager from the same factory",
-                    name);
+                beans
+                    .getBean(LeaderScheduledTasks.class)
+                    .warn(
+                        log,
+                        "the MongoTemplate '%s' does not have the transaction manager's MongoDatabaseFactory, so it does not join the transaction of a fenced job or method, and neither its writes nor those of its repositories are fenced: create the template and the MongoTransactionManager from the same factory"
+                            .formatted(name));
               }
             });
   }

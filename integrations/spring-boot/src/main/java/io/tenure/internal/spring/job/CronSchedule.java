@@ -66,6 +66,15 @@ final class CronSchedule {
     }
   }
 
+  /** Returns a warning if Java picks one of an abbreviation's meanings, such as Dhaka for BST. */
+  static Optional<String> abbreviationWarning(String text) {
+    return ZoneId.SHORT_IDS.containsKey(text)
+        ? Optional.of(
+            "zone = \"%s\" is an abbreviation, which Java reads as %s: write the region that you mean, in the form Europe/London"
+                .formatted(text, zone(text)))
+        : Optional.empty();
+  }
+
   private static Optional<ZoneId> legacyZone(String text) {
     try {
       // Spring's parser answers with GMT for any text that begins with GMT and is no zone.

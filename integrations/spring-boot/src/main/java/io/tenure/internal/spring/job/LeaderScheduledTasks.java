@@ -6,7 +6,9 @@ import io.tenure.CoordinationClient;
 import io.tenure.SingletonTask;
 import io.tenure.internal.spring.AnnotatedMethods;
 import io.tenure.internal.spring.Fencing;
+import io.tenure.internal.spring.KnownBeans;
 import io.tenure.internal.spring.SetupException;
+import io.tenure.internal.warning.SetupWarnings;
 import io.tenure.spi.ClientLog;
 import io.tenure.spring.LeaderOnly;
 import io.tenure.spring.LeaderScheduled;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -82,6 +85,7 @@ public final class LeaderScheduledTasks
   private final Set<String> withJobs = new ConcurrentSkipListSet<>();
   private final Set<String> present = new ConcurrentSkipListSet<>();
   private final Set<String> mistakes = new ConcurrentSkipListSet<>();
+  private final Set<SetupWarnings> clients = new CopyOnWriteArraySet<>();
   private final Set<String> zoneWarnings = new ConcurrentSkipListSet<>();
 
   /** The number of {@link SingletonTask} beans that have not ended. */
@@ -163,6 +167,11 @@ public final class LeaderScheduledTasks
     if (bean instanceof SingletonTask task) {
       keepAliveFor(task);
     }
+    if (bean instanceof CoordinationClient client
+        && context.getBeanFactory().containsBeanDefinition(beanName)
+        && context.isSingleton(beanName)) {
+      listMistakesIn(client);
+    }
     return bean;
   }
 
@@ -228,8 +237,21 @@ public final class LeaderScheduledTasks
 
   /** Logs a configuration mistake once, and lists it in the health report. */
   public void warn(String mistake) {
+    warn(log, mistake);
+  }
+
+  /** Like {@link #warn(String)}, with the caller's logger. */
+  public void warn(ClientLog logger, String mistake) {
     if (mistakes.add(mistake)) {
-      log.warn("{}", mistake);
+      logger.warn("{}", mistake);
+      clients.forEach(client -> client.listInHealth(mistake));
+    }
+  }
+
+  /** Most mistakes are found before the client exists, and a warning must not create it. */
+  private void listMistakesIn(CoordinationClient client) {
+    if (client instanceof SetupWarnings health && clients.add(health)) {
+      mistakes.forEach(health::listInHealth);
     }
   }
 
@@ -263,6 +285,10 @@ public final class LeaderScheduledTasks
   @Override
   public void start() {
     running = true;
+    // An early client, or that of a parent context, has not passed through this processor.
+    KnownBeans.created(context.getBeanFactory(), CoordinationClient.class)
+        .values()
+        .forEach(this::listMistakesIn);
     if (!context.containsLocalBean(STARTED_BY_BOOT)) {
       ready.countDown();
     }

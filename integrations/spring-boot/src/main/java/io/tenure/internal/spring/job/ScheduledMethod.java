@@ -11,7 +11,6 @@ import io.tenure.internal.spring.Fencing;
 import io.tenure.internal.spring.KotlinMethods;
 import io.tenure.internal.spring.Libraries;
 import io.tenure.internal.spring.SetupException;
-import io.tenure.internal.warning.SetupWarnings;
 import io.tenure.spi.Ticker;
 import io.tenure.spring.LeaderScheduled;
 import java.lang.reflect.Method;
@@ -104,6 +103,9 @@ record ScheduledMethod(
               .orElseGet(
                   () ->
                       !resolve.apply(annotation.cron()).isEmpty() && schedule != Schedule.never());
+      if (isCron) {
+        CronSchedule.abbreviationWarning(resolve.apply(annotation.zone())).ifPresent(warn);
+      }
       return new ScheduledMethod(
           name,
           schedule,
@@ -178,9 +180,6 @@ record ScheduledMethod(
 
   @Override
   public SingletonTask start(CoordinationClient client) {
-    if (client instanceof SetupWarnings health) {
-      warnings.forEach(health::listInHealth);
-    }
     try {
       SingletonTask.DueWork work = (lease, due) -> run(client, lease, Optional.empty(), due);
       if (function.isEmpty()) {

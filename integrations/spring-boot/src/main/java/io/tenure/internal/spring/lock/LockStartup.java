@@ -5,7 +5,6 @@ import io.tenure.internal.spring.AnnotatedMethods;
 import io.tenure.internal.spring.BeanTypes;
 import io.tenure.internal.spring.Fencing;
 import io.tenure.internal.warning.Causes;
-import io.tenure.internal.warning.SetupWarnings;
 import io.tenure.spring.WithLock;
 import java.lang.reflect.Method;
 import java.util.Map;
@@ -69,8 +68,7 @@ final class LockStartup {
     if (methods.isEmpty()) {
       return;
     }
-    Optional<String> gaps = hibernate.get().warning().filter(warning -> usesJpa());
-    gaps.ifPresent(warnings);
+    hibernate.get().warning().filter(warning -> usesJpa()).ifPresent(warnings);
     CoordinationClient found;
     try {
       found = client.get();
@@ -88,9 +86,6 @@ final class LockStartup {
       warnings.accept(
           "@WithLock has no CoordinationClient: " + Causes.message(e.getMostSpecificCause()));
       return;
-    }
-    if (found instanceof SetupWarnings health) {
-      gaps.ifPresent(health::listInHealth);
     }
     boolean isFenced = methods.values().stream().anyMatch(WithLock::fenced);
     if (isFenced || sharesPool.getAsBoolean()) {

@@ -164,6 +164,8 @@ class MongoFencingMishapsTest extends MongoApplications {
                       context.getBean("own");
                       orders.fenced(this::write);
                       orders.fenced(this::write);
+                      assertThat(context.getBean(CoordinationClient.class).health().problems())
+                          .anyMatch(it -> it.contains("the MongoTemplate 'own'"));
                       assertThat(ClientLog.flush(TimeUnit.MINUTES.toNanos(1))).isTrue();
                     }));
 

@@ -91,4 +91,30 @@ class TypedSettingsTest {
     assertThat(WrittenZone.isMissingOn(Job.class.getDeclaredMethod("withoutZone"))).isTrue();
     assertThat(WrittenZone.isMissingOn(Job.class.getDeclaredMethod("withZone"))).isFalse();
   }
+
+  static class ZonedJobs {
+    @LeaderScheduled(name = "fixed", cron = "0 0 2 * * *", zone = "${zone}")
+    void fixed() {}
+
+    @LeaderScheduled(name = "read", schedules = "cron", zone = "${zone}")
+    void read() {}
+
+    String cron() {
+      return "0 0 2 * * *";
+    }
+  }
+
+  @Test
+  void anAbbreviatedZoneIsAProblemThatNamesTheChosenZone() {
+    application
+        .withBean(ZonedJobs.class)
+        .withPropertyValues("zone=BST")
+        .run(
+            context ->
+                assertThat(problems(context))
+                    .hasSize(2)
+                    .allSatisfy(line -> assertThat(line).contains("BST", "Asia/Dhaka")));
+    assertThat(List.of("UTC", "GMT", "GMT+8:00", "Europe/London"))
+        .allMatch(zone -> CronSchedule.abbreviationWarning(zone).isEmpty());
+  }
 }

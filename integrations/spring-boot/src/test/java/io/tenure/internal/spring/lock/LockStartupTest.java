@@ -2,7 +2,7 @@ package io.tenure.internal.spring.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.internal.spring.job.LeaderScheduledTasks;
+import io.tenure.CoordinationClient;
 import io.tenure.spring.LeaderScheduled;
 import io.tenure.spring.TenureAutoConfiguration;
 import io.tenure.spring.WithLock;
@@ -22,7 +22,7 @@ class LockStartupTest {
           .withPropertyValues("tenure.store=memory:", "tenure.lease-ttl=5m");
 
   private static List<String> problems(ApplicationContext context) {
-    return context.getBean(LeaderScheduledTasks.class).problems();
+    return context.getBean(CoordinationClient.class).health().problems();
   }
 
   @Lazy
@@ -79,5 +79,15 @@ class LockStartupTest {
                     .singleElement()
                     .asString()
                     .contains("every replica", "@LeaderScheduled"));
+  }
+
+  @Test
+  void aMistakeReachesTheClientOfAParentContext() {
+    application.run(
+        parent ->
+            application
+                .withParent(parent)
+                .withBean(LikeShedLock.class)
+                .run(child -> assertThat(problems(parent)).hasSize(1)));
   }
 }
