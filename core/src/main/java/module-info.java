@@ -100,6 +100,8 @@ module io.tenure.core {
       io.tenure.testkit;
   exports io.tenure.internal.recipe.job to
       io.tenure.testkit.sim;
+  exports io.tenure.internal.recipe.lock to
+      io.tenure.spring;
   exports io.tenure.internal.wrapper to
       io.tenure.micrometer,
       io.tenure.testkit.sim;

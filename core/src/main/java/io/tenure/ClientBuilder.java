@@ -3,9 +3,11 @@ package io.tenure;
 import static java.util.Objects.requireNonNull;
 
 import io.tenure.internal.address.SettingText;
+import io.tenure.internal.address.StoreLocation;
 import io.tenure.internal.crash.CrashWatcher;
 import io.tenure.internal.execution.ApplicationThreads;
 import io.tenure.internal.execution.ClientConfig;
+import io.tenure.internal.execution.Durations;
 import io.tenure.internal.execution.Identity;
 import io.tenure.internal.execution.JdkTimer;
 import io.tenure.internal.execution.Names;
@@ -368,7 +370,10 @@ public final class ClientBuilder {
             : host + "-" + pid + "-" + Integer.toHexString(ThreadLocalRandom.current().nextInt());
     byte[] identity = new Identity(id, host, pid, metadata).encode();
     ClientSpec spec = spec(id);
-    Artifacts.logStart(id);
+    Artifacts.logStart(
+        id,
+        "on %s, in the namespace '%s', with a TTL of %s"
+            .formatted(StoreLocation.of(backend), names.namespace(), Durations.format(spec.ttl())));
     StoreConnection store = backend.open(spec);
     ClientConfig config =
         new ClientConfig(
@@ -388,7 +393,7 @@ public final class ClientBuilder {
             clock,
             scheduler == null ? Scheduler.create("tenure-" + id + "-timer") : scheduler);
     QueueContext context = new QueueContext(config, traits, store, crashDirectory);
-    StandardClient client = new StandardClient(context);
+    StandardClient client = new StandardClient(context, backend.takesLargeBatches());
     namespaceWarning.ifPresent(client::warnAboutSetup);
     mixedVersions.ifPresent(client::listInHealth);
     crashListeners.forEach(client::onCrashEvent);

@@ -125,6 +125,16 @@ public final class ConsulBackend implements Backend {
   }
 
   @Override
+  public Optional<String> location() {
+    return Optional.of(
+        (settings.lent().isPresent() ? "the application's client" : settings.addresses().toString())
+            + settings.datacenter().map(it -> ", datacenter " + it).orElse("")
+            + settings.namespace().map(it -> ", namespace " + it).orElse("")
+            + ", root "
+            + settings.root());
+  }
+
+  @Override
   public StoreConnection open(ClientSpec spec) {
     Duration ttl = spec.ttl();
     if (ttl.compareTo(settings.minTtl()) < 0 || ttl.compareTo(MAX_TTL) > 0) {

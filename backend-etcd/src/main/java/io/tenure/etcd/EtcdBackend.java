@@ -74,10 +74,12 @@ public final class EtcdBackend implements Backend {
           "create revision");
 
   private final Function<ClientSpec, Connection> connect;
+  private final String servers;
   private final String root;
 
-  private EtcdBackend(Function<ClientSpec, Connection> connect, String root) {
+  private EtcdBackend(Function<ClientSpec, Connection> connect, String servers, String root) {
     this.connect = connect;
+    this.servers = servers;
     this.root = root;
   }
 
@@ -107,8 +109,7 @@ public final class EtcdBackend implements Backend {
       return EtcdStoreProvider.builder(address.get(), StoreAccess.NONE);
     }
     return new Builder(
-        new OwnClient(
-            Stream.of(endpoints).map(EtcdStoreProvider::urls).flatMap(List::stream).toList()));
+        Stream.of(endpoints).map(EtcdStoreProvider::urls).flatMap(List::stream).toList());
   }
 
   /**
@@ -161,6 +162,11 @@ public final class EtcdBackend implements Backend {
   }
 
   @Override
+  public Optional<String> location() {
+    return Optional.of(servers + ", root " + root);
+  }
+
+  @Override
   public StoreConnection open(ClientSpec spec) {
     NettyVersions.warnIfMixed(EtcdBackend.class.getClassLoader());
     if (spec.ttl().compareTo(MIN_TTL) < 0 || spec.ttl().compareTo(MAX_TTL) > 0) {
@@ -183,14 +189,18 @@ public final class EtcdBackend implements Backend {
 
     private final Optional<OwnClient> own;
     private final Optional<Client> lent;
+    private final String servers;
+    private String namespace = "";
     private String root = "tenure";
 
-    private Builder(OwnClient own) {
-      this.own = Optional.of(own);
+    private Builder(List<String> endpoints) {
+      this.servers = endpoints.toString();
+      this.own = Optional.of(new OwnClient(endpoints));
       this.lent = Optional.empty();
     }
 
     private Builder(Client lent) {
+      this.servers = "the application's client";
       this.own = Optional.empty();
       this.lent = Optional.of(lent);
     }
@@ -223,6 +233,7 @@ public final class EtcdBackend implements Backend {
      */
     public Builder namespace(String prefix) {
       own("the namespace").namespace(requireNonNull(prefix, "prefix"));
+      namespace = prefix;
       return this;
     }
 
@@ -320,7 +331,9 @@ public final class EtcdBackend implements Backend {
       if (lent.isPresent()) {
         Client client = lent.get();
         return new EtcdBackend(
-            spec -> Connection.lent(client, path, spec.requestTimeout(), System::nanoTime), path);
+            spec -> Connection.lent(client, path, spec.requestTimeout(), System::nanoTime),
+            servers,
+            path);
       }
       Function<Duration, Connection.Source> clients = own.orElseThrow().source();
       return new EtcdBackend(
@@ -333,6 +346,7 @@ public final class EtcdBackend implements Backend {
                   path,
                   spec.requestTimeout(),
                   System::nanoTime),
+          namespace.isEmpty() ? servers : servers + ", namespace " + namespace,
           path);
     }
   }

@@ -8,6 +8,7 @@ import io.tenure.spi.ClientSpec;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.Traits;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * A backend whose store lives in this JVM's memory.
@@ -77,6 +78,16 @@ public final class InMemoryBackend implements Backend {
   @Override
   public Traits traits() {
     return traits;
+  }
+
+  @Override
+  public Optional<String> location() {
+    return Optional.of("this process only");
+  }
+
+  @Override
+  public boolean takesLargeBatches() {
+    return true;
   }
 
   @Override

@@ -42,11 +42,14 @@ import org.jspecify.annotations.Nullable;
 public final class JdbcBackend implements Backend {
   private final CasBackend engine;
   private final String description;
+  private final String location;
   private final boolean createsTable;
 
-  private JdbcBackend(CasBackend engine, String description, boolean createsTable) {
+  private JdbcBackend(
+      CasBackend engine, String description, String location, boolean createsTable) {
     this.engine = engine;
     this.description = description;
+    this.location = location;
     this.createsTable = createsTable;
   }
 
@@ -123,6 +126,16 @@ public final class JdbcBackend implements Backend {
   @Override
   public Traits traits() {
     return engine.traits();
+  }
+
+  @Override
+  public Optional<String> location() {
+    return Optional.of(location);
+  }
+
+  @Override
+  public boolean takesLargeBatches() {
+    return engine.takesLargeBatches();
   }
 
   @Override
@@ -288,7 +301,18 @@ public final class JdbcBackend implements Backend {
         engine.waitOutQuarantine();
       }
       return new JdbcBackend(
-          engine.build(), address == null ? "DataSource" : address.toString(), createsTable);
+          engine.build(),
+          address == null ? "DataSource" : address.toString(),
+          location(),
+          createsTable);
+    }
+
+    private String location() {
+      String database = address == null ? "a DataSource" : address.toString();
+      boolean isRelativeFile = database.matches("jdbc:sqlite:(file:)?+(?!/|\\w:).*");
+      return database
+          + (isRelativeFile ? " in " + System.getProperty("user.dir") : "")
+          + schema.map(it -> ", schema " + it).orElse("");
     }
 
     private BiFunction<Duration, IdleCheck, Connections> connections() {

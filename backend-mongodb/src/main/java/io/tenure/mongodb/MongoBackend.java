@@ -128,6 +128,13 @@ public final class MongoBackend implements Backend {
   }
 
   @Override
+  public Optional<String> location() {
+    return Optional.of(
+        "%s, database %s, root %s"
+            .formatted(settings.source(), settings.database(), settings.root()));
+  }
+
+  @Override
   public StoreConnection open(ClientSpec spec) {
     DriverVersions.warnIfMixed();
     StoreConnection connection = engine().open(spec);

@@ -205,6 +205,17 @@ public final class PostgresBackend implements Backend {
   }
 
   @Override
+  public Optional<String> location() {
+    return Optional.of(
+        settings.connector() + settings.schema().named().map(it -> ", schema " + it).orElse(""));
+  }
+
+  @Override
+  public boolean takesLargeBatches() {
+    return true;
+  }
+
+  @Override
   public StoreConnection open(ClientSpec spec) {
     Duration ttl = spec.ttl();
     if (ttl.compareTo(TRAITS.minTtl()) < 0 || ttl.compareTo(TRAITS.maxTtl()) > 0) {

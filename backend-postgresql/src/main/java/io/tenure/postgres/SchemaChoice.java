@@ -95,6 +95,11 @@ final class SchemaChoice {
     return Optional.ofNullable(chosen.get());
   }
 
+  /** Returns the schema that is known, or else the one that the address asks for. */
+  Optional<Schema> named() {
+    return known().or(() -> inAddress.map(Schema::new));
+  }
+
   /**
    * Returns the schema that has the tables or should get them. It runs in an open transaction.
    *

@@ -97,6 +97,19 @@ public final class RedisBackend implements Backend {
   }
 
   @Override
+  public Optional<String> location() {
+    String master = settings.sentinelMaster().map(it -> ", master " + it).orElse("");
+    return Optional.of(
+        "%s%s, database %s, prefix %s"
+            .formatted(settings.servers(), master, settings.database(), settings.prefix()));
+  }
+
+  @Override
+  public boolean takesLargeBatches() {
+    return engine.takesLargeBatches();
+  }
+
+  @Override
   public StoreConnection open(ClientSpec spec) {
     return setsUpStore ? engine.open(spec) : new ExistingStore(engine.open(spec));
   }

@@ -46,6 +46,11 @@ record UriBackend(
   }
 
   @Override
+  public Optional<String> location() {
+    return defaultBackend().location();
+  }
+
+  @Override
   public StoreConnection open(ClientSpec spec) {
     if (tick.isPresent() || spec.ttl().compareTo(SessionTerms.minTimeout(DEFAULT_TICK)) >= 0) {
       return new UriConnection(

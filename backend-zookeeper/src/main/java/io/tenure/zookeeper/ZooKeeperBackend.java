@@ -80,6 +80,7 @@ public final class ZooKeeperBackend implements Backend {
   private final Consumer<CuratorFrameworkFactory.Builder> settings;
   private final List<Credentials.Source> credentials;
   private final Function<String, List<ACL>> acls;
+  private final String servers;
   private final Paths paths;
   private final Duration tickTime;
   private final Supplier<List<String>> problems;
@@ -88,6 +89,7 @@ public final class ZooKeeperBackend implements Backend {
     this.settings = builder.settings;
     this.credentials = List.copyOf(builder.credentials);
     this.acls = builder.acls;
+    this.servers = builder.servers;
     this.paths = new Paths(builder.namespace, builder.root);
     this.tickTime = builder.tickTime;
     this.problems = builder.problems;
@@ -164,6 +166,11 @@ public final class ZooKeeperBackend implements Backend {
   }
 
   @Override
+  public Optional<String> location() {
+    return Optional.of(servers + ", root " + paths);
+  }
+
+  @Override
   public StoreConnection open(ClientSpec spec) {
     NettyVersions.warnIfMixed(ZooKeeperBackend.class.getClassLoader());
     SessionTerms terms = new SessionTerms(spec, tickTime);
@@ -197,6 +204,7 @@ public final class ZooKeeperBackend implements Backend {
 
   /** Settings of a {@link ZooKeeperBackend}. */
   public static final class Builder {
+    private final String servers;
     private final String namespace;
     private Consumer<CuratorFrameworkFactory.Builder> settings;
     private Function<String, List<ACL>> acls;
@@ -208,6 +216,7 @@ public final class ZooKeeperBackend implements Backend {
 
     private Builder(String connectString) {
       checkConnectString(connectString);
+      this.servers = connectString;
       this.namespace = "";
       this.settings = curator -> curator.connectString(connectString);
       this.acls = path -> Ids.OPEN_ACL_UNSAFE;
@@ -219,6 +228,7 @@ public final class ZooKeeperBackend implements Backend {
             "the Curator framework must be STARTED, but it is " + framework.getState());
       }
       FrameworkSettings copied = new FrameworkSettings(framework);
+      this.servers = "the application's client";
       this.namespace = framework.getNamespace();
       this.settings = copied::copyTo;
       this.acls = copied::acl;

@@ -1,6 +1,7 @@
 package io.tenure.spi;
 
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Describes a store and how to connect to it. Each client opens its own {@link StoreConnection}.
@@ -41,6 +42,27 @@ public interface Backend {
    * @return the traits
    */
   Traits traits();
+
+  /**
+   * Says where the locks are, as far as that is known without I/O. Each client logs this text at
+   * its start, so it must leave out the login. Its format may change.
+   *
+   * @return the servers, and the root or database on them; empty by default
+   */
+  default Optional<String> location() {
+    return Optional.empty();
+  }
+
+  /**
+   * Tells whether a session can {@linkplain StoreSession#enqueueAll join} 64 queues in one write
+   * instead of 16, without starving beside busy locks or delaying unrelated ones. Only the lists of
+   * Spring's {@code @WithLock} make use of that, and {@code lockAll} has one limit on all stores.
+   *
+   * @return false by default
+   */
+  default boolean takesLargeBatches() {
+    return false;
+  }
 
   /**
    * Opens the connection of one client. Does no blocking I/O: if the store is down, the first

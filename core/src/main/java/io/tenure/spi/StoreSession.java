@@ -83,7 +83,8 @@ public interface StoreSession {
    * of the entries, it removes those entries. It then either creates all entries again or fails
    * with {@link StoreException.Outcome#NOT_DONE}.
    *
-   * @param specs the entry for each of 2 to 16 queues
+   * @param specs the entry for each of 2 to 16 queues, or up to 64 with {@link
+   *     Backend#takesLargeBatches}
    * @return the answer for each queue, in the map's order. All new entries have the same revision.
    *     The default implementation refuses the request
    */
@@ -100,7 +101,7 @@ public interface StoreSession {
    * one request may write at a session's first refusal, and read first from then on. A refusal must
    * not rest on an entry whose removal was answered before this call.
    *
-   * @param specs the entry for each of 1 to 16 queues
+   * @param specs the entry for one queue, or for as many as {@link #enqueueAll} takes
    * @param grants tells whether a new entry would hold its lock behind the given entries
    * @return the answer for each queue, or an empty list if the lock is taken and none of the
    *     entries exists. The default implementation always creates the entries

@@ -127,6 +127,11 @@ public final class KubernetesBackend implements Backend {
   }
 
   @Override
+  public Optional<String> location() {
+    return Optional.of(settings.toString());
+  }
+
+  @Override
   public StoreConnection open(ClientSpec spec) {
     Duration ttl = spec.ttl();
     if (ttl.compareTo(MIN_TTL) < 0 || ttl.compareTo(MAX_TTL) > 0) {

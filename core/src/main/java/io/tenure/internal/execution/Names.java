@@ -61,6 +61,11 @@ public final class Names {
     this.elections = directory(ELECTION);
   }
 
+  /** Returns the namespace as the store has it, in which invisible characters are escaped. */
+  public String namespace() {
+    return namespace;
+  }
+
   public QueueName lock(String name) {
     return new QueueName(locks, segment(name, "a lock's name"));
   }

@@ -25,6 +25,7 @@ import io.tenure.internal.recipe.cell.StoreCells;
 import io.tenure.internal.recipe.election.QueueElection;
 import io.tenure.internal.recipe.election.QueuedLatch;
 import io.tenure.internal.recipe.job.StoreJobs;
+import io.tenure.internal.recipe.lock.BatchLocks;
 import io.tenure.internal.recipe.lock.QueuedLock;
 import io.tenure.internal.session.Failures;
 import io.tenure.internal.session.LeaseDeadline;
@@ -50,17 +51,23 @@ import java.util.stream.Stream;
  * Creates locks, latches and cells that share one {@link QueueContext}, and closes that context.
  */
 public final class StandardClient
-    implements CoordinationClient, SetupWarnings, IdleLeases, CallbackThreads {
+    implements CoordinationClient, BatchLocks, SetupWarnings, IdleLeases, CallbackThreads {
   private static final ClientLog log = ClientLog.of("io.tenure.StandardClient");
   private static final int MAX_NAMES_IN_WARNING = 10;
 
   private final QueueContext context;
   private final StoreJobs jobs;
+  private final int maxNames;
   private final AtomicBoolean closing = new AtomicBoolean();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
   public StandardClient(QueueContext context) {
+    this(context, false);
+  }
+
+  public StandardClient(QueueContext context, boolean takesLargeBatches) {
     this.context = context;
+    this.maxNames = takesLargeBatches ? MAX_NAMES_IN_LARGE_BATCH : MAX_NAMES;
     this.jobs = StoreJobs.of(context);
   }
 
@@ -74,6 +81,17 @@ public final class StandardClient
   public DistributedLock lockAll(Collection<String> names) {
     requireOpen();
     return new QueuedLock(context, new ArrayList<>(names));
+  }
+
+  @Override
+  public int maxNames() {
+    return maxNames;
+  }
+
+  @Override
+  public DistributedLock lockBatch(List<String> names) {
+    requireOpen();
+    return new QueuedLock(context, names, maxNames);
   }
 
   @Override

@@ -67,11 +67,12 @@ public final class Artifacts {
   }
 
   /** Logs the version and the commit of the core, on which the steps of an upgrade depend. */
-  public static void logStart(String candidate) {
+  public static void logStart(String candidate, String where) {
     log.info(
-        "client '{}' starts with Tenure {}",
+        "client '{}' starts with Tenure {} {}",
         Printable.line(candidate),
-        Objects.toString(builds.get("tenure-core"), "of an unknown version"));
+        Objects.toString(builds.get("tenure-core"), "of an unknown version"),
+        Printable.line(where));
   }
 
   /**

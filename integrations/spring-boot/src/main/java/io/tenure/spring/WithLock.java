@@ -57,6 +57,12 @@ public @interface WithLock {
    * evaluated. If an expression yields a collection or an array, each element gets its own name. A
    * value with neither its own {@code toString} nor its own {@code hashCode} is refused.
    *
+   * <p>A list of up to 15 elements works on every store. A longer collection is refused, unless the
+   * name with its whole text, such as {@code accounts/[1, 2, …]}, has at most 255 bytes. It then
+   * gets up to 64 locks on PostgreSQL and in memory, one of which is for that text. <b>On other
+   * stores, with a wrapped client, or beyond 64 locks, the call locks only that text, and none of
+   * the elements.</b> The client's health then names the method.
+   *
    * @return 1 to 16 names
    */
   String[] name();

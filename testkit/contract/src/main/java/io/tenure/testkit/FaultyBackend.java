@@ -4,6 +4,7 @@ import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.Traits;
+import java.util.Optional;
 
 /**
  * Wraps any backend, injects the faults that a test has scripted, and counts the calls.
@@ -124,6 +125,16 @@ public final class FaultyBackend implements Backend {
   @Override
   public Traits traits() {
     return real.traits();
+  }
+
+  @Override
+  public Optional<String> location() {
+    return real.location();
+  }
+
+  @Override
+  public boolean takesLargeBatches() {
+    return real.takesLargeBatches();
   }
 
   @Override

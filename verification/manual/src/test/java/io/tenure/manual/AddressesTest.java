@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.tenure.internal.address.StoreLocation;
 import io.tenure.spi.Backend;
 import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreAddress;
@@ -310,5 +311,35 @@ final class AddressesTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Backend.connect("cassandra://a"))
         .withMessageContaining("must begin with consul:// or etcd://");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theLogNamesTheServersAndThePlaceOnThemButNoPassword(AddressedStore store) {
+    String address =
+        "%s://%s:canary@db-1:1234%s?%s"
+            .formatted(
+                store.scheme(),
+                store.user,
+                store.path,
+                store.isSql() ? "schema=team" : "root=team");
+
+    assertThat(StoreLocation.of(Backend.connect(address)))
+        .contains("db-1:1234", store.path.replace("/", ""), "team")
+        .doesNotContain("canary");
+  }
+
+  @Test
+  void theLogLeavesOutServersThatMayBeAPassword() {
+    assertThat(StoreLocation.of(Backend.connect("zookeeper://app:12/canary@a")))
+        .isEqualTo("ZooKeeper");
+  }
+
+  @Test
+  void theLogNamesTheDirectoryOfARelativeFile() {
+    assertThat(StoreLocation.of(Backend.connect("sqlite:a.db")))
+        .contains(System.getProperty("user.dir"));
+    assertThat(StoreLocation.of(Backend.connect("sqlite:/data/a.db")))
+        .isEqualTo("SQLite (jdbc:sqlite:/data/a.db)");
   }
 }

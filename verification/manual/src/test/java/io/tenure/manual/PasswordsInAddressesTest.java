@@ -5,6 +5,7 @@ import static io.tenure.internal.testkit.MistypedAddresses.printed;
 import static io.tenure.internal.testkit.MistypedAddresses.showsPassword;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.address.StoreLocation;
 import io.tenure.internal.testkit.MistypedAddresses;
 import io.tenure.spi.Backend;
 import io.tenure.spi.StoreAddress;
@@ -79,7 +80,8 @@ final class PasswordsInAddressesTest {
     StringBuilder shown = new StringBuilder();
     try {
       shown.append(StoreAddress.parseConfidential("TENURE_STORE", address, ""));
-      shown.append(Backend.connect(address));
+      Backend backend = Backend.connect(address);
+      shown.append(backend).append(StoreLocation.of(backend));
     } catch (IllegalArgumentException e) {
       shown.append(e);
     }

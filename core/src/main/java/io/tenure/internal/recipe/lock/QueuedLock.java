@@ -28,7 +28,6 @@ import java.util.function.Function;
  */
 public final class QueuedLock implements DistributedLock, NoAnswerReports {
   private static final Duration MIN_LIMIT = Duration.ofMillis(1);
-  private static final int MAX_NAMES = 16;
 
   private final QueueContext context;
   private final Contender.Terms terms;
@@ -40,7 +39,11 @@ public final class QueuedLock implements DistributedLock, NoAnswerReports {
 
   /** Creates a lock that takes several names together, for {@code lockAll}. */
   public QueuedLock(QueueContext context, List<String> names) {
-    this(context, queues(context, names), String.join(Contender.Terms.SEPARATOR, names));
+    this(context, names, BatchLocks.MAX_NAMES);
+  }
+
+  public QueuedLock(QueueContext context, List<String> names, int maxNames) {
+    this(context, queues(context, names, maxNames), String.join(Contender.Terms.SEPARATOR, names));
   }
 
   private QueuedLock(QueueContext context, List<QueueName> queues, String name) {
@@ -60,10 +63,10 @@ public final class QueuedLock implements DistributedLock, NoAnswerReports {
     this.onNoAnswer = onNoAnswer;
   }
 
-  private static List<QueueName> queues(QueueContext context, List<String> names) {
-    if (names.isEmpty() || names.size() > MAX_NAMES) {
+  private static List<QueueName> queues(QueueContext context, List<String> names, int maxNames) {
+    if (names.isEmpty() || names.size() > maxNames) {
       throw new IllegalArgumentException(
-          "1 to " + MAX_NAMES + " names can be locked together, not " + names.size());
+          "1 to " + maxNames + " names can be locked together, not " + names.size());
     }
     Set<QueueName> queues = new LinkedHashSet<>();
     for (String name : names) {

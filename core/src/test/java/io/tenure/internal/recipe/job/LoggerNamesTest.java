@@ -55,4 +55,14 @@ class LoggerNamesTest extends KeysFixture {
     assertLogs("io.tenure.SingletonTask", "have vanished", "are dropped", "failed in attempt");
     assertLogs("io.tenure", "threw for the key", "without having finished");
   }
+
+  @Test
+  void theStartOfAClientSaysWhereItCoordinates() {
+    client("a");
+
+    assertLogs(
+        "io.tenure.Artifacts",
+        "client 'a' starts with Tenure",
+        " on job store, in the namespace 'n', with a TTL of ");
+  }
 }

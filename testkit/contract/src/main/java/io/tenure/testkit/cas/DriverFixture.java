@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.WeakHashMap;
@@ -118,6 +119,16 @@ public class DriverFixture implements BackendFixture {
       @Override
       public Traits traits() {
         return tapped.traits();
+      }
+
+      @Override
+      public Optional<String> location() {
+        return tapped.location();
+      }
+
+      @Override
+      public boolean takesLargeBatches() {
+        return tapped.takesLargeBatches();
       }
 
       @Override

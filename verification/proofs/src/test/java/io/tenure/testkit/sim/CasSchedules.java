@@ -17,6 +17,7 @@ import io.tenure.spi.Traits;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -83,6 +84,16 @@ final class CasSchedules {
         @Override
         public Traits traits() {
           return settings.traits();
+        }
+
+        @Override
+        public Optional<String> location() {
+          return real.location();
+        }
+
+        @Override
+        public boolean takesLargeBatches() {
+          return false;
         }
 
         @Override

@@ -49,6 +49,16 @@ class PassingBackend implements Backend, StoreConnection {
   }
 
   @Override
+  public Optional<String> location() {
+    return backend.location();
+  }
+
+  @Override
+  public boolean takesLargeBatches() {
+    return backend.takesLargeBatches();
+  }
+
+  @Override
   public StoreConnection open(ClientSpec spec) {
     connection = backend.open(spec);
     return this;

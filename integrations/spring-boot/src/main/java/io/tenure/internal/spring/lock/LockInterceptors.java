@@ -5,6 +5,7 @@ import io.tenure.CoordinationException;
 import io.tenure.DistributedLock;
 import io.tenure.Lease;
 import io.tenure.internal.concurrent.CallbackThreads;
+import io.tenure.internal.recipe.lock.BatchLocks;
 import io.tenure.internal.spring.Fencing;
 import io.tenure.internal.warning.NoAnswerReports;
 import io.tenure.spi.DaemonThread;
@@ -60,12 +61,18 @@ final class LockInterceptors {
   }
 
   @Nullable Object outer(LockedMethod method, MethodInvocation invocation) throws Throwable {
-    List<String> names = method.names().evaluate(invocation.getThis(), invocation.getArguments());
+    List<String> names =
+        method.names().evaluate(invocation.getThis(), invocation.getArguments(), this::maxNames);
     if (method.result() == LockedMethod.Result.MONO) {
       return LockedMono.of(
           (ProxyMethodInvocation) invocation, method, names, this::awaitTurnAndRun);
     }
     return runLocked(method, names, invocation::proceed);
+  }
+
+  /** Returns how many names a call can take. A wrapped client offers only {@code lockAll}. */
+  int maxNames() {
+    return client.get() instanceof BatchLocks batches ? batches.maxNames() : BatchLocks.MAX_NAMES;
   }
 
   /** Waits for the locks in the calling thread, and then runs the body. */

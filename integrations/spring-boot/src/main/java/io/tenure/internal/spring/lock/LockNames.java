@@ -1,16 +1,21 @@
 package io.tenure.internal.spring.lock;
 
+import static io.tenure.internal.recipe.lock.BatchLocks.MAX_NAMES;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tenure.internal.recipe.lock.BatchLocks;
 import io.tenure.spring.WithLock;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -38,8 +43,7 @@ final class LockNames {
   private static final ParameterNameDiscoverer PARAMETERS = new DefaultParameterNameDiscoverer();
   private static final Pattern VARIABLE = Pattern.compile("[#{](\\w+)");
 
-  // The limits of CoordinationClient.lockAll.
-  private static final int MAX_NAMES = 16;
+  // The limit of a lock's name.
   private static final int MAX_BYTES = 255;
 
   private final Method method;
@@ -114,25 +118,33 @@ final class LockNames {
     }
   }
 
-  /** Returns the names of one call, sorted and without duplicates. */
-  List<String> evaluate(@Nullable Object target, @Nullable Object[] arguments) {
+  /**
+   * Returns the names of one call, sorted and without duplicates. Whether a call is refused does
+   * not depend on the store.
+   *
+   * @param maxNames how many names the store takes together
+   */
+  List<String> evaluate(
+      @Nullable Object target, @Nullable Object[] arguments, IntSupplier maxNames) {
     MethodBasedEvaluationContext context =
         new MethodBasedEvaluationContext(target, method, arguments, PARAMETERS);
     context.setBeanResolver(beans);
+    List<List<Object>> allValues = new ArrayList<>();
     SortedSet<String> names = new TreeSet<>();
     SortedSet<String> whole = new TreeSet<>();
     boolean allStable = true;
+    boolean allNamed = true;
     for (List<Expression> template : templates) {
       List<Object> values =
           template.stream().map(part -> present(part, part.getValue(context))).toList();
+      allValues.add(values);
       Optional<List<String>> unexpanded = unexpanded(values);
       List<String> expanded;
       try {
-        expanded = expand(template, values);
+        expanded = expand(template, values, this::texts, MAX_NAMES);
       } catch (IllegalArgumentException e) {
         expanded = unexpanded.orElseThrow(() -> e);
-        warnings.accept(
-            "a list in the lock's name has an element that is null or has no toString(), so the call takes one lock named after the list's whole text instead of one lock per element, and other calls for the same elements can run at the same time");
+        allNamed = false;
       }
       names.addAll(expanded);
       whole.addAll(unexpanded.orElse(expanded));
@@ -142,33 +154,66 @@ final class LockNames {
     if (names.isEmpty()) {
       throw new IllegalArgumentException("@WithLock on " + method + ": the list of names is empty");
     }
-    if (names.size() > MAX_NAMES && whole.size() <= MAX_NAMES && allStable) {
-      warnings.accept(
-          "a list in the lock's name exceeds the limit of %d locks per call, so the call takes one lock named after the list's whole text instead of one lock per element, and other calls for the same elements can run at the same time: split the list"
-              .formatted(MAX_NAMES));
-      return List.copyOf(whole);
+    if (names.size() <= MAX_NAMES) {
+      return allNamed ? List.copyOf(names) : withElements(names, allValues, maxNames.getAsInt());
     }
-    if (names.size() > MAX_NAMES) {
+    if (whole.size() > MAX_NAMES || !allStable) {
       throw new IllegalArgumentException(
           "@WithLock on %s: the arguments yield more than %d names, which is the limit: pass at most %d elements in one call"
               .formatted(method, MAX_NAMES, MAX_NAMES - 1));
     }
+    return withElements(whole, allValues, maxNames.getAsInt());
+  }
+
+  /**
+   * Adds the name of each element that has one to the names that older replicas take, if they all
+   * fit into one write.
+   */
+  private List<String> withElements(
+      SortedSet<String> ofOlderReplicas, List<List<Object>> values, int maxNames) {
+    SortedSet<String> names = new TreeSet<>(ofOlderReplicas);
+    for (int i = 0; i < templates.size(); i++) {
+      names.addAll(expand(templates.get(i), values.get(i), this::textsOfNamed, maxNames));
+    }
+    if (names.size() > maxNames) {
+      warnings.accept(
+          "a list in the lock's name exceeds the limit of %d locks per call, so the call takes one lock named after the list's whole text instead of one lock per element, and other calls for the same elements can run at the same time: split the list"
+              .formatted(maxNames));
+      return List.copyOf(ofOlderReplicas);
+    }
+    if (names.removeIf(name -> !ofOlderReplicas.contains(name) && !BatchLocks.isName(name))) {
+      warnAboutUnnamed();
+    }
     return List.copyOf(names);
   }
 
+  private void warnAboutUnnamed() {
+    warnings.accept(
+        "a list in the lock's name has an element that is null, has no toString() or gives no valid name, so that element is not locked: leave it out, or pass a list of ids");
+  }
+
   /** Returns a name for each combination of elements, but stops soon after the limit. */
-  private List<String> expand(List<Expression> template, List<Object> values) {
+  private static List<String> expand(
+      List<Expression> template,
+      List<Object> values,
+      BiFunction<Expression, Object, List<String>> toTexts,
+      int maxNames) {
     List<String> names = List.of("");
     for (int i = 0; i < values.size(); i++) {
-      List<String> texts = texts(template.get(i), values.get(i));
+      List<String> texts = toTexts.apply(template.get(i), values.get(i));
       names =
           names.stream()
               .flatMap(start -> texts.stream().map(start::concat))
               .distinct()
-              .limit(MAX_NAMES + 1)
+              .limit(maxNames + 1L)
               .toList();
     }
     return names;
+  }
+
+  private List<String> textsOfNamed(Expression source, Object value) {
+    return new NameValues(source.getExpressionString(), warnings)
+        .textsOfNamed(value, this::warnAboutUnnamed);
   }
 
   private List<String> texts(Expression source, Object value) {

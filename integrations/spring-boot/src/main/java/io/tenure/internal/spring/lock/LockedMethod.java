@@ -4,6 +4,7 @@ import io.tenure.CoordinationClient;
 import io.tenure.DistributedLock;
 import io.tenure.internal.address.SettingText;
 import io.tenure.internal.queue.GrantRule;
+import io.tenure.internal.recipe.lock.BatchLocks;
 import io.tenure.internal.spring.AsyncResults;
 import io.tenure.internal.spring.KotlinMethods;
 import io.tenure.spring.WithLock;
@@ -115,7 +116,10 @@ record LockedMethod(
   }
 
   DistributedLock lock(CoordinationClient client, List<String> wanted) {
-    DistributedLock all = client.lockAll(wanted);
+    DistributedLock all =
+        wanted.size() > BatchLocks.MAX_NAMES && client instanceof BatchLocks batches
+            ? batches.lockBatch(wanted)
+            : client.lockAll(wanted);
     return holders == ANY_NUMBER ? all.shared() : all.sharedBy(holders);
   }
 }

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ObjectUtils;
@@ -29,6 +30,11 @@ final class NameValues {
    * @throws IllegalArgumentException if a value is null, or has no text that identifies it
    */
   List<String> texts(@Nullable Object value) {
+    return texts(value, this::texts);
+  }
+
+  private List<String> texts(
+      @Nullable Object value, Function<@Nullable Object, List<String>> ofElement) {
     if (value == null) {
       throw new IllegalArgumentException(expression + " is null");
     }
@@ -38,8 +44,18 @@ final class NameValues {
     Object values =
         value.getClass().isArray() ? Arrays.asList(ObjectUtils.toObjectArray(value)) : value;
     return values instanceof Collection<?> several
-        ? several.stream().flatMap(element -> texts(element).stream()).toList()
+        ? several.stream().flatMap(element -> ofElement.apply(element).stream()).toList()
         : textsOfOne(value);
+  }
+
+  /** Like {@link #texts(Object)}, but skips the elements that it would refuse. */
+  List<String> textsOfNamed(@Nullable Object value, Runnable onSkipped) {
+    try {
+      return texts(value, element -> textsOfNamed(element, onSkipped));
+    } catch (IllegalArgumentException e) {
+      onSkipped.run();
+      return List.of();
+    }
   }
 
   /** Keeps a text with a hash code, because replicas with an older version take only that. */

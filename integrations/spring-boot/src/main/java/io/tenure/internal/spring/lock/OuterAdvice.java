@@ -39,10 +39,10 @@ record OuterAdvice(LockInterceptors interceptors, Function<Method, @Nullable Loc
         });
   }
 
-  private static List<String> namesIfKnown(
+  private List<String> namesIfKnown(
       LockedMethod method, @Nullable Object target, Object[] arguments) {
     try {
-      return method.names().evaluate(target, arguments);
+      return method.names().evaluate(target, arguments, interceptors::maxNames);
     } catch (RuntimeException e) {
       // The name may need something that other advice sets, such as a tenant. The call evaluates
       // it again, and throws if it still fails.

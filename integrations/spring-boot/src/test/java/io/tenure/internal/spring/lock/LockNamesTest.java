@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.util.ReflectionUtils;
 
@@ -17,6 +19,8 @@ class LockNamesTest {
   private final List<String> warnings = new ArrayList<>();
 
   private final StaticListableBeanFactory beans = new StaticListableBeanFactory();
+
+  private int maxNames = 16;
 
   private LockNames template(String text) {
     Method method = ReflectionUtils.findMethod(getClass(), "locked", Object.class);
@@ -26,7 +30,7 @@ class LockNamesTest {
   void locked(Object id) {}
 
   private List<String> names(String template, Object id) {
-    return template(template).evaluate(this, new Object[] {id});
+    return template(template).evaluate(this, new Object[] {id}, () -> maxNames);
   }
 
   @Test
@@ -51,14 +55,19 @@ class LockNamesTest {
     assertThat(names("#{#id}", new String[] {"a", "b"})).containsExactly("a", "b");
   }
 
-  @Test
-  void aListThatIsTooLongKeepsItsWholeTextWithAWarning() {
-    assertThat(names("a/#{#id}", IntStream.range(0, 15).boxed().toList())).hasSize(16);
+  @ParameterizedTest
+  @ValueSource(ints = {16, 64})
+  void aListThatIsTooLongKeepsItsWholeTextWithAWarning(int limit) {
+    maxNames = limit;
+    assertThat(names("a/#{#id}", IntStream.range(1, limit).boxed().toList())).hasSize(limit);
     assertThat(warnings).isEmpty();
 
-    List<Integer> many = IntStream.range(0, 16).boxed().toList();
+    List<Integer> many = IntStream.range(0, limit).boxed().toList();
     assertThat(names("a/#{#id}", many)).containsExactly("a/" + many);
-    assertThat(warnings).singleElement().asString().contains("exceeds the limit of 16 locks");
+    assertThat(warnings)
+        .singleElement()
+        .asString()
+        .contains("exceeds the limit of " + limit + " locks");
   }
 
   @Test
@@ -84,13 +93,13 @@ class LockNamesTest {
   }
 
   @Test
-  void aListWhoseElementsGiveNoNamesKeepsItsWholeTextWithAWarning() {
+  void elementsWithoutANameAreSkippedWithAWarning() {
     Basket basket = new Basket();
-    basket.add(new Object());
+    basket.addAll(List.of(new Object(), "x".repeat(300), "two\nlines", 7));
 
-    assertThat(names("a/#{#id}", Arrays.asList(1, null))).containsExactly("a/[1, null]");
-    assertThat(names("a/#{#id}", basket)).containsExactly("a/basket-7");
-    assertThat(warnings).hasSize(2).allMatch(warning -> warning.contains("whole text"));
+    assertThat(names("a/#{#id}", Arrays.asList(1, null))).containsExactly("a/1", "a/[1, null]");
+    assertThat(names("a/#{#id}", basket)).containsExactly("a/7", "a/basket-7");
+    assertThat(warnings).hasSize(3).allMatch(warning -> warning.contains("is not locked"));
     assertThatThrownBy(() -> names("#{#id}", Arrays.asList(1, null)))
         .hasMessageContaining("is null");
   }
@@ -154,10 +163,12 @@ class LockNamesTest {
         .doesNotContainAnyElementsOf(names("n/#{#id}", new Sku("sock", Size.SMALL, 1)));
   }
 
-  @Test
-  void tooManyNamesAreRefusedWithTheMethodAndTheLimit() {
+  @ParameterizedTest
+  @ValueSource(ints = {16, 64})
+  void tooManyNamesAreRefusedWithTheMethodAndTheLimit(int limit) {
+    maxNames = limit;
     for (Object ids :
-        List.of(IntStream.range(1000, 1100).boxed().toList(), IntStream.range(0, 17).toArray())) {
+        List.of(IntStream.range(1000, 1050).boxed().toList(), IntStream.range(0, 17).toArray())) {
       assertThatThrownBy(() -> names("a/#{#id}", ids))
           .hasMessageContainingAll("LockNamesTest.locked", "more than 16 names");
     }

@@ -1,0 +1,154 @@
+package io.tenure.internal.spring.lock;
+
+import static io.tenure.testkit.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tenure.CoordinationClient;
+import io.tenure.Health;
+import io.tenure.Lease;
+import io.tenure.inmemory.InMemoryBackend;
+import io.tenure.jdbc.JdbcBackend;
+import io.tenure.spi.Backend;
+import io.tenure.spring.CurrentLease;
+import io.tenure.spring.LockNotAcquiredException;
+import io.tenure.spring.TenureAutoConfiguration;
+import io.tenure.spring.WithLock;
+import io.tenure.testkit.server.NeedsStore;
+import io.tenure.testkit.server.Servers;
+import io.tenure.testkit.server.StoreServer;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+/** Locked methods whose lists have more elements than {@code lockAll} takes. */
+@Tag("slow")
+class BatchTest {
+  private static final List<Integer> LARGEST = IntStream.rangeClosed(1, 63).boxed().toList();
+
+  private final ApplicationContextRunner application =
+      new ApplicationContextRunner()
+          .withConfiguration(AutoConfigurations.of(TenureAutoConfiguration.class))
+          .withPropertyValues("tenure.lease-ttl=5m")
+          .withBean(Accounts.class);
+  private final ApplicationContextRunner withH2 =
+      application.withUserConfiguration(WithLockTest.Database.class);
+
+  static class Accounts {
+    @WithLock(name = "accounts/#{#ids}", waitFor = "0s")
+    public void tryOnce(List<Integer> ids) {}
+
+    @WithLock(name = "accounts/#{#ids}", waitFor = "2m", fenced = true)
+    public <T> T fenced(List<Integer> ids, Callable<T> work) throws Exception {
+      return work.call();
+    }
+  }
+
+  @Test
+  void theLargestBatchLocksAndFencesEachElementInMemory() {
+    withH2
+        .withPropertyValues("tenure.store=memory:")
+        .run(
+            context -> {
+              assertLocksEachElement(context);
+              JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
+              assertThat(
+                      jdbc.queryForList(
+                          "SELECT resource FROM tenure_fence WHERE resource LIKE 'accounts/%'"))
+                  .hasSize(64);
+            });
+  }
+
+  @Test
+  @NeedsStore("postgresql")
+  void theLargestBatchLocksEachElementOnPostgreSql() {
+    try (StoreServer server = Servers.postgresql().unsafeNoFsync().start()) {
+      DataSource source = new DriverManagerDataSource(server.url());
+      application
+          .withBean(DataSource.class, () -> source)
+          .withBean(
+              DataSourceTransactionManager.class, () -> new DataSourceTransactionManager(source))
+          .run(BatchTest::assertLocksEachElement);
+    }
+  }
+
+  private static void assertLocksEachElement(ApplicationContext context) throws Exception {
+    CoordinationClient client = context.getBean(CoordinationClient.class);
+    Accounts accounts = context.getBean(Accounts.class);
+    // The second name is the only one that an older replica takes.
+    for (String name : List.of("accounts/7", "accounts/" + LARGEST)) {
+      FutureTask<Integer> batch =
+          new FutureTask<>(() -> accounts.fenced(LARGEST, () -> countFree(client)));
+      try (Lease other = client.lock(name).acquire()) {
+        assertThatThrownBy(() -> accounts.tryOnce(LARGEST))
+            .isInstanceOf(LockNotAcquiredException.class);
+        eventually(() -> assertThat(client.health().waiting()).isZero());
+        new Thread(batch).start();
+        eventually(() -> assertThat(client.health().waiting()).isOne());
+      }
+      assertThat(batch.get()).isZero();
+    }
+    eventually(() -> assertThat(countFree(client)).isEqualTo(LARGEST.size()));
+    assertThat(client.health().problems()).noneMatch(it -> it.contains("@WithLock"));
+  }
+
+  private static int countFree(CoordinationClient client) {
+    return (int)
+        LARGEST.stream()
+            .filter(id -> client.lock("accounts/" + id).holderAsync().join().isEmpty())
+            .count();
+  }
+
+  @Test
+  void aBatchThatTheStoreDoesNotTakeRunsAndIsReportedOnce() {
+    withH2
+        .withBean(Backend.class, () -> JdbcBackend.connect("jdbc:h2:mem:batches"))
+        .run(
+            context -> {
+              assertLocksOnlyTheText(context, LARGEST);
+              assertLocksOnlyTheText(context, LARGEST.subList(0, 16));
+
+              Health health = context.getBean(CoordinationClient.class).health();
+              assertThat(health.status()).isEqualTo(Health.Status.UP);
+              assertThat(health.problems())
+                  .filteredOn(it -> it.contains("@WithLock"))
+                  .singleElement()
+                  .asString()
+                  .contains("Accounts.fenced", "limit of 16 locks");
+            });
+  }
+
+  @Test
+  void aWrappedClientKeepsTheLimitOfLockAll() {
+    CoordinationClient real =
+        CoordinationClient.builder(InMemoryBackend.create())
+            .leaseTtl(Duration.ofMinutes(5))
+            .build();
+    Object wrapper =
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {CoordinationClient.class},
+            (proxy, method, arguments) -> method.invoke(real, arguments));
+    withH2
+        .withBean(CoordinationClient.class, () -> (CoordinationClient) wrapper)
+        .run(context -> assertLocksOnlyTheText(context, LARGEST));
+  }
+
+  private static void assertLocksOnlyTheText(ApplicationContext context, List<Integer> ids)
+      throws Exception {
+    assertThat(context.getBean(Accounts.class).fenced(ids, CurrentLease::get).name())
+        .isEqualTo("accounts/" + ids);
+  }
+}
