@@ -2,6 +2,7 @@ package io.tenure.cli;
 
 import io.tenure.internal.address.Access;
 import io.tenure.internal.address.Address;
+import io.tenure.internal.address.Placeholders;
 import io.tenure.internal.address.SettingText;
 import io.tenure.spi.StoreAddress;
 import io.tenure.spi.StoreProvider;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Reads the options and variables that select the store and say how to log in to it. */
 record StoreOptions(CommandLine line, Map<String, String> environment) {
@@ -50,7 +52,12 @@ record StoreOptions(CommandLine line, Map<String, String> environment) {
         uri.connect(access(action, provider, text, uri.hasLogin())),
         namespace,
         "namespace '" + namespace + "' of " + uri + root,
-        argument.flatMap(StoreOptions::exposedSecrets));
+        Stream.of(
+                Placeholders.warning(argument.isPresent() ? "--store" : VARIABLE, text),
+                line.value(Option.ROOT).flatMap(path -> Placeholders.warning("--root", path)),
+                argument.flatMap(StoreOptions::exposedSecrets))
+            .flatMap(Optional::stream)
+            .reduce((first, second) -> first + "; " + second));
   }
 
   private String namespace(Action action) {

@@ -96,6 +96,15 @@ class CommandLineTest {
     assertThat(hidden.store().place()).doesNotContain("hunter2");
   }
 
+  @Test
+  void aPlaceholderInTheAddressOrTheRootCausesAWarning() {
+    Store address = parse("list", "--store", "postgresql://127.0.0.1:1/$(DATABASE)").store();
+    Store root = parse("list", "--store", "etcd://127.0.0.1:1", "--root", "$(ROOT)").store();
+
+    assertThat(address.warning().orElseThrow()).startsWith("--store contains a placeholder");
+    assertThat(root.warning().orElseThrow()).startsWith("--root contains a placeholder");
+  }
+
   @ParameterizedTest
   @EnumSource(Action.class)
   void eachCommandHasAShortHelpWithAValidExample(Action action) {

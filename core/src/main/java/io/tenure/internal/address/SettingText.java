@@ -142,6 +142,9 @@ public final class SettingText {
   }
 
   private static Optional<String> flaw(String name) {
+    if (Placeholders.existIn(name)) {
+      return Optional.of(Placeholders.FLAW);
+    }
     if (MISDECODED.matcher(name).find()) {
       return Optional.of("seems to have been read with the wrong character encoding");
     }

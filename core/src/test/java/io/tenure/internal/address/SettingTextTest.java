@@ -60,6 +60,8 @@ final class SettingTextTest {
         "\uFEFFshop",
         "\"shop\"",
         "'shop'",
+        "${SHOP_NAMESPACE}",
+        "shop-$(STAGE)",
         "“shop”",
         "mÃ¼nchen",
         "m\uFFFDnchen",
@@ -70,7 +72,8 @@ final class SettingTextTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"shop", "eu/my shop", "münchen", "SÃO-PAULO", "l'été", "店"})
+  @ValueSource(
+      strings = {"shop", "eu/my shop", "münchen", "SÃO-PAULO", "l'été", "店", "a$b", "$#{#id}"})
   void anOrdinaryNameCausesNoWarning(String name) {
     assertThat(SettingText.suspiciousName("the namespace", name)).isEmpty();
   }
