@@ -101,7 +101,8 @@ public final class SpringFencingGuard implements BeanFactoryAware {
     AttemptLease.refuseIfEnded(lease);
     Row row = new Row(transaction.dataSource(), table, resource);
     SuspendedClaims.refuseLocked(row, resource);
-    transaction.execute(
+    transaction.executeOn(
+        table,
         (Connection tx) -> {
           if (idle.isPresent()) {
             idle.get().limit(tx, transaction.isLocal());

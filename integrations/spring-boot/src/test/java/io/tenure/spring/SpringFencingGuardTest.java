@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.fencing.StaleTokenException;
+import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.internal.spring.SetupFailureAnalyzer;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -72,6 +74,21 @@ class SpringFencingGuardTest {
       assertThat(failureOfTheStart(new DriverManagerDataSource(url, "app", "")))
           .startsWith("SpringFencingGuard cannot create its table: Not enough rights")
           .contains("CREATE TABLE tenure_fence (resource VARCHAR(255) NOT NULL PRIMARY KEY, ");
+    }
+  }
+
+  @Test
+  void aTableThatWasDroppedIsNamedWithItsCure() throws InterruptedException {
+    try (var source = new SingleConnectionDataSource("jdbc:h2:mem:", true);
+        var client = CoordinationClient.create(InMemoryBackend.create())) {
+      SpringFencingGuard guard = new SpringFencingGuard(source, "marks").withTable();
+      var transactions = new TransactionTemplate(new DataSourceTransactionManager(source));
+      Lease lease = acquire(client);
+      new JdbcTemplate(source).execute("DROP ALL OBJECTS");
+
+      assertThatThrownBy(() -> transactions.executeWithoutResult(status -> guard.admit(lease)))
+          .isExactlyInstanceOf(BadSqlGrammarException.class)
+          .hasMessageContainingAll("table marks does not exist", "migration", "createTable");
     }
   }
 
