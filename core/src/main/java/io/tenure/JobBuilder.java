@@ -29,8 +29,9 @@ public interface JobBuilder {
      * Does the work for one key and one due time, as {@link SingletonTask.DueWork} does for a job.
      *
      * @param lease this attempt's view of the term's lease, whose token all keys share. Once the
-     *     attempt is {@linkplain JobEvent.KeyStuck stuck}, the view is no longer held. Its {@link
-     *     Lease#lost} reports only the loss of the term
+     *     attempt is {@linkplain JobEvent.KeyStuck stuck}, or has returned after its time limit or
+     *     a cancel, the view is no longer held. Its {@link Lease#lost} reports only the loss of the
+     *     term
      * @param key the key
      * @param due the due time, which is the same in every attempt of one run
      * @throws Exception if the work failed or was interrupted
@@ -42,12 +43,14 @@ public interface JobBuilder {
    * Limits how long an attempt may take, on the monotonic clock. By default there is no limit.
    *
    * <p>At the limit, the job's thread is interrupted, and the attempt counts as failed with a
-   * {@link java.util.concurrent.TimeoutException}, even if the work then returns normally. If the
-   * work is still running after the {@linkplain #drainWithin drain time}, the replica records the
-   * failure, gives up leadership and reports {@link CoordinationEvent.TaskStuck}. Another replica
-   * then goes on. <b>The stuck work overlaps that replica's runs</b>, and only a guard that checks
-   * the fencing token refuses its writes. In a job with keys, the replica instead reports {@link
-   * JobEvent.KeyStuck}, and resigns only when no other key has an attempt in progress.
+   * {@link java.util.concurrent.TimeoutException}, even if the work then returns normally. Once the
+   * work has returned, the lease that it was given is no longer held, so that other threads can
+   * stop too. The retry has the same token. If the work is still running after the {@linkplain
+   * #drainWithin drain time}, the replica records the failure, gives up leadership and reports
+   * {@link CoordinationEvent.TaskStuck}. Another replica then goes on. <b>The stuck work overlaps
+   * that replica's runs</b>, and only a guard that checks the fencing token refuses its writes. In
+   * a job with keys, the replica instead reports {@link JobEvent.KeyStuck}, and resigns only when
+   * no other key has an attempt in progress.
    *
    * @param limit a positive duration
    * @return a builder with this setting

@@ -57,7 +57,8 @@ public interface SingletonTask extends AutoCloseable {
      * Does the work for one due time. Returning normally marks the run as done, so throw an
      * exception if the work was interrupted before it finished.
      *
-     * @param lease the term's lease, with the token for guarded writes
+     * @param lease the term's lease, with the token for guarded writes. With a {@linkplain
+     *     JobBuilder#timeLimit time limit}, it is this attempt's view of that lease
      * @param due the due time, which is the same in every attempt of one run
      * @throws InterruptedException if the work was interrupted because the term is ending, or by a
      *     time limit or a cancel

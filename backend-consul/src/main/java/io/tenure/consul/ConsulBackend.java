@@ -125,7 +125,7 @@ public final class ConsulBackend implements Backend {
   }
 
   @Override
-  public Optional<String> location() {
+  public Optional<String> describeLocation() {
     return Optional.of(
         (settings.lent().isPresent() ? "the application's client" : settings.addresses().toString())
             + settings.datacenter().map(it -> ", datacenter " + it).orElse("")

@@ -162,7 +162,7 @@ public final class EtcdBackend implements Backend {
   }
 
   @Override
-  public Optional<String> location() {
+  public Optional<String> describeLocation() {
     return Optional.of(servers + ", root " + root);
   }
 

@@ -81,7 +81,7 @@ public final class InMemoryBackend implements Backend {
   }
 
   @Override
-  public Optional<String> location() {
+  public Optional<String> describeLocation() {
     return Optional.of("this process only");
   }
 

@@ -129,7 +129,7 @@ public final class JdbcBackend implements Backend {
   }
 
   @Override
-  public Optional<String> location() {
+  public Optional<String> describeLocation() {
     return Optional.of(location);
   }
 

@@ -128,7 +128,7 @@ public final class MongoBackend implements Backend {
   }
 
   @Override
-  public Optional<String> location() {
+  public Optional<String> describeLocation() {
     return Optional.of(
         "%s, database %s, root %s"
             .formatted(settings.source(), settings.database(), settings.root()));

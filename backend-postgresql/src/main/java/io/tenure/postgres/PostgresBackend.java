@@ -205,7 +205,7 @@ public final class PostgresBackend implements Backend {
   }
 
   @Override
-  public Optional<String> location() {
+  public Optional<String> describeLocation() {
     return Optional.of(
         settings.connector() + settings.schema().named().map(it -> ", schema " + it).orElse(""));
   }

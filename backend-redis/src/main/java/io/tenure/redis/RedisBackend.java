@@ -97,7 +97,7 @@ public final class RedisBackend implements Backend {
   }
 
   @Override
-  public Optional<String> location() {
+  public Optional<String> describeLocation() {
     String master = settings.sentinelMaster().map(it -> ", master " + it).orElse("");
     return Optional.of(
         "%s%s, database %s, prefix %s"

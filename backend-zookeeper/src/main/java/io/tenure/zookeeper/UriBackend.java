@@ -46,8 +46,8 @@ record UriBackend(
   }
 
   @Override
-  public Optional<String> location() {
-    return defaultBackend().location();
+  public Optional<String> describeLocation() {
+    return defaultBackend().describeLocation();
   }
 
   @Override

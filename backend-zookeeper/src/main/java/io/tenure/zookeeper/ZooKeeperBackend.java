@@ -166,7 +166,7 @@ public final class ZooKeeperBackend implements Backend {
   }
 
   @Override
-  public Optional<String> location() {
+  public Optional<String> describeLocation() {
     return Optional.of(servers + ", root " + paths);
   }
 

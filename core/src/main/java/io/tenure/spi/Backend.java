@@ -49,7 +49,7 @@ public interface Backend {
    *
    * @return the servers, and the root or database on them; empty by default
    */
-  default Optional<String> location() {
+  default Optional<String> describeLocation() {
     return Optional.empty();
   }
 

@@ -127,7 +127,7 @@ public final class KubernetesBackend implements Backend {
   }
 
   @Override
-  public Optional<String> location() {
+  public Optional<String> describeLocation() {
     return Optional.of(settings.toString());
   }
 

@@ -10,7 +10,7 @@ public final class StoreLocation {
   public static String of(Backend backend) {
     return backend.traits().store()
         + backend
-            .location()
+            .describeLocation()
             .filter(it -> !it.contains("@") && !Address.labelsPassword(it))
             .map(it -> " (" + it + ")")
             .orElse("");

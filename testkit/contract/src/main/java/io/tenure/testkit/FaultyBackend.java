@@ -128,8 +128,8 @@ public final class FaultyBackend implements Backend {
   }
 
   @Override
-  public Optional<String> location() {
-    return real.location();
+  public Optional<String> describeLocation() {
+    return real.describeLocation();
   }
 
   @Override

@@ -122,8 +122,8 @@ public class DriverFixture implements BackendFixture {
       }
 
       @Override
-      public Optional<String> location() {
-        return tapped.location();
+      public Optional<String> describeLocation() {
+        return tapped.describeLocation();
       }
 
       @Override

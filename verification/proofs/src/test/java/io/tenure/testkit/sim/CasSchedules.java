@@ -87,8 +87,8 @@ final class CasSchedules {
         }
 
         @Override
-        public Optional<String> location() {
-          return real.location();
+        public Optional<String> describeLocation() {
+          return real.describeLocation();
         }
 
         @Override

@@ -49,8 +49,8 @@ class PassingBackend implements Backend, StoreConnection {
   }
 
   @Override
-  public Optional<String> location() {
-    return backend.location();
+  public Optional<String> describeLocation() {
+    return backend.describeLocation();
   }
 
   @Override
