@@ -3,6 +3,7 @@ package io.tenure.kubernetes.backend;
 import io.tenure.internal.expiry.ExpiryRule;
 import io.tenure.internal.kubernetes.Json;
 import io.tenure.spi.ClientSpec;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -35,7 +36,7 @@ record SessionLease(
     Duration silence,
     Duration ttl,
     Instant renewTime) {
-  private static final Pattern SILENCE = Pattern.compile("(\\d{1,18}) (\\d{1,9})");
+  private static final Pattern SILENCE = Pattern.compile("(\\d{1,19}) (\\d{1,9})");
 
   /** Kubernetes accepts only times with exactly six fractional digits. */
   private static final DateTimeFormatter MICROS =
@@ -45,7 +46,8 @@ record SessionLease(
   static SessionLease of(Map<String, Object> lease) {
     Map<String, Object> metadata = Json.object(lease, "metadata");
     Matcher silence = SILENCE.matcher(Json.text(Json.object(metadata, "annotations"), Keys.SILENT));
-    boolean isSilent = silence.matches();
+    boolean isSilent =
+        silence.matches() && new BigInteger(silence.group(1)).bitLength() < Long.SIZE;
     String seconds = Json.text(Json.object(lease, "spec"), "leaseDurationSeconds");
     String time = Json.text(Json.object(lease, "spec"), "renewTime");
     return new SessionLease(
