@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.etcd.jetcd.Client;
 import io.grpc.CallCredentials;
 import io.tenure.internal.connect.FirstContact;
+import io.tenure.internal.connect.ServerSearch;
 import io.tenure.internal.connect.TlsNames;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
@@ -17,6 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The backend's own client is connected to one etcd member. When that member fails, the client
  * is replaced by a new client that tries the next member first. Replacing the client also avoids
- * gRPC's reconnect backoff, which grows to two minutes. This class is thread-safe.
+ * gRPC's reconnect backoff, which grows to two minutes. Until a client has had an answer, its reads
+ * take part in a {@link ServerSearch}. This class is thread-safe.
  */
 final class Connection implements AutoCloseable {
   /** The minimum time between two replacements of the client. */
@@ -38,8 +41,9 @@ final class Connection implements AutoCloseable {
   private final FirstContact contact = new FirstContact(TlsNames.PARAMETERS);
   private final ReentrantLock lock = new ReentrantLock();
 
+  /** The other open clients, which were replaced or are probing a member. */
   @GuardedBy("lock")
-  private final Set<Transport> replaced = new HashSet<>();
+  private final Set<Transport> others = new HashSet<>();
 
   @GuardedBy("lock")
   private Transport client;
@@ -57,14 +61,12 @@ final class Connection implements AutoCloseable {
   private long newestSinceNanos;
 
   @GuardedBy("lock")
-  private boolean reached;
-
-  @GuardedBy("lock")
   private boolean suspect;
 
   @GuardedBy("lock")
   private boolean closed;
 
+  private volatile ServerSearch search;
   private volatile boolean closedByOwner;
   private volatile boolean authenticated;
 
@@ -76,6 +78,11 @@ final class Connection implements AutoCloseable {
      * @param number selects the etcd member that the client tries first
      */
     Transport client(int number);
+
+    /** Returns whether clients with different numbers try different addresses first. */
+    default boolean hasSeveralAddresses() {
+      return false;
+    }
 
     /** Returns the problems of the files for TLS. */
     default List<String> problems() {
@@ -107,6 +114,7 @@ final class Connection implements AutoCloseable {
     this.root = root;
     this.timeout = timeout;
     this.clock = clock;
+    this.search = new ServerSearch(ServerSearch.afterSilence(timeout));
     this.newestSinceNanos = clock.getAsLong() - PAUSE.toNanos();
   }
 
@@ -147,7 +155,7 @@ final class Connection implements AutoCloseable {
     Optional<CallCredentials> credentials =
         source
             .flatMap(Source::tokens)
-            .<CallCredentials>map(tokens -> tokens.through(seen.connections(), timeout))
+            .<CallCredentials>map(tokens -> tokens.through(seen.connections(), client, timeout))
             .or(seen::credentials);
     authenticated = credentials.isPresent();
     return new GrpcChannel(seen.connections(), credentials, seen.namespace(), client);
@@ -158,11 +166,72 @@ final class Connection implements AutoCloseable {
     return channel().thenApply(now -> new Keys(now.namespace(), root));
   }
 
-  /** Fetches a new authentication token, or makes the next request fetch it. */
-  CompletableFuture<@Nullable Void> renewToken() {
+  /** Sends a read, and sends it to another member too if a new client's member stays silent. */
+  <T> CompletableFuture<T> read(Supplier<CompletableFuture<T>> send) {
+    ServerSearch present = search;
+    return present.read(
+        send,
+        step -> {
+          if (source.filter(Source::hasSeveralAddresses).isPresent()) {
+            CallbackExecutor.BLOCKING.execute(() -> probe(present, step));
+          }
+        });
+  }
+
+  /** Asks another member through a new client, which takes over if it has the first answer. */
+  private void probe(ServerSearch during, int step) {
+    int nextNumber = number() + step;
+    Transport next = source.orElseThrow().client(nextNumber);
+    if (!keep(next)) {
+      next.close();
+      return;
+    }
+    next.channel(root, timeout)
+        .thenCompose(other -> other.isServed(root, timeout))
+        .whenCompleteAsync(
+            (isServed, error) -> {
+              if (error != null || !isServed) {
+                close(next);
+              } else if (replace(nextNumber - step, next, nextNumber, true)) {
+                during.moved();
+              }
+            },
+            CallbackExecutor.BLOCKING);
+  }
+
+  private int number() {
+    lock.lock();
+    try {
+      return number;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Lets {@link #close()} close a client, and returns false if it is too late for that. */
+  private boolean keep(Transport other) {
+    lock.lock();
+    try {
+      return !closed && others.add(other);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Returns the {@linkplain Tokens#number number of the present token}. */
+  long tokenNumber() {
+    return source.flatMap(Source::tokens).map(Tokens::number).orElse(0L);
+  }
+
+  /**
+   * Fetches a new authentication token, or makes the next request fetch it.
+   *
+   * @param refused the result of {@link #tokenNumber} before the refused request was sent
+   */
+  CompletableFuture<@Nullable Void> renewToken(long refused) {
     Optional<Tokens> own = source.flatMap(Source::tokens);
     if (own.isPresent()) {
-      own.get().forget();
+      own.get().forget(refused);
       return CompletableFuture.completedFuture(null);
     }
     lock.lock();
@@ -182,12 +251,7 @@ final class Connection implements AutoCloseable {
 
   /** Returns whether new requests still use the given channel. */
   boolean isPresent(GrpcChannel through) {
-    lock.lock();
-    try {
-      return through.client() == number;
-    } finally {
-      lock.unlock();
-    }
+    return through.client() == number();
   }
 
   /** Records that a request on the given channel was answered. */
@@ -196,7 +260,7 @@ final class Connection implements AutoCloseable {
     lock.lock();
     try {
       if (through.client() == number) {
-        reached = true;
+        search.answered();
         suspect = false;
       }
     } finally {
@@ -262,24 +326,36 @@ final class Connection implements AutoCloseable {
       after(waitNanos).execute(() -> replaceIfSuspect(through));
     } else {
       // The client is created outside the lock, because creating it may read files.
-      replace(source.orElseThrow().client(next), next);
+      replace(through.client(), source.orElseThrow().client(next), next, false);
     }
   }
 
-  private void replace(Transport next, int nextNumber) {
+  /**
+   * Replaces the client with the given number, or closes the next client if it comes too late.
+   *
+   * @param isProbe whether the old client has not failed, and stays if it has had an answer
+   * @return whether the client was replaced
+   */
+  private boolean replace(int oldNumber, Transport next, int nextNumber, boolean isProbe) {
     Transport old = next;
     boolean idle = true;
+    boolean isReplaced;
     lock.lock();
     try {
-      if (!closed) {
+      boolean reached = search.hasEnded();
+      isReplaced = !closed && number == oldNumber && !(isProbe && reached);
+      if (isReplaced) {
         old = client;
-        idle = !reached;
+        idle = !reached && !isProbe;
         client = next;
         number = nextNumber;
         channel = null;
-        reached = false;
+        if (!isProbe) {
+          search = new ServerSearch(ServerSearch.afterSilence(timeout));
+        }
+        others.remove(next);
         suspect = false;
-        replaced.add(old);
+        others.add(old);
       }
     } finally {
       lock.unlock();
@@ -292,6 +368,7 @@ final class Connection implements AutoCloseable {
       Transport late = old;
       after(timeout.toNanos()).execute(() -> close(late));
     }
+    return isReplaced;
   }
 
   private static Executor after(long nanos) {
@@ -301,7 +378,7 @@ final class Connection implements AutoCloseable {
   private void close(Transport old) {
     lock.lock();
     try {
-      replaced.remove(old);
+      others.remove(old);
     } finally {
       lock.unlock();
     }
@@ -349,8 +426,8 @@ final class Connection implements AutoCloseable {
         return;
       }
       closed = true;
-      replaced.add(client);
-      all = List.copyOf(replaced);
+      others.add(client);
+      all = List.copyOf(others);
     } finally {
       lock.unlock();
     }

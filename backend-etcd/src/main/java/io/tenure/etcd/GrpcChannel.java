@@ -3,13 +3,17 @@ package io.tenure.etcd;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrpc;
+import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.grpc.CallCredentials;
 import io.grpc.Channel;
 import io.grpc.Metadata;
 import io.grpc.stub.AbstractStub;
 import io.grpc.stub.MetadataUtils;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The gRPC channel of a jetcd client, with its settings.
@@ -44,6 +48,22 @@ record GrpcChannel(
 
   WatchGrpc.WatchStub watches(CallbackExecutor callbacks) {
     return prepared(WatchGrpc.newStub(connections), callbacks);
+  }
+
+  /**
+   * Asks the member for a key without a login, which would cost it a password hash.
+   *
+   * @return whether the member serves requests, which a refusal shows too
+   */
+  CompletableFuture<Boolean> isServed(String root, Duration timeout) {
+    Reply<RangeResponse> reply = new Reply<>();
+    new GrpcChannel(connections, Optional.empty(), namespace, client)
+        .keys(reply.callbacks())
+        .withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS)
+        .range(
+            Protocol.range(namespace.concat(ByteString.copyFromUtf8(ChannelInterceptor.key(root)))),
+            reply);
+    return reply.handle((answer, error) -> error == null || !ErrorMapper.isMembersFault(error));
   }
 
   private <S extends AbstractStub<S>> S prepared(S stub, CallbackExecutor callbacks) {

@@ -102,6 +102,13 @@ final class MemberResolver extends NameResolver {
     }
   }
 
+  /** Returns how many addresses the latest lookups have found. */
+  static int knownAddresses(List<URI> endpoints) {
+    return endpoints.stream()
+        .mapToInt(uri -> KNOWN.getOrDefault(uri.getHost(), List.of()).size())
+        .sum();
+  }
+
   /**
    * Returns an empty string, because no authority (the name that a server's certificate must have)
    * applies to the whole channel. Each member's address carries its own authority.

@@ -164,6 +164,11 @@ final class OwnClient {
         }
 
         @Override
+        public boolean hasSeveralAddresses() {
+          return MemberResolver.knownAddresses(endpoints) > 1;
+        }
+
+        @Override
         public Optional<Tokens> tokens() {
           return tokens;
         }

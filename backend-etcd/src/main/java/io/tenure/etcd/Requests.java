@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A request is retried only if etcd refused it without processing it, because its token has
  * expired or the member cannot serve requests. A read is also retried if its answer is older than
- * an earlier answer. Linearizable answers are checked for lost history.
+ * an earlier answer, or if a new connection leaves a silent member. Linearizable answers are
+ * checked for lost history.
  */
 final class Requests {
   /**
@@ -51,6 +52,10 @@ final class Requests {
   }
 
   CompletableFuture<RangeResponse> range(String what, RangeRequest range) {
+    return connection.read(() -> sendRange(what, range));
+  }
+
+  private CompletableFuture<RangeResponse> sendRange(String what, RangeRequest range) {
     return ask(
         Effect.READ,
         what,
@@ -97,7 +102,12 @@ final class Requests {
   }
 
   CompletableFuture<TxnResponse> txn(String what, TxnRequest txn) {
-    boolean reads = Protocol.isReadOnly(txn);
+    return Protocol.isReadOnly(txn)
+        ? connection.read(() -> sendTxn(what, txn, true))
+        : sendTxn(what, txn, false);
+  }
+
+  private CompletableFuture<TxnResponse> sendTxn(String what, TxnRequest txn, boolean reads) {
     return ask(
         reads ? Effect.READ : Effect.WRITE,
         what,
@@ -186,6 +196,7 @@ final class Requests {
 
   private <A> CompletableFuture<A> attempt(
       BiConsumer<GrpcChannel, Reply<A>> send, BiConsumer<Mark, A> check, int attempts) {
+    long token = connection.tokenNumber();
     return connection
         .channel()
         .thenCompose(
@@ -198,7 +209,7 @@ final class Requests {
                           connection.failed(channel, error);
                           return attempts == 1
                               ? CompletableFuture.failedFuture(error)
-                              : prepareRetry(channel, error)
+                              : prepareRetry(channel, token, error)
                                   .thenCompose(ready -> attempt(send, check, attempts - 1));
                         },
                         CallbackExecutor.BLOCKING));
@@ -208,9 +219,10 @@ final class Requests {
    * Returns a future that completes if the request had no effect and a retry may succeed now, and
    * that fails otherwise.
    */
-  private CompletableFuture<@Nullable Void> prepareRetry(GrpcChannel channel, Throwable error) {
+  private CompletableFuture<@Nullable Void> prepareRetry(
+      GrpcChannel channel, long token, Throwable error) {
     if (ErrorMapper.isTokenRefused(error) && channel.credentials().isPresent()) {
-      return connection.renewToken();
+      return connection.renewToken(token);
     }
     return ErrorMapper.isRefusedByMember(error) || RegressionDetector.isOutdated(error)
         ? CompletableFuture.completedFuture(null)

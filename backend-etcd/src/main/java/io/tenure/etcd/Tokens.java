@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,12 @@ final class Tokens {
   @GuardedBy("lock")
   private @Nullable CompletableFuture<Metadata> newest;
 
+  /** The number of the client through which the newest login was sent. */
+  @GuardedBy("lock")
+  private int newestClient;
+
+  private final AtomicLong number = new AtomicLong();
+
   /**
    * Starts without a token.
    *
@@ -49,11 +56,23 @@ final class Tokens {
     this.password = password;
   }
 
-  /** Discards the token, so that the next request fetches a new token. */
-  void forget() {
+  /** Returns the number of the token that a request gets now, even if it is yet to be fetched. */
+  long number() {
+    return number.get();
+  }
+
+  /**
+   * Discards a token, so that the next request fetches a new one. All requests that carried it are
+   * refused, some of them late, and they must not discard its successor.
+   *
+   * @param refused the result of {@link #number} before the request was sent
+   */
+  void forget(long refused) {
     lock.lock();
     try {
-      newest = null;
+      if (newest != null && newest.isDone() && number.compareAndSet(refused, refused + 1)) {
+        newest = null;
+      }
     } finally {
       lock.unlock();
     }
@@ -63,12 +82,12 @@ final class Tokens {
    * Returns credentials that add the token to requests, and that fetch it through the given
    * channel.
    */
-  CallCredentials through(Channel channel, Duration timeout) {
+  CallCredentials through(Channel channel, int client, Duration timeout) {
     return new CallCredentials() {
       @Override
       public void applyRequestMetadata(
           RequestInfo request, Executor executor, MetadataApplier applier) {
-        token(channel, timeout)
+        token(channel, client, timeout)
             .whenComplete(
                 (headers, error) -> {
                   if (error == null) {
@@ -81,14 +100,19 @@ final class Tokens {
     };
   }
 
-  private CompletableFuture<Metadata> token(Channel channel, Duration timeout) {
+  private CompletableFuture<Metadata> token(Channel channel, int client, Duration timeout) {
     CompletableFuture<Metadata> fetched = new CompletableFuture<>();
     lock.lock();
     try {
       if (newest != null && !newest.isCompletedExceptionally()) {
-        return newest;
+        if (newest.isDone() || client <= newestClient) {
+          return newest;
+        }
+        // The pending login went to a member that was left, which may be silent or merely slow.
+        newest.thenAccept(fetched::complete);
       }
       newest = fetched;
+      newestClient = client;
     } finally {
       lock.unlock();
     }

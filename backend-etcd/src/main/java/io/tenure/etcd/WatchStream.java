@@ -59,6 +59,7 @@ final class WatchStream implements ClientResponseObserver<WatchRequest, WatchRes
 
   private final GrpcChannel channel;
   private final boolean oneByOne;
+  private final long token;
   private final Owner owner;
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -90,7 +91,7 @@ final class WatchStream implements ClientResponseObserver<WatchRequest, WatchRes
    */
   interface Owner {
     /** Called when the server has refused a watch. */
-    void refused(Watch watch, String reason);
+    void refused(long token, Watch watch, String reason);
 
     /**
      * Called with watches that have to be requested again on another stream.
@@ -111,10 +112,12 @@ final class WatchStream implements ClientResponseObserver<WatchRequest, WatchRes
    * Opens a stream.
    *
    * @param oneByOne whether each request waits for the answer to the previous request
+   * @param token the {@linkplain Tokens#number number} of the token that the stream keeps
    */
-  WatchStream(GrpcChannel channel, boolean oneByOne, Owner owner) {
+  WatchStream(GrpcChannel channel, boolean oneByOne, long token, Owner owner) {
     this.channel = channel;
     this.oneByOne = oneByOne;
+    this.token = token;
     this.owner = owner;
     CallbackExecutor callbacks = new CallbackExecutor();
     channel.watches(callbacks).watch(this);
@@ -273,7 +276,7 @@ final class WatchStream implements ClientResponseObserver<WatchRequest, WatchRes
         sending(() -> cancel(response.getWatchId()));
       }
     } else if (response.getCanceled()) {
-      owner.refused(watch.get(), response.getCancelReason());
+      owner.refused(token, watch.get(), response.getCancelReason());
     } else if (watch.get().isEnded()) {
       cancel(watch.get());
     } else {

@@ -94,7 +94,7 @@ final class Watches implements WatchStream.Owner, AutoCloseable {
     lock.lock();
     try {
       if (!closed && (current == null || !current.acceptsWatches(channel))) {
-        current = new WatchStream(channel, oneByOne, this);
+        current = new WatchStream(channel, oneByOne, connection.tokenNumber(), this);
         streams.add(current);
       }
       return Optional.ofNullable(current);
@@ -110,15 +110,20 @@ final class Watches implements WatchStream.Owner, AutoCloseable {
    * new stream with a new token.
    */
   @Override
-  public void refused(Watch watch, String reason) {
+  public void refused(long streamToken, Watch watch, String reason) {
     StoreException refusal = ErrorMapper.watchEnded(watch.what(), reason);
     boolean token = ErrorMapper.isToken(reason) || refusal.outcome() == Outcome.REFUSED;
+    if (token && streamToken != connection.tokenNumber()) {
+      // The stream's token has been replaced already, so the watch keeps its retry for the new one.
+      begin(watch);
+      return;
+    }
     if (!token || !watch.tryUseRetry()) {
       watch.fail(refusal);
       return;
     }
     connection
-        .renewToken()
+        .renewToken(streamToken)
         .whenComplete(
             (renewed, error) -> {
               if (error == null) {

@@ -1,0 +1,82 @@
+package io.tenure.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.RangeResponse;
+import io.grpc.Status;
+import io.tenure.testkit.Eventually;
+import io.tenure.testkit.TcpProxy;
+import io.tenure.testkit.server.NeedsStore;
+import io.tenure.testkit.server.Servers;
+import io.tenure.testkit.server.StoreServer;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A login costs etcd a password hash, so the requests of a client share it. */
+@NeedsStore("etcd")
+@Tag("full")
+class LoginTest {
+  private static final ByteString KEY = ByteString.copyFromUtf8("tenure/test/cell/x");
+
+  private final AtomicInteger logins = new AtomicInteger();
+
+  private Connection connect(String url) {
+    OwnClient client = new OwnClient(List.of(url));
+    client.user(
+        "app",
+        () -> {
+          logins.incrementAndGet();
+          return AuthTest.PASSWORD.clone();
+        });
+    return Connection.own(
+        client.source().apply(Eventually.BOUND), 0, "tenure", Eventually.BOUND, System::nanoTime);
+  }
+
+  private static void read(Connection connection, int times) {
+    Requests requests = new Requests(connection, new RegressionDetector(), Eventually.BOUND);
+    Stream.generate(() -> requests.get("read", KEY))
+        .limit(times)
+        .toList()
+        .forEach(Eventually::answer);
+  }
+
+  @Test
+  void allRefusalsOfOneTokenCauseOneLogin() throws Exception {
+    try (StoreServer server = Servers.etcd().unsafeNoFsync().start();
+        Connection connection = connect(server.url())) {
+      read(connection, 1);
+      long refused = connection.tokenNumber();
+      AuthTest.switchOn(server, "test");
+
+      read(connection, 100);
+      assertThat(logins).hasValue(2);
+
+      Eventually.answer(connection.renewToken(refused));
+      read(connection, 1);
+      assertThat(logins).as("after a refusal that arrives late").hasValue(2);
+    }
+  }
+
+  @Test
+  void aLoginAtASilentMemberDoesNotHoldUpTheNextMember() throws Exception {
+    try (StoreServer server = Servers.etcd().unsafeNoFsync().start();
+        TcpProxy first = TcpProxy.to(server.host(), server.port());
+        Connection connection = connect("http://" + first.address())) {
+      read(connection, 1);
+      first.forgetConnections();
+      Eventually.answer(connection.renewToken(connection.tokenNumber()));
+      GrpcChannel silent = Eventually.answer(connection.channel());
+      Reply<RangeResponse> reply = new Reply<>();
+      silent.keys(reply.callbacks()).range(Protocol.range(KEY), reply);
+      Eventually.until("a login is under way", () -> logins.get() == 2);
+      connection.failed(silent, Status.DEADLINE_EXCEEDED.asException());
+
+      read(connection, 10);
+      assertThat(logins).hasValue(3);
+    }
+  }
+}
