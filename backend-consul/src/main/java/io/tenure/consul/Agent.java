@@ -1,6 +1,8 @@
 package io.tenure.consul;
 
+import io.tenure.consul.AgentHost.Route;
 import io.tenure.consul.ErrorMapper.Request;
+import io.tenure.internal.connect.ServerSearch;
 import io.tenure.spi.RequestTimeouts;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
@@ -9,6 +11,7 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -34,6 +37,7 @@ final class Agent implements AutoCloseable {
   private final Settings settings;
   private final AgentAddresses addresses;
   private final Diagnosis diagnosis;
+  private final ServerSearch search;
   private final Duration timeout;
   private final RequestConfig requestTimeouts;
   private final RequestConfig waitTimeouts;
@@ -61,6 +65,7 @@ final class Agent implements AutoCloseable {
     this.settings = settings;
     this.addresses = new AgentAddresses(settings.addresses(), System::nanoTime);
     this.diagnosis = new Diagnosis(settings);
+    this.search = new ServerSearch(ServerSearch.afterSilence(timeout));
     this.timeout = timeout;
     this.timeouts = new RequestTimeouts(timeout);
     // A slow request is ended by Tenure's own timer, after the request timeout. The socket timeout
@@ -159,11 +164,7 @@ final class Agent implements AutoCloseable {
 
   /** Sends a transaction that contains only reads. Consul does not treat it as a write. */
   CompletableFuture<Reply> readTransaction(String what, String operations) {
-    return send(
-        requests,
-        Request.READ,
-        what,
-        call -> call.put("/v1/txn" + CONSISTENT + otherDatacenter(), operations));
+    return sendRead(what, call -> call.put("/v1/txn" + CONSISTENT + otherDatacenter(), operations));
   }
 
   /** Reads a key or prefix linearizably. */
@@ -181,7 +182,7 @@ final class Agent implements AutoCloseable {
    * contain percent escapes.
    */
   CompletableFuture<Snapshot> readWhole(String what, KeyRange range) {
-    return send(requests, Request.READ, what, call -> call.get(url(range)))
+    return sendRead(what, call -> call.get(url(range)))
         .thenApply(reply -> Snapshot.of(range, what, reply));
   }
 
@@ -189,8 +190,40 @@ final class Agent implements AutoCloseable {
     return range.scope() == KeyRange.Scope.TREE && ErrorMapper.isTooLarge(error);
   }
 
+  /** Sends a read, and sends it to another agent too if a new client's first agent stays silent. */
+  private CompletableFuture<Reply> sendRead(String what, Exchange exchange) {
+    return search.read(
+        () -> send(requests, Request.READ, what, exchange),
+        number ->
+            addresses.otherRoutes().stream()
+                .skip(number - 1L)
+                .findFirst()
+                .ifPresent(route -> probe(route, what, exchange)));
+  }
+
+  private void probe(Route route, String what, Exchange read) {
+    Call call = new Call(requests, settings, route, requestTimeouts);
+    call.setAside();
+    send(requests, call, Request.READ, what, read)
+        .thenAccept(
+            reply -> {
+              if (!isAgentsFault(reply) && !search.hasEnded()) {
+                List<Call> pending = List.copyOf(calls);
+                pending.forEach(Call::setAside);
+                addresses.prefer(route);
+                search.moved();
+                abortWaits(pending::contains);
+              }
+            });
+  }
+
   private CompletableFuture<Reply> send(Pool pool, Request kind, String what, Exchange exchange) {
-    Call call = new Call(pool, settings, addresses.current(), requestTimeouts);
+    Call call = new Call(pool, settings, addresses.route(), requestTimeouts);
+    return send(pool, call, kind, what, exchange);
+  }
+
+  private CompletableFuture<Reply> send(
+      Pool pool, Call call, Request kind, String what, Exchange exchange) {
     CompletableFuture<Reply> answer = new CompletableFuture<>();
     Runnable task =
         () -> {
@@ -218,13 +251,15 @@ final class Agent implements AutoCloseable {
   }
 
   private StoreException unanswered(Call call, Request kind, String what) {
+    // The IP address is left first, because the abort frees a thread for the next request.
+    boolean leftIp = !call.isAside() && call.route().leave();
     boolean sent = call.abort();
-    if (sent && !switchAgent(call)) {
+    if (sent && !call.isAside() && !switchAgent(call)) {
       // The request timed out, and the client stays with the same agent. The blocking queries that
       // are pending on that agent may be stuck too, so they are cancelled and sent again. Consul's
       // servers keep cancelled queries open, so a query must not be replaced often. Cancelling only
       // the queries that are older than this request replaces each at most once per timeout.
-      abortWaits(wait -> wait.isBefore(call));
+      abortWaits(wait -> leftIp || wait.isBefore(call));
     }
     return new StoreException(
         sent ? kind.lost() : Outcome.NOT_DONE,
@@ -243,7 +278,7 @@ final class Agent implements AutoCloseable {
    */
   private boolean switchAgent(Call failed) {
     escapedKeys.forget(failed.address());
-    boolean left = addresses.failed(failed.address(), failed.ageNanos());
+    boolean left = !failed.isAside() && addresses.failed(failed.address(), failed.ageNanos());
     if (left) {
       abortWaits(wait -> wait.address().equals(failed.address()));
     }
@@ -264,7 +299,7 @@ final class Agent implements AutoCloseable {
       if (closed) {
         throw closedException();
       }
-      if (!call.address().equals(addresses.current())) {
+      if (!call.isAside() && !call.address().equals(addresses.current())) {
         throw new StoreException(
             Outcome.NOT_DONE, "cannot " + what + ": " + call.address() + " has just failed");
       }
@@ -273,17 +308,15 @@ final class Agent implements AutoCloseable {
       if (reply.status() == TOO_MANY_CONNECTIONS) {
         dedicatedQueries.onFailure();
       }
-      if (reply.status() == TOO_MANY_CONNECTIONS
-          || (reply.status() >= 500 && !ErrorMapper.isKeyRefused(reply))) {
-        // The client switches agents, because another agent may be able to serve the request.
-        // Status 429 means that this agent has reached a limit. A 5xx status usually means that the
-        // agent has no leader, or that a proxy cannot reach the agent.
+      if (isAgentsFault(reply)) {
         switchAgent(call);
+      } else if (!call.isAside()) {
+        search.answered();
       }
       return reply;
     } catch (IOException | RuntimeException e) {
       StoreException known = ErrorMapper.lost(kind, what + " at " + call.address(), e);
-      if (ErrorMapper.isTooLarge(known)) {
+      if (ErrorMapper.isTooLarge(known) || call.isAside()) {
         throw known;
       }
       dedicatedQueries.onFailure();
@@ -292,6 +325,16 @@ final class Agent implements AutoCloseable {
     } finally {
       calls.remove(call);
     }
+  }
+
+  /**
+   * Returns whether another agent may be able to serve the request. Status 429 means that this
+   * agent has reached a limit. A 5xx status usually means that the agent has no leader, or that a
+   * proxy cannot reach the agent.
+   */
+  private static boolean isAgentsFault(Reply reply) {
+    return reply.status() == TOO_MANY_CONNECTIONS
+        || (reply.status() >= 500 && !ErrorMapper.isKeyRefused(reply));
   }
 
   /**
@@ -305,7 +348,7 @@ final class Agent implements AutoCloseable {
 
   /** Creates the call for a blocking query to the current agent, without sending it. */
   Call waiting() {
-    return new Call(waits, settings, addresses.current(), waitTimeouts);
+    return new Call(waits, settings, addresses.route(), waitTimeouts);
   }
 
   /**
@@ -375,6 +418,7 @@ final class Agent implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    calls.stream().filter(Call::isAside).forEach(Call::abort);
     requests.finish();
     calls.forEach(Call::abort);
     renewals.close();

@@ -1,5 +1,6 @@
 package io.tenure.consul;
 
+import io.tenure.consul.AgentHost.Route;
 import io.tenure.internal.address.ServerUrls;
 import io.tenure.spi.ServerAddresses;
 import java.net.InetSocketAddress;
@@ -9,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Chooses the agent that receives requests. The current address stays in use until a request to it
@@ -30,6 +32,7 @@ final class AgentAddresses {
   private final List<URI> all;
   private final LongSupplier clock;
   private final Map<URI, Long> avoidedUntilNanos = new HashMap<>();
+  private final Map<URI, AgentHost> hosts = new HashMap<>();
   private volatile URI current;
 
   AgentAddresses(List<URI> all, LongSupplier clock) {
@@ -40,6 +43,30 @@ final class AgentAddresses {
 
   URI current() {
     return current;
+  }
+
+  /** Returns the route for the next request. */
+  Route route() {
+    return host(current).route();
+  }
+
+  /** Returns routes to the other agents, and then to the current agent's other IP addresses. */
+  synchronized List<Route> otherRoutes() {
+    return Stream.concat(
+            all.stream().filter(other -> !other.equals(current)).map(other -> host(other).route()),
+            host(current).otherRoutes().stream())
+        .toList();
+  }
+
+  /** Switches to a route that has answered while the current one was silent. */
+  synchronized void prefer(Route route) {
+    avoidedUntilNanos.put(current, clock.getAsLong());
+    route.prefer();
+    current = route.address();
+  }
+
+  private synchronized AgentHost host(URI address) {
+    return hosts.computeIfAbsent(address, AgentHost::new);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.tenure.consul;
 
+import io.tenure.consul.AgentHost.Route;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -16,22 +17,22 @@ import org.jspecify.annotations.Nullable;
 final class Call {
   private final Pool pool;
   private final Settings settings;
-  private final URI address;
+  private final Route route;
   private final RequestConfig timeouts;
   private final long createdAtNanos = System.nanoTime();
   private @Nullable HttpRequestBase request;
   private boolean aborted;
+  private volatile boolean aside;
 
   /**
    * Prepares a request.
    *
-   * @param address the address of the agent
    * @param timeouts the result of {@link #timeouts}
    */
-  Call(Pool pool, Settings settings, URI address, RequestConfig timeouts) {
+  Call(Pool pool, Settings settings, Route route, RequestConfig timeouts) {
     this.pool = pool;
     this.settings = settings;
-    this.address = address;
+    this.route = route;
     this.timeouts = timeouts;
   }
 
@@ -74,7 +75,7 @@ final class Call {
     }
     settings.namespace().ifPresent(name -> made.setHeader("X-Consul-Namespace", name));
     begin(made);
-    return pool.send(address, made);
+    return pool.send(route, made);
   }
 
   private synchronized void begin(HttpRequestBase sent) {
@@ -104,7 +105,20 @@ final class Call {
   }
 
   URI address() {
-    return address;
+    return route.address();
+  }
+
+  Route route() {
+    return route;
+  }
+
+  /** Marks a request that competes with one to another agent, so that its failure moves nothing. */
+  void setAside() {
+    aside = true;
+  }
+
+  boolean isAside() {
+    return aside;
   }
 
   long ageNanos() {
@@ -117,6 +131,6 @@ final class Call {
 
   /** Returns whether this call goes to the same agent as the other call and was created earlier. */
   boolean isBefore(Call other) {
-    return address.equals(other.address) && createdAtNanos - other.createdAtNanos < 0;
+    return address().equals(other.address()) && createdAtNanos - other.createdAtNanos < 0;
   }
 }

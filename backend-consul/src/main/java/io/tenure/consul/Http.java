@@ -1,8 +1,8 @@
 package io.tenure.consul;
 
+import io.tenure.consul.AgentHost.Route;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.URI;
 import org.apache.http.client.methods.HttpRequestBase;
 
 /** Sends the HTTP requests of a {@link Pool}. Implementations are thread-safe. */
@@ -26,7 +26,7 @@ interface Http extends Closeable {
    * Sends a request and waits for the answer, until the request is aborted or its timeouts have
    * passed.
    */
-  Reply send(URI agent, HttpRequestBase request) throws IOException;
+  Reply send(Route route, HttpRequestBase request) throws IOException;
 
   /** Closes connections that were idle for some seconds. */
   void closeIdle();

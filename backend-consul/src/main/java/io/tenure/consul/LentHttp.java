@@ -6,11 +6,11 @@ import com.ecwid.consul.ConsulException;
 import com.ecwid.consul.transport.HttpResponse;
 import com.ecwid.consul.v1.ConsulRawClient;
 import com.ecwid.consul.v1.Request;
+import io.tenure.consul.AgentHost.Route;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
-import java.net.URI;
 import java.net.URLEncoder;
 import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
@@ -55,7 +55,7 @@ final class LentHttp implements Http {
   }
 
   @Override
-  public Reply send(URI agent, HttpRequestBase request) throws IOException {
+  public Reply send(Route route, HttpRequestBase request) throws IOException {
     FutureTask<HttpResponse> answer = new FutureTask<>(() -> exchange(request));
     request.setCancellable(() -> answer.cancel(true));
     try {
@@ -67,7 +67,7 @@ final class LentHttp implements Http {
       }
       Long index = response.getConsulIndex();
       return new Reply(
-          agent,
+          route.address(),
           response.getStatusCode(),
           response.getContent(),
           index == null ? OptionalLong.empty() : OptionalLong.of(index));

@@ -1,5 +1,6 @@
 package io.tenure.consul;
 
+import io.tenure.consul.AgentHost.Route;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -20,14 +21,12 @@ import org.apache.http.conn.socket.PlainConnectionSocketFactory;
 import org.apache.http.conn.ssl.SSLConnectionSocketFactory;
 import org.apache.http.impl.client.CloseableHttpClient;
 import org.apache.http.impl.client.HttpClientBuilder;
-import org.apache.http.impl.conn.DefaultManagedHttpClientConnection;
 import org.apache.http.impl.conn.PoolingHttpClientConnectionManager;
 import org.apache.http.protocol.HttpContext;
 import org.jspecify.annotations.Nullable;
 
 /** Sends requests through the backend's own connections, which it opens on demand. */
 final class OwnHttp implements Http {
-  private static final int BUFFER_BYTES = 8 * 1024;
   private static final int STALE_MILLIS = 1_000;
 
   private final PoolingHttpClientConnectionManager connections;
@@ -44,13 +43,7 @@ final class OwnHttp implements Http {
             .register("http", PlainConnectionSocketFactory.getSocketFactory())
             .register("https", tls(settings))
             .build();
-    // The connections are created without logging, because HttpClient's default connections log all
-    // headers at DEBUG level, which would reveal the ACL token.
-    PoolingHttpClientConnectionManager connections =
-        new PoolingHttpClientConnectionManager(
-            schemes,
-            (route, config) ->
-                new DefaultManagedHttpClientConnection(route.toString(), BUFFER_BYTES));
+    PoolingHttpClientConnectionManager connections = new RoutedConnections(schemes);
     connections.setMaxTotal(max);
     connections.setDefaultMaxPerRoute(max);
     connections.setValidateAfterInactivity(STALE_MILLIS);
@@ -93,9 +86,11 @@ final class OwnHttp implements Http {
   }
 
   @Override
-  public Reply send(URI agent, HttpRequestBase request) throws IOException {
+  public Reply send(Route route, HttpRequestBase request) throws IOException {
+    URI agent = route.address();
     // Closing the response returns the connection to the pool if the body was read completely.
-    try (CloseableHttpResponse response = client.execute(URIUtils.extractHost(agent), request)) {
+    try (CloseableHttpResponse response =
+        client.execute(URIUtils.extractHost(agent), request, RoutedConnections.context(route))) {
       return new Reply(
           agent, response.getStatusLine().getStatusCode(), body(response), index(response));
     }

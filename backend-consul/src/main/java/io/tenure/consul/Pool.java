@@ -1,10 +1,10 @@
 package io.tenure.consul;
 
+import io.tenure.consul.AgentHost.Route;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.io.IOException;
-import java.net.URI;
 import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
@@ -109,8 +109,8 @@ final class Pool implements AutoCloseable {
     }
   }
 
-  Reply send(URI agent, HttpRequestBase request) throws IOException {
-    return http.send(agent, request);
+  Reply send(Route route, HttpRequestBase request) throws IOException {
+    return http.send(route, request);
   }
 
   /**
