@@ -40,7 +40,7 @@ final class Connection {
   /** How long a request waits for a connection before the client diagnoses why there is none. */
   private static final Duration DIAGNOSIS_DELAY = Duration.ofSeconds(1);
 
-  private final OwnFramework source;
+  private final Frameworks frameworks;
   private final FirstContact contact;
   private final Duration timeout;
   private final RequestTimeouts timeouts;
@@ -49,13 +49,12 @@ final class Connection {
   /** The futures that report the end of each session, with the session's handle. */
   private final Map<CompletableFuture<StoreException>, Handle> sessions = new ConcurrentHashMap<>();
 
-  private final Object opening = new Object();
+  private final Arrivals arrivals = new Arrivals();
+  private final AtomicBoolean closing = new AtomicBoolean();
   private final CompletableFuture<@Nullable Void> closed = new CompletableFuture<>();
   private final AtomicBoolean checking = new AtomicBoolean();
   private final AtomicInteger interruptions = new AtomicInteger();
   private volatile boolean chrootSeen;
-  private Optional<CompletableFuture<CuratorFramework>> framework = Optional.empty();
-  private boolean closing;
 
   /**
    * Creates a connection that starts on demand.
@@ -63,7 +62,7 @@ final class Connection {
    * @param contact shared by all connections of one client
    */
   Connection(OwnFramework source, Duration timeout, FirstContact contact) {
-    this.source = source;
+    this.frameworks = new Frameworks(source, this::started);
     this.contact = contact;
     this.timeout = timeout;
     this.timeouts = new RequestTimeouts(timeout);
@@ -71,8 +70,11 @@ final class Connection {
 
   /** Returns the handle as soon as it is connected. The future fails after the request timeout. */
   CompletableFuture<Handle> handle() {
+    if (closing.get()) {
+      return CompletableFuture.failedFuture(Frameworks.closedException());
+    }
     return timeouts
-        .limit(framework().copy())
+        .limit(frameworks.get().copy())
         .exceptionally(
             error -> {
               throw ErrorMapper.explain(
@@ -119,12 +121,12 @@ final class Connection {
    * session, or empty if no such time is known.
    */
   OptionalLong provedAt(Handle handle) {
-    return source.provedAt(handle.zooKeeper());
+    return frameworks.source().provedAt(handle.zooKeeper());
   }
 
   /** Returns the chroot, which the servers prepend to each path. It may be empty. */
   String chroot() {
-    return source.chroot();
+    return frameworks.source().chroot();
   }
 
   /** How often the connection to a server has been lost. */
@@ -132,11 +134,20 @@ final class Connection {
     return interruptions.get();
   }
 
+  /** How many answers and events have arrived, including those about the connection itself. */
+  long arrivals() {
+    return arrivals.count();
+  }
+
+  boolean listsSeveralServers() {
+    return frameworks.source().listsSeveralServers();
+  }
+
   /**
    * Moves the handle to another server, if possible, because its current server does not answer.
    */
   void switchServer(Handle handle) {
-    source.switchServer(handle.zooKeeper());
+    frameworks.source().switchServer(handle.zooKeeper());
   }
 
   /**
@@ -164,28 +175,12 @@ final class Connection {
         });
   }
 
-  private CompletableFuture<CuratorFramework> framework() {
-    synchronized (opening) {
-      if (closing) {
-        return CompletableFuture.failedFuture(
-            new StoreException(Outcome.REFUSED, "the ZooKeeper backend is closed"));
-      }
-      if (framework.isEmpty() || framework.get().isCompletedExceptionally()) {
-        framework =
-            Optional.of(
-                source
-                    .open()
-                    .whenComplete(
-                        (curator, error) -> {
-                          if (error == null) {
-                            curator
-                                .getCuratorListenable()
-                                .addListener(this::eventReceived, Runnable::run);
-                          }
-                        }));
-      }
-      return framework.get();
+  private void started(CuratorFramework curator) {
+    curator.getCuratorListenable().addListener(this::eventReceived, Runnable::run);
+    if (curator.getZookeeperClient().isConnected()) {
+      frameworks.choose(curator);
     }
+    completeWaiting(curator);
   }
 
   private CompletableFuture<Handle> connected(CuratorFramework curator) {
@@ -219,7 +214,7 @@ final class Connection {
   /** Probes the servers, and fails the waiting requests if no server accepts a connection now. */
   private void failWaitersIfUnreachable(String servers) {
     if (!waiting.isEmpty() && checking.compareAndSet(false, true)) {
-      ServerCheck.of(servers, source.clientConfig(), contact)
+      ServerCheck.of(servers, frameworks.source().clientConfig(), contact)
           .thenAccept(
               found -> {
                 checking.set(false);
@@ -229,7 +224,21 @@ final class Connection {
     }
   }
 
+  /** Returns the handle if there is a connection. Another framework may be chosen at any time. */
   private Optional<Handle> connectedNow(CuratorFramework curator) {
+    Optional<Handle> handle = Optional.empty();
+    try {
+      handle = handleOf(curator);
+      handle.ifPresent(connected -> frameworks.choose(curator));
+    } catch (StoreException e) {
+      if (frameworks.chosenOver(curator).isEmpty()) {
+        throw e;
+      }
+    }
+    return frameworks.chosenOver(curator).map(this::handleOf).orElse(handle);
+  }
+
+  private Optional<Handle> handleOf(CuratorFramework curator) {
     if (curator.getState() != CuratorFrameworkState.STARTED) {
       throw new StoreException(
           Outcome.REFUSED, "the Curator framework is " + curator.getState() + ", not STARTED");
@@ -247,24 +256,29 @@ final class Connection {
               + " must be off: otherwise watches end at a disconnect and miss changes");
     }
     if (zk.getState() == ZooKeeper.States.AUTH_FAILED) {
-      source.replaceClient();
+      frameworks.source().replaceClient();
       throw new StoreException(Outcome.REFUSED, "ZooKeeper refused the client's credentials");
     }
     if (zk.getState() != ZooKeeper.States.CONNECTED) {
       return Optional.empty();
     }
     contact.connected();
-    return Optional.of(new Handle(zk, timeouts));
+    return Optional.of(new Handle(zk, timeouts, arrivals));
   }
 
   /** Called on ZooKeeper's event thread. */
   private void eventReceived(CuratorFramework curator, CuratorEvent event) {
     if (event.getType() == CuratorEventType.WATCHED
-        && event.getWatchedEvent().getType() == EventType.None) {
+        && event.getWatchedEvent().getType() == EventType.None
+        && frameworks.chosenOver(curator).isEmpty()) {
+      arrivals.add();
       String state = event.getWatchedEvent().getState().toString();
       log.debug("connection to ZooKeeper: {}", state);
       if (event.getWatchedEvent().getState() == KeeperState.Disconnected) {
         interruptions.incrementAndGet();
+      }
+      if (event.getWatchedEvent().getState() == KeeperState.SyncConnected) {
+        frameworks.choose(curator);
       }
       endSessions(state, handle -> !handle.isAlive());
       completeWaiting(curator);
@@ -288,20 +302,15 @@ final class Connection {
    * @return completes when it is closed, or fails after the request timeout
    */
   CompletableFuture<@Nullable Void> close() {
-    Optional<CompletableFuture<CuratorFramework>> open;
-    synchronized (opening) {
-      if (closing) {
-        return closed;
-      }
-      closing = true;
-      open = framework;
+    if (closing.getAndSet(true)) {
+      return closed;
     }
-    StoreException reason = new StoreException(Outcome.REFUSED, "the ZooKeeper backend is closed");
+    StoreException reason = Frameworks.closedException();
     waiting.forEach(waiter -> waiter.completeExceptionally(reason));
     // The sessions are reported as ended before the connection is closed, so that no session is
     // used while it is being closed.
     endSessions("its connection is closed", handle -> true);
-    open.ifPresentOrElse(opened -> source.close(opened, closed), () -> closed.complete(null));
+    frameworks.close(closed);
     closed
         .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
         .whenComplete(

@@ -47,6 +47,7 @@ final class Entries {
   private final Paths paths;
   private final Queues queues;
   private final Parents parents;
+  private final EmptyQueues emptyQueues;
   private final Function<String, List<ACL>> acls;
   private final SessionNodes sessionNodes;
   private final TransactionGroups groups;
@@ -57,6 +58,7 @@ final class Entries {
       Paths paths,
       Queues queues,
       Parents parents,
+      EmptyQueues emptyQueues,
       Function<String, List<ACL>> acls,
       SessionNodes sessionNodes,
       QueueHeads heads) {
@@ -64,6 +66,7 @@ final class Entries {
     this.paths = paths;
     this.queues = queues;
     this.parents = parents;
+    this.emptyQueues = emptyQueues;
     this.acls = acls;
     this.sessionNodes = sessionNodes;
     this.groups = new TransactionGroups(handle, sessionNodes, heads);
@@ -180,8 +183,8 @@ final class Entries {
       Function<List<Creation>, CompletableFuture<List<NewEntry>>> send,
       int attempt) {
     List<CompletableFuture<Optional<Throwable>>> made =
-        creations.stream().map(it -> parents.ensure(handle, it.queuePath())).toList();
-    return send.apply(creations)
+        creations.stream().map(it -> ensureQueue(it.queuePath())).toList();
+    return Futures.attempt(() -> send.apply(creations))
         .handle(
             (entries, error) -> {
               if (error == null) {
@@ -204,7 +207,24 @@ final class Entries {
               }
               return CompletableFuture.<List<Enqueued>>failedFuture(error);
             })
-        .thenCompose(answer -> answer);
+        .thenCompose(answer -> answer)
+        .whenComplete(
+            (answer, error) -> {
+              if (error != null) {
+                Futures.all(made)
+                    .thenRun(() -> creations.forEach(it -> emptyQueues.refused(it.queuePath())));
+              }
+            });
+  }
+
+  private CompletableFuture<Optional<Throwable>> ensureQueue(String path) {
+    emptyQueues.joining(path);
+    return parents.ensure(handle, path, () -> emptyQueues.created(path));
+  }
+
+  private void gone(EntryId id) {
+    sessionNodes.gone(id);
+    emptyQueues.left(paths.queue(id.queue()));
   }
 
   private CompletableFuture<Enqueued> enqueued(Creation creation, NewEntry entry) {
@@ -371,7 +391,7 @@ final class Entries {
     return deleted(own.locator(), groups.delete(own.queue(), own.locator()))
         .thenApply(
             removed -> {
-              sessionNodes.gone(new EntryId(own.queue(), own.id()));
+              gone(new EntryId(own.queue(), own.id()));
               return removed;
             });
   }
@@ -397,7 +417,7 @@ final class Entries {
             })
         .thenApply(
             removed -> {
-              sessionNodes.gone(id);
+              gone(id);
               return removed;
             })
         .exceptionally(

@@ -33,6 +33,7 @@ final class Handle {
 
   private final ZooKeeper zk;
   private final RequestTimeouts timeouts;
+  private final Arrivals arrivals;
 
   /** A node that was created. */
   record Created(String path, Stat stat) {}
@@ -43,9 +44,10 @@ final class Handle {
   /** A node's data. */
   record Content(byte[] data, Stat stat) {}
 
-  Handle(ZooKeeper zk, RequestTimeouts timeouts) {
+  Handle(ZooKeeper zk, RequestTimeouts timeouts, Arrivals arrivals) {
     this.zk = zk;
     this.timeouts = timeouts;
+    this.arrivals = arrivals;
   }
 
   ZooKeeper zooKeeper() {
@@ -104,6 +106,13 @@ final class Handle {
         reply -> zk.delete(path, version, (rc, on, ctx) -> settle(reply, rc, on, true), null));
   }
 
+  /** Deletes a node. The future stays open for as long as the request occupies the connection. */
+  CompletableFuture<?> deleteWithoutTimeout(String path) {
+    CompletableFuture<Boolean> reply = new CompletableFuture<>();
+    zk.delete(path, -1, (rc, on, ctx) -> settle(reply, rc, on, true), null);
+    return reply;
+  }
+
   CompletableFuture<Stat> setData(String path, byte[] data) {
     return call(
         reply ->
@@ -113,7 +122,11 @@ final class Handle {
   CompletableFuture<Stat> stat(String path, @Nullable Watcher watcher) {
     return call(
         reply ->
-            zk.exists(path, watcher, (rc, on, ctx, stat) -> settle(reply, rc, on, stat), null));
+            zk.exists(
+                path,
+                arrivals.counting(watcher),
+                (rc, on, ctx, stat) -> settle(reply, rc, on, stat),
+                null));
   }
 
   CompletableFuture<Content> data(String path, @Nullable Watcher watcher) {
@@ -121,7 +134,7 @@ final class Handle {
         reply ->
             zk.getData(
                 path,
-                watcher,
+                arrivals.counting(watcher),
                 (rc, on, ctx, data, stat) ->
                     settle(
                         reply,
@@ -136,7 +149,7 @@ final class Handle {
         reply ->
             zk.getChildren(
                 path,
-                watcher,
+                arrivals.counting(watcher),
                 (rc, on, ctx, names, stat) -> settle(reply, rc, on, new Children(names, stat)),
                 null));
   }
@@ -190,8 +203,8 @@ final class Handle {
     return timeouts.limit(reply);
   }
 
-  private static <T> void settle(
-      CompletableFuture<T> reply, int rc, @Nullable String path, T value) {
+  private <T> void settle(CompletableFuture<T> reply, int rc, @Nullable String path, T value) {
+    arrivals.add();
     if (rc == Code.OK.intValue()) {
       reply.complete(value);
     } else {

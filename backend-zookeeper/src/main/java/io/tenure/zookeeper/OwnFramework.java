@@ -2,6 +2,7 @@ package io.tenure.zookeeper;
 
 import static java.util.Objects.requireNonNullElseGet;
 
+import io.tenure.internal.connect.ServerSearch;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.DaemonThread;
 import io.tenure.spi.StoreException;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.curator.framework.CuratorFramework;
@@ -32,6 +34,9 @@ final class OwnFramework {
   private final int sessionMillis;
   private final int attemptsPerTimeout;
   private final LongSupplier clock;
+  private final Duration requestTimeout;
+  private final Attempts attempts;
+  private final CompletableFuture<Boolean> silent = new CompletableFuture<>();
   private final AtomicBoolean renewing = new AtomicBoolean();
   private volatile Optional<CuratorFramework> opened = Optional.empty();
   private volatile Optional<Client> newest = Optional.empty();
@@ -45,12 +50,53 @@ final class OwnFramework {
       Duration sessionTimeout,
       Duration requestTimeout,
       LongSupplier clock) {
+    this(settings, credentials, sessionTimeout, requestTimeout, clock, new Attempts());
+  }
+
+  private OwnFramework(
+      Consumer<CuratorFrameworkFactory.Builder> settings,
+      Credentials credentials,
+      Duration sessionTimeout,
+      Duration requestTimeout,
+      LongSupplier clock,
+      Attempts attempts) {
     this.settings = settings;
     this.credentials = credentials;
     this.sessionMillis = Math.toIntExact(sessionTimeout.toMillis());
     this.attemptsPerTimeout =
         Math.toIntExact(Math.max(1, sessionTimeout.toMillis() / requestTimeout.toMillis()));
     this.clock = clock;
+    this.requestTimeout = requestTimeout;
+    this.attempts = attempts;
+  }
+
+  /** Returns a framework with the same settings, which begins with another server. */
+  OwnFramework another() {
+    return new OwnFramework(
+        settings, credentials, Duration.ofMillis(sessionMillis), requestTimeout, clock, attempts);
+  }
+
+  /** Completes when a server leaves a connection attempt unanswered, and there is another one. */
+  CompletableFuture<?> silent() {
+    return silent;
+  }
+
+  private void watchAttempt(BooleanSupplier isUnderWay) {
+    ServerSearch.afterSilence(requestTimeout)
+        .execute(
+            () -> {
+              if (isUnderWay.getAsBoolean()) {
+                silent.complete(true);
+              }
+            });
+  }
+
+  boolean hasOpened(CuratorFramework curator) {
+    return opened.equals(Optional.of(curator));
+  }
+
+  boolean listsSeveralServers() {
+    return newest.filter(client -> client.servers().hasSeveral()).isPresent();
   }
 
   private CuratorFramework build() {
@@ -121,7 +167,7 @@ final class OwnFramework {
         .orElseGet(ZKClientConfig::new);
   }
 
-  /** Connects a client to another server, if there is one. */
+  /** Connects a client anew, to another server if there is one. */
   void switchServer(ZooKeeper client) {
     newest
         .filter(known -> known.zooKeeper() == client && client.getState().isConnected())
@@ -131,8 +177,10 @@ final class OwnFramework {
 
   private static void switchServer(Client client) {
     try {
-      log.info("the ZooKeeper server does not answer, trying another one: {}", client.zooKeeper());
+      log.info("the ZooKeeper server does not answer, connecting again: {}", client.zooKeeper());
       client.zooKeeper().updateServerList(client.connectString());
+      // The client's thread notices the closed socket only when it has something to send.
+      client.zooKeeper().sync(Paths.anywhere(), (code, path, context) -> {}, null);
     } catch (IOException e) {
       log.info("could not close the connection to a ZooKeeper server that does not answer", e);
     }
@@ -215,7 +263,9 @@ final class OwnFramework {
         boolean canBeReadOnly,
         @Nullable ZKClientConfig config)
         throws IOException {
-      ServerList servers = new ServerList(connectString, attemptsPerTimeout, clock);
+      ServerList servers =
+          new ServerList(
+              connectString, attemptsPerTimeout, clock, attempts, OwnFramework.this::watchAttempt);
       ZooKeeper client =
           new ZooKeeper(
               connectString,

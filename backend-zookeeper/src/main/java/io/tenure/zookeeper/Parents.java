@@ -46,6 +46,11 @@ final class Parents {
    *     matters only if the following request finds no parent
    */
   CompletableFuture<Optional<Throwable>> ensure(Handle handle, String path) {
+    return ensure(handle, path, () -> {});
+  }
+
+  /** Like {@link #ensure(Handle, String)}, and runs a task if this call creates the last level. */
+  CompletableFuture<Optional<Throwable>> ensure(Handle handle, String path, Runnable onCreated) {
     CompletableFuture<Optional<Throwable>> refusal =
         CompletableFuture.completedFuture(Optional.empty());
     if (path.isEmpty() || known.contains(path)) {
@@ -53,7 +58,8 @@ final class Parents {
     }
     for (String level : Paths.levels(path)) {
       if (!known.contains(level)) {
-        refusal = refusal.thenCombine(create(handle, level), Parents::reason);
+        Runnable then = level.equals(path) ? onCreated : () -> {};
+        refusal = refusal.thenCombine(create(handle, level, then), Parents::reason);
       }
     }
     return refusal;
@@ -93,11 +99,15 @@ final class Parents {
     }
   }
 
-  private CompletableFuture<Optional<Throwable>> create(Handle handle, String level) {
+  private CompletableFuture<Optional<Throwable>> create(
+      Handle handle, String level, Runnable onCreated) {
     return handle
         .create(level, NOTHING, acls.apply(level), CreateMode.CONTAINER)
         .handle(
             (created, error) -> {
+              if (error == null) {
+                onCreated.run();
+              }
               if (error == null || ErrorMapper.is(error, Code.NODEEXISTS)) {
                 remember(level);
                 return Optional.empty();
@@ -113,6 +123,11 @@ final class Parents {
     // This node exists, so all its ancestors are cached as existing too, even those that the client
     // has no permission to create.
     known.addAll(Paths.levels(level));
+  }
+
+  /** Removes a path from the cache, and keeps its parents. */
+  void forgetOnly(String path) {
+    known.remove(path);
   }
 
   /** Removes a path and its parents from the cache, since one of them does not exist. */

@@ -99,9 +99,11 @@ final class Proof {
 
   CompletableFuture<Duration> heartbeat() {
     long sentAt = clock.getAsLong();
-    switchServerIfSilent(sentAt);
+    switchServerIfLate(sentAt);
+    long arrived = connection.arrivals();
     CompletableFuture<?> answered = sync(sentAt);
     newestHeartbeat = answered;
+    reconnectIfNothingArrives(arrived, answered);
     return answered.thenApply(
         done -> {
           syncLater();
@@ -110,12 +112,36 @@ final class Proof {
   }
 
   /**
-   * Switches to another server if the previous heartbeat is still unanswered. ZooKeeper's client
-   * itself would wait for two thirds of the session timeout, which is too late for most leases. The
-   * switch happens at most once per request timeout, because the store may merely be slow.
+   * Switches to another listed server if the previous heartbeat is still unanswered. ZooKeeper's
+   * client itself would wait for two thirds of the session timeout, which is too late for most
+   * leases. The switch happens at most once per request timeout, because the store may merely be
+   * slow.
    */
-  private void switchServerIfSilent(long now) {
-    if (!newestHeartbeat.isDone() && now - leftAt > requestTimeout.toNanos()) {
+  private void switchServerIfLate(long now) {
+    if (!newestHeartbeat.isDone() && connection.listsSeveralServers()) {
+      leave(now);
+    }
+  }
+
+  /**
+   * Leaves a connection on which nothing arrives for a quarter of the session timeout. Even a
+   * single name or address may stand for several servers. But it may also be one slow server, whose
+   * leases a new connection would cost, so a late heartbeat is not reason enough.
+   */
+  private void reconnectIfNothingArrives(long arrived, CompletableFuture<?> heartbeat) {
+    CompletableFuture<Boolean> due = new CompletableFuture<>();
+    heartbeat.thenRun(() -> due.complete(true));
+    due.completeOnTimeout(true, sessionTimeout.toNanos() / 4, TimeUnit.NANOSECONDS)
+        .thenRun(
+            () -> {
+              if (!ended && connection.arrivals() == arrived) {
+                leave(clock.getAsLong());
+              }
+            });
+  }
+
+  private void leave(long now) {
+    if (now - leftAt > requestTimeout.toNanos()) {
       leftAt = now;
       connection.switchServer(handle);
     }

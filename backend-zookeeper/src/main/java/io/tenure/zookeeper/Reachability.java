@@ -28,6 +28,7 @@ final class Reachability {
     List<CompletableFuture<Optional<String>>> all =
         new ConnectStringParser(connectString)
             .getServerAddresses().stream()
+                .flatMap(server -> ServerList.resolve(server).stream())
                 .map(server -> CompletableFuture.supplyAsync(() -> refusal(server), threads))
                 .toList();
     List<Optional<String>> refusals = all.stream().map(CompletableFuture::join).toList();
@@ -35,6 +36,7 @@ final class Reachability {
         ? Optional.of(
             refusals.stream()
                 .flatMap(Optional::stream)
+                .distinct()
                 .collect(
                     Collectors.joining(
                         ", ",
@@ -45,8 +47,7 @@ final class Reachability {
 
   private static Optional<String> refusal(InetSocketAddress server) {
     try (Socket socket = new Socket()) {
-      socket.connect(
-          new InetSocketAddress(server.getHostString(), server.getPort()), TIMEOUT_MILLIS);
+      socket.connect(server, TIMEOUT_MILLIS);
       return Optional.empty();
     } catch (IOException e) {
       return Optional.of(

@@ -13,6 +13,8 @@ import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +33,7 @@ final class ServerCheck {
   static final String UNREACHABLE_ADVICE =
       ". Check that the servers run, and check the hosts and ports in the address";
 
-  /** The time limit for checking one server, including the DNS lookup. */
+  /** The time limit for a DNS lookup, and for checking one address. */
   private static final int LIMIT_MILLIS = 1_500;
 
   /**
@@ -61,6 +63,7 @@ final class ServerCheck {
     }
   }
 
+  /** The best finding comes first. */
   private enum Finding {
     /**
      * The server has kept the connection open and waits for a request, so it may still accept the
@@ -125,8 +128,18 @@ final class ServerCheck {
                     : CompletableFuture.completedFuture(first));
   }
 
+  /** Returns the best result of a name's addresses, because it may stand for several servers. */
   private static CompletableFuture<Result> check(InetSocketAddress server) {
     String name = server.getHostString() + ":" + server.getPort();
+    return CompletableFuture.supplyAsync(
+            () -> ServerList.resolve(server),
+            task -> DaemonThread.of("tenure-zookeeper-check", task).start())
+        .completeOnTimeout(List.of(server), LIMIT_MILLIS, MILLISECONDS)
+        .thenCompose(all -> Futures.all(all.stream().map(one -> check(one, name)).toList()))
+        .thenApply(results -> Collections.min(results, Comparator.comparing(Result::finding)));
+  }
+
+  private static CompletableFuture<Result> check(InetSocketAddress server, String name) {
     // The check bypasses the JVM's SOCKS proxy, as ZooKeeper's client does.
     Socket socket = new Socket(Proxy.NO_PROXY);
     CompletableFuture<Result> result = new CompletableFuture<>();
@@ -142,7 +155,7 @@ final class ServerCheck {
 
   private static Result check(InetSocketAddress server, String name, Socket socket) {
     try {
-      socket.connect(ServerList.resolve(server));
+      socket.connect(server);
       return new Result(staysOpen(socket) ? Finding.OPEN : Finding.CLOSED, name);
     } catch (IOException e) {
       return new Result(Finding.UNREACHABLE, name + " (" + e + ")");

@@ -10,6 +10,8 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.zookeeper.client.ConnectStringParser;
 import org.apache.zookeeper.client.HostProvider;
@@ -36,7 +38,8 @@ final class ServerList implements HostProvider {
   private final LongSupplier clock;
   private final List<InetSocketAddress> servers;
   private final String chroot;
-  private int tried;
+  private final Attempts attempts;
+  private final Consumer<BooleanSupplier> onAttempt;
   private int triedSinceConnected;
   private long connectingAt;
   private OptionalLong provedAt = OptionalLong.empty();
@@ -46,8 +49,17 @@ final class ServerList implements HostProvider {
    *
    * @param attemptsPerTimeout the minimum number of connection attempts that must fit into a
    *     session timeout
+   * @param onAttempt is called when an attempt begins that could also have gone to another address.
+   *     Its argument tells whether that attempt is still under way
    */
-  ServerList(String connectString, int attemptsPerTimeout, LongSupplier clock) {
+  ServerList(
+      String connectString,
+      int attemptsPerTimeout,
+      LongSupplier clock,
+      Attempts attempts,
+      Consumer<BooleanSupplier> onAttempt) {
+    this.attempts = attempts;
+    this.onAttempt = onAttempt;
     this.attemptsPerTimeout = Math.max(MIN_ATTEMPTS, attemptsPerTimeout);
     this.clock = clock;
     ConnectStringParser parsed = new ConnectStringParser(connectString);
@@ -90,7 +102,16 @@ final class ServerList implements HostProvider {
         Thread.currentThread().interrupt();
       }
     }
-    return resolve(take());
+    int attempt = begin();
+    List<InetSocketAddress> addresses = resolve(attempts.next(servers));
+    if (hasSeveral() || addresses.size() > 1) {
+      onAttempt.accept(() -> isUnderWay(attempt));
+    }
+    return attempts.next(addresses);
+  }
+
+  boolean hasSeveral() {
+    return servers.size() > 1;
   }
 
   /**
@@ -106,26 +127,32 @@ final class ServerList implements HostProvider {
     return provedAt.isPresent() ? Math.min(spinDelay, PAUSE_MILLIS) : spinDelay;
   }
 
-  private synchronized InetSocketAddress take() {
-    triedSinceConnected++;
+  private synchronized int begin() {
     connectingAt = clock.getAsLong();
-    return servers.get(tried++ % servers.size());
+    return ++triedSinceConnected;
   }
 
-  /** Resolves the server's host name, or returns the unresolved address if the lookup fails. */
-  static InetSocketAddress resolve(InetSocketAddress server) {
+  private synchronized boolean isUnderWay(int attempt) {
+    return triedSinceConnected == attempt;
+  }
+
+  /** Returns the server's addresses in random order, or the unresolved one if the lookup fails. */
+  static List<InetSocketAddress> resolve(InetSocketAddress server) {
     String host = server.getHostString();
     try {
-      List<InetAddress> addresses = new ArrayList<>(List.of(InetAddress.getAllByName(host)));
+      List<InetSocketAddress> addresses = new ArrayList<>();
+      for (InetAddress ip : InetAddress.getAllByName(host)) {
+        // The address is given the configured host string as its name, even if that string is an IP
+        // address. Without a name, Java would do a reverse DNS lookup.
+        InetAddress named = InetAddress.getByAddress(host, ip.getAddress());
+        addresses.add(new InetSocketAddress(named, server.getPort()));
+      }
       Collections.shuffle(addresses);
-      // The address is given the configured host string as its name, even if that string is an IP
-      // address. Without a name, Java would do a reverse DNS lookup.
-      InetAddress named = InetAddress.getByAddress(host, addresses.get(0).getAddress());
-      return new InetSocketAddress(named, server.getPort());
+      return addresses;
     } catch (UnknownHostException e) {
       // This connection attempt will fail with an error that names the host. The next attempt looks
       // the name up again.
-      return server;
+      return List.of(server);
     }
   }
 
@@ -138,11 +165,9 @@ final class ServerList implements HostProvider {
   /**
    * Makes ZooKeeper's client switch to the next server, without changing the list. The client drops
    * its connection if this method returns true.
-   *
-   * @return true if there is another server
    */
   @Override
   public boolean updateServerList(Collection<InetSocketAddress> same, InetSocketAddress current) {
-    return servers.size() > 1;
+    return true;
   }
 }

@@ -31,6 +31,7 @@ final class Store implements StoreConnection {
   private final Function<String, List<ACL>> acls;
   private final LongSupplier clock;
   private final Parents parents;
+  private final EmptyQueues emptyQueues;
   private final OwnerlessNodes ownerless;
   private final Queues queues;
   private final Cells cells;
@@ -51,6 +52,7 @@ final class Store implements StoreConnection {
     this.acls = acls;
     this.clock = clock;
     this.parents = new Parents(acls);
+    this.emptyQueues = new EmptyQueues(parents, clock);
     this.ownerless = new OwnerlessNodes();
     this.queues = new Queues(paths, ownerless);
     this.cells = new Cells(paths, parents, acls);
@@ -101,7 +103,9 @@ final class Store implements StoreConnection {
       Connection connection, Handle handle, Proof proof, Duration validity) {
     SessionNodes sessionNodes = new SessionNodes(connection.chroot());
     QueueHeads heads = new QueueHeads(handle, paths, queues, sessionNodes);
-    Entries entries = new Entries(handle, paths, queues, parents, acls, sessionNodes, heads);
+    emptyQueues.use(handle);
+    Entries entries =
+        new Entries(handle, paths, queues, parents, emptyQueues, acls, sessionNodes, heads);
     EntryWatches entryWatches = new EntryWatches(handle, ownerless);
     return new ZooKeeperSession(
         connections,
