@@ -1,0 +1,129 @@
+package io.tenure.drills;
+
+import io.tenure.spi.DaemonThread;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+
+/** Imitates the members of a cluster with relays to one real server, which share a port. */
+final class Members implements AutoCloseable {
+  static final List<String> IPS = List.of("127.0.0.2", "127.0.0.3", "127.0.0.4");
+
+  private final int serverPort;
+  private final List<ServerSocket> listeners = new ArrayList<>();
+  private final List<Socket> clients = new CopyOnWriteArrayList<>();
+  private final Set<Socket> forgotten = ConcurrentHashMap.newKeySet();
+  private final AtomicReference<InetAddress> first = new AtomicReference<>();
+  private volatile InetAddress latest;
+  private volatile Predicate<InetAddress> isSilent = member -> false;
+  private volatile Duration delay = Duration.ZERO;
+  private volatile CompletableFuture<?> awake = CompletableFuture.completedFuture(true);
+
+  private interface Job {
+    void run() throws IOException;
+  }
+
+  Members(int serverPort) throws IOException {
+    this.serverPort = serverPort;
+    for (String ip : IPS) {
+      int port = listeners.isEmpty() ? 0 : port();
+      ServerSocket listener = new ServerSocket(port, 50, InetAddress.getByName(ip));
+      listeners.add(listener);
+      inBackground(() -> accept(listener));
+    }
+  }
+
+  int port() {
+    return listeners.get(0).getLocalPort();
+  }
+
+  /** Silences whichever member gets the first connection. */
+  void silenceFirst() {
+    isSilent = member -> member.equals(first.get());
+  }
+
+  /** Lets only the member with the first connection answer, and only after the given time. */
+  void wakeOnlyFirstAfter(Duration time) {
+    isSilent = member -> !member.equals(first.get());
+    awake = CompletableFuture.runAsync(() -> {}, after(time));
+  }
+
+  /** Silences the member that has got the latest request. */
+  void silenceLatest() {
+    isSilent = latest::equals;
+  }
+
+  /** Silences the present connections, while new ones work. */
+  void forgetConnections() {
+    forgotten.addAll(clients);
+  }
+
+  void answerAfter(Duration time) {
+    delay = time;
+  }
+
+  private void accept(ServerSocket listener) throws IOException {
+    while (!listener.isClosed()) {
+      Socket client = listener.accept();
+      first.compareAndSet(null, client.getLocalAddress());
+      clients.add(client);
+      Socket server = new Socket(InetAddress.getLoopbackAddress(), serverPort);
+      inBackground(() -> copy(client, client, server));
+      inBackground(() -> copy(client, server, client));
+    }
+  }
+
+  private void copy(Socket client, Socket from, Socket to) throws IOException {
+    awake.join();
+    byte[] buffer = new byte[16 * 1024];
+    boolean isRequest = from.equals(client);
+    int length;
+    do {
+      length = from.getInputStream().read(buffer);
+      if (!isSilent.test(client.getLocalAddress()) && !forgotten.contains(client)) {
+        byte[] bytes = Arrays.copyOf(buffer, Math.max(0, length));
+        if (isRequest && length > 0) {
+          latest = client.getLocalAddress();
+        }
+        Job pass = length < 0 ? to::close : () -> to.getOutputStream().write(bytes);
+        after(isRequest ? Duration.ZERO : delay).execute(() -> untilClosed(pass));
+      }
+    } while (length >= 0);
+  }
+
+  /** The JDK's single timer thread keeps the bytes in order. */
+  private static Executor after(Duration time) {
+    return CompletableFuture.delayedExecutor(time.toNanos(), TimeUnit.NANOSECONDS, Runnable::run);
+  }
+
+  private static void inBackground(Job job) {
+    DaemonThread.of("member", () -> untilClosed(job)).start();
+  }
+
+  private static void untilClosed(Job job) {
+    try {
+      job.run();
+    } catch (IOException e) {
+      // One end has closed its socket.
+    }
+  }
+
+  @Override
+  public void close() {
+    listeners.forEach(listener -> untilClosed(listener::close));
+    clients.forEach(client -> untilClosed(client::close));
+  }
+}

@@ -1,0 +1,112 @@
+package io.tenure.drills;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.CoordinationClient;
+import io.tenure.Lease;
+import io.tenure.spi.Backend;
+import io.tenure.testkit.Eventually;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+
+/**
+ * Puts clients into several situations at once, and prints how each has ended. It is a program,
+ * because a JVM resolves names from a file only if it was started that way.
+ *
+ * @param address the store's address, with {@code %s} for the servers
+ * @param ttl all other times are fractions of it
+ */
+record SilentMemberClient(String address, int serverPort, Duration ttl) {
+  /** Resolves to all members. */
+  static final String NAME = "all.test";
+
+  /** Each resolves to one member. */
+  static final List<String> LIST = List.of("one.test", "two.test", "three.test");
+
+  enum Situation {
+    FIRST_CALL_WITH_A_LIST,
+    FIRST_CALL_WITH_ONE_NAME,
+    FIRST_CALL_TO_A_SLOW_MEMBER,
+    LEASE_WITH_A_LIST,
+    LEASE_WITH_ONE_NAME,
+    LEASE_BEHIND_ONE_ADDRESS,
+    LEASE_ON_A_SLOW_SERVER
+  }
+
+  public static void main(String[] args) throws Exception {
+    SilentMemberClient program =
+        new SilentMemberClient(args[0], Integer.parseInt(args[1]), Duration.parse(args[2]));
+    program.loadClasses();
+    Executor threads = Executors.newCachedThreadPool();
+    Stream.of(args)
+        .skip(3)
+        .map(Situation::valueOf)
+        .map(it -> CompletableFuture.supplyAsync(() -> it + " " + program.outcome(it), threads))
+        .toList()
+        .forEach(outcome -> System.out.println(outcome.join()));
+    System.exit(0);
+  }
+
+  private void loadClasses() throws Exception {
+    try (Members members = new Members(serverPort);
+        CoordinationClient client = client(members, List.of(NAME), ttl.dividedBy(6))) {
+      client.lock("first").acquire().close();
+    }
+  }
+
+  private String outcome(Situation situation) {
+    List<String> hosts =
+        switch (situation) {
+          case FIRST_CALL_WITH_ONE_NAME, LEASE_WITH_ONE_NAME -> List.of(NAME);
+          case LEASE_BEHIND_ONE_ADDRESS, LEASE_ON_A_SLOW_SERVER -> LIST.subList(0, 1);
+          default -> LIST;
+        };
+    // ZooKeeper proves a renewal with three answers in a row, which on a slow server barely fit.
+    Duration renewEvery = ttl.dividedBy(situation == Situation.LEASE_ON_A_SLOW_SERVER ? 8 : 6);
+    try (Members members = new Members(serverPort);
+        CoordinationClient client = client(members, hosts, renewEvery)) {
+      String name = situation.name();
+      switch (situation) {
+        case FIRST_CALL_WITH_A_LIST, FIRST_CALL_WITH_ONE_NAME -> members.silenceFirst();
+        case FIRST_CALL_TO_A_SLOW_MEMBER ->
+            members.wakeOnlyFirstAfter(ttl.multipliedBy(4).dividedBy(15));
+        case LEASE_WITH_A_LIST, LEASE_WITH_ONE_NAME -> hold(client, name, members::silenceLatest);
+        case LEASE_BEHIND_ONE_ADDRESS -> hold(client, name, members::forgetConnections);
+        case LEASE_ON_A_SLOW_SERVER ->
+            hold(client, name, () -> members.answerAfter(ttl.dividedBy(5)));
+      }
+      Optional<Lease> lease =
+          situation == Situation.LEASE_ON_A_SLOW_SERVER
+              ? client.lock(name).tryAcquire(ttl)
+              : client.lock(name).tryAcquire();
+      return lease.isPresent() ? "works" : "gets no lock";
+    } catch (Exception | AssertionError e) {
+      return e.toString().replace('\n', ' ');
+    }
+  }
+
+  private void hold(CoordinationClient client, String name, Runnable fault) throws Exception {
+    Lease lease = client.lock(name + "-held").acquire();
+    ThrowingCallable isHeld = () -> assertThat(lease.isHeld()).as("the lease is held").isTrue();
+    Eventually.throughout(ttl.multipliedBy(3).dividedBy(10), isHeld);
+    fault.run();
+    Eventually.throughout(ttl, isHeld);
+  }
+
+  private CoordinationClient client(Members members, List<String> hosts, Duration renewEvery) {
+    String servers =
+        hosts.stream().map(host -> host + ":" + members.port()).collect(Collectors.joining(","));
+    return CoordinationClient.builder(Backend.connect(address.replace("%s", servers)))
+        .leaseTtl(ttl)
+        .renewEvery(renewEvery)
+        .requestTimeout(ttl.dividedBy(3))
+        .build();
+  }
+}
