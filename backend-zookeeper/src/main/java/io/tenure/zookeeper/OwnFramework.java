@@ -2,6 +2,7 @@ package io.tenure.zookeeper;
 
 import static java.util.Objects.requireNonNullElseGet;
 
+import io.tenure.internal.connect.LibraryClash;
 import io.tenure.internal.connect.ServerSearch;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.DaemonThread;
@@ -132,10 +133,10 @@ final class OwnFramework {
       opened = begun;
       open.complete(curator);
     } catch (RuntimeException | Error e) {
+      String reason =
+          e instanceof LinkageError ? LibraryClash.describe(e) : "Curator could not be started";
       open.completeExceptionally(
-          e instanceof StoreException
-              ? e
-              : new StoreException(Outcome.REFUSED, "Curator could not be started", e));
+          e instanceof StoreException ? e : new StoreException(Outcome.REFUSED, reason, e));
       // Curator failed to start, and the next request will start a new instance. This instance is
       // closed so that it does not leak.
       begun.ifPresent(CuratorFramework::close);
