@@ -1,9 +1,11 @@
 package io.tenure.postgres;
 
+import static io.tenure.internal.testkit.Logs.logOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.tenure.CoordinationClient;
+import io.tenure.spi.Backend;
 import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreAddress;
 import java.util.Map;
@@ -15,6 +17,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGProperty;
 
 class DatabaseAddressTest {
+  @Test
+  void aPlaceholderGetsAWarningThatQuotesNothing() {
+    String address = "postgresql://app:hunter2@db/app?currentSchema=";
+
+    assertThat(logOf(() -> Backend.connect(address + "${SHOP}")))
+        .containsOnlyOnce("address contains a placeholder")
+        .doesNotContain("hunter2", "SHOP");
+    assertThat(logOf(() -> Backend.connect(address + "shop"))).doesNotContain("placeholder");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

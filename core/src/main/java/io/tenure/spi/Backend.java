@@ -31,9 +31,11 @@ public interface Backend {
    */
   static Backend connect(String address) {
     Objects.requireNonNull(address, "the store's address is null: is its variable set?");
-    return StoreAddress.parseConfidential(
-            "the address", address, "pass them to the backend's builder")
-        .connect(StoreAccess.NONE);
+    Backend backend =
+        StoreAddress.parseConfidential("the address", address, "pass them to the backend's builder")
+            .connect(StoreAccess.NONE);
+    StoreAddress.warnAboutPlaceholders(address);
+    return backend;
   }
 
   /**

@@ -4,6 +4,7 @@ import io.tenure.internal.address.Access;
 import io.tenure.internal.address.Address;
 import io.tenure.internal.address.AddressForm;
 import io.tenure.internal.address.AddressStart;
+import io.tenure.internal.address.Placeholders;
 import io.tenure.internal.support.Artifacts;
 import io.tenure.internal.support.Build;
 import io.tenure.spi.StoreProvider.Login;
@@ -153,6 +154,12 @@ public final class StoreAddress {
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(withSchemeOnly() + ": " + e.getMessage(), e);
     }
+  }
+
+  /** Only plain Java needs this warning, because Spring and the CLI check their own settings. */
+  static void warnAboutPlaceholders(String address) {
+    Placeholders.warning("the store's address", address)
+        .ifPresent(it -> ClientLog.of("io.tenure.Backend").warn("{}", it));
   }
 
   /**
