@@ -522,6 +522,11 @@ public final class Contender
     return listener.isPrompt();
   }
 
+  /** Returns a holder's entry for one of its names. */
+  public QueueEntry entryOf(String name) {
+    return entries.get(List.of(terms.name().split(Terms.SEPARATOR)).indexOf(name));
+  }
+
   /** Returns whether the contender only waits for the removal of its entries. */
   boolean isLeaving() {
     return left || (lease != null && lease.isRemoving());

@@ -1,11 +1,16 @@
 package io.tenure.internal.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.tenure.Cells;
+import io.tenure.Expected;
 import io.tenure.LossPolicy;
+import io.tenure.internal.recipe.cell.StoreCells;
 import io.tenure.internal.session.ScriptedStore;
 import io.tenure.spi.QueueName;
 import io.tenure.spi.StoreException.Outcome;
+import io.tenure.spi.WriteOutcome;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +26,7 @@ class EntryGroupTest {
     List<QueueName> queues = List.of(new QueueName("n/lock/a"), new QueueName("n/lock/b"));
     return new Contender(
         script.context,
-        new Contender.Terms(queues, "a, b", "w", Long.MAX_VALUE, LossPolicy.report()),
+        new Contender.Terms(queues, "a\tb", "w", Long.MAX_VALUE, LossPolicy.report()),
         listener);
   }
 
@@ -36,6 +41,22 @@ class EntryGroupTest {
 
     assertThat(reports).containsExactly("granted 1");
     assertThat(store.watched()).isEmpty();
+  }
+
+  @Test
+  void aPartOfTheLeaseGuardsCellsWithTheEntryOfItsOnlyName() {
+    enterBehind();
+    Cells cells = new StoreCells(script.context);
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> cells.guardedBy(new LeasePart(listener.lease, List.of("a", "b"))));
+
+    cells
+        .guardedBy(new LeasePart(listener.lease, List.of("b")))
+        .compareAndSwapAsync("cell", Expected.absent(), new byte[0]);
+    store.take("write").complete(new WriteOutcome.HolderGone());
+
+    assertThat(store.guards).containsExactly(store.entry(2));
+    assertThat(listener.lease.isHeld()).isFalse();
   }
 
   @Test

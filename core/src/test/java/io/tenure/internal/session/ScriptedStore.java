@@ -79,6 +79,9 @@ public final class ScriptedStore implements StoreConnection {
   /** The ids of the client's entries, in the order of their requests. */
   public final List<String> ids = new ArrayList<>();
 
+  /** The entries that have guarded writes. */
+  public final List<Entry> guards = new ArrayList<>();
+
   /** The entries that the client has removed as the first of their queues. */
   public final List<Long> removedHeads = new ArrayList<>();
 
@@ -399,6 +402,7 @@ public final class ScriptedStore implements StoreConnection {
 
     @Override
     public CompletionStage<WriteOutcome> write(Optional<Entry> guard, List<Mutation> writes) {
+      guard.ifPresent(guards::add);
       return ask("write " + writes.get(0).key());
     }
 

@@ -61,7 +61,9 @@ public @interface WithLock {
    * name with its whole text, such as {@code accounts/[1, 2, …]}, has at most 255 bytes. It then
    * gets up to 64 locks on PostgreSQL and in memory, one of which is for that text. <b>On other
    * stores, with a wrapped client, or beyond 64 locks, the call locks only that text, and none of
-   * the elements.</b> The client's health then names the method.
+   * the elements.</b> The client's health then names the method. On every store, the {@linkplain
+   * CurrentLease lease} of such a call is named after the text, so only {@link #fenced} fences the
+   * elements.
    *
    * @return 1 to 16 names
    */

@@ -14,9 +14,12 @@ import io.tenure.Versioned;
 import io.tenure.WriteResult;
 import io.tenure.internal.crash.CrashWatcher;
 import io.tenure.internal.queue.AttemptLease;
+import io.tenure.internal.queue.Contender;
 import io.tenure.internal.queue.HeldLease;
 import io.tenure.internal.queue.LeakDetector.LeaseHandle;
+import io.tenure.internal.queue.LeasePart;
 import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.queue.QueueEntry;
 import io.tenure.internal.session.Failures;
 import io.tenure.spi.Mutation;
 import io.tenure.spi.StoreException;
@@ -185,8 +188,11 @@ public final class StoreCells implements Cells {
   private Guard own(Lease lease) {
     Lease given = LeaseHandle.unwrap(requireNonNull(lease, "lease"));
     Lease whole = given instanceof AttemptLease view ? view.term() : given;
+    if (given instanceof LeasePart part) {
+      whole = LeaseHandle.unwrap(part.whole());
+    }
     if (whole instanceof HeldLease held && held.context == context) {
-      if (held.entry().contender().terms.queues().size() > 1) {
+      if (given.name().contains(Contender.Terms.SEPARATOR)) {
         throw new IllegalArgumentException(
             "cells can be guarded by the lease of one name only, not by " + lease);
       }
@@ -269,16 +275,23 @@ public final class StoreCells implements Cells {
         result.completeExceptionally(e);
         return;
       }
-      lease.entry().writeSent();
+      QueueEntry entry =
+          given instanceof LeasePart
+              ? lease.entry().contender().entryOf(given.name())
+              : lease.entry();
+      entry.writeSent();
       context.calls.call(
-          () -> lease.session().store.write(Optional.of(lease.entry().own()), mutations),
+          () -> lease.session().store.write(Optional.of(entry.own()), mutations),
           outcome -> {
-            lease.entry().writeAnswered();
+            entry.writeAnswered();
+            if (outcome instanceof WriteOutcome.HolderGone) {
+              entry.deleted();
+            }
             answered(outcome);
           },
           e -> {
             if (e.outcome() != Outcome.UNKNOWN) {
-              lease.entry().writeAnswered();
+              entry.writeAnswered();
             }
             context.sessions.endIfLost(lease.session(), e);
             if (e.outcome() == Outcome.SESSION_GONE) {
@@ -297,7 +310,6 @@ public final class StoreCells implements Cells {
           && mismatch.index() < writes.size()) {
         differs(writes.get(mismatch.index()), mismatch.current());
       } else if (outcome instanceof WriteOutcome.HolderGone && guard != null) {
-        guard.held().entry().deleted();
         holderGone(guard.held());
       } else {
         // An answer that does not match the request must fail it, or the caller would wait forever.

@@ -16,6 +16,9 @@ final class Hold {
   final Lease lease;
   final List<String> names;
 
+  /** Whether the lease has more names than its first call {@linkplain CallNames#shown shows}. */
+  final boolean hidesNames;
+
   /** How many simultaneous holders the lock allows. */
   final int holders;
 
@@ -25,7 +28,8 @@ final class Hold {
   private final AtomicInteger users = new AtomicInteger(1);
   private final AtomicBoolean guarded = new AtomicBoolean();
 
-  Hold(Lease lease, List<String> names, int holders) {
+  Hold(Lease lease, List<String> names, int holders, boolean hidesNames) {
+    this.hidesNames = hidesNames;
     this.lease = lease;
     this.names = names;
     this.holders = holders;

@@ -61,7 +61,7 @@ final class LockInterceptors {
   }
 
   @Nullable Object outer(LockedMethod method, MethodInvocation invocation) throws Throwable {
-    List<String> names =
+    CallNames names =
         method.names().evaluate(invocation.getThis(), invocation.getArguments(), this::maxNames);
     if (method.result() == LockedMethod.Result.MONO) {
       return LockedMono.of(
@@ -76,7 +76,7 @@ final class LockInterceptors {
   }
 
   /** Waits for the locks in the calling thread, and then runs the body. */
-  @Nullable Object runLocked(LockedMethod method, List<String> names, LockedCall.Body body)
+  @Nullable Object runLocked(LockedMethod method, CallNames names, LockedCall.Body body)
       throws Throwable {
     LockedCall call =
         new LockedCall(

@@ -124,8 +124,7 @@ final class LockNames {
    *
    * @param maxNames how many names the store takes together
    */
-  List<String> evaluate(
-      @Nullable Object target, @Nullable Object[] arguments, IntSupplier maxNames) {
+  CallNames evaluate(@Nullable Object target, @Nullable Object[] arguments, IntSupplier maxNames) {
     MethodBasedEvaluationContext context =
         new MethodBasedEvaluationContext(target, method, arguments, PARAMETERS);
     context.setBeanResolver(beans);
@@ -155,7 +154,7 @@ final class LockNames {
       throw new IllegalArgumentException("@WithLock on " + method + ": the list of names is empty");
     }
     if (names.size() <= MAX_NAMES) {
-      return allNamed ? List.copyOf(names) : withElements(names, allValues, maxNames.getAsInt());
+      return allNamed ? CallNames.of(names) : withElements(names, allValues, maxNames.getAsInt());
     }
     if (whole.size() > MAX_NAMES || !allStable) {
       throw new IllegalArgumentException(
@@ -169,7 +168,7 @@ final class LockNames {
    * Adds the name of each element that has one to the names that older replicas take, if they all
    * fit into one write.
    */
-  private List<String> withElements(
+  private CallNames withElements(
       SortedSet<String> ofOlderReplicas, List<List<Object>> values, int maxNames) {
     SortedSet<String> names = new TreeSet<>(ofOlderReplicas);
     for (int i = 0; i < templates.size(); i++) {
@@ -179,12 +178,12 @@ final class LockNames {
       warnings.accept(
           "a list in the lock's name exceeds the limit of %d locks per call, so the call takes one lock named after the list's whole text instead of one lock per element, and other calls for the same elements can run at the same time: split the list"
               .formatted(maxNames));
-      return List.copyOf(ofOlderReplicas);
+      return CallNames.of(ofOlderReplicas);
     }
     if (names.removeIf(name -> !ofOlderReplicas.contains(name) && !BatchLocks.isName(name))) {
       warnAboutUnnamed();
     }
-    return List.copyOf(names);
+    return new CallNames(List.copyOf(names), List.copyOf(ofOlderReplicas));
   }
 
   private void warnAboutUnnamed() {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.tenure.Lease;
 import io.tenure.LeaseLostException;
+import io.tenure.internal.queue.LeasePart;
 import io.tenure.spi.Printable;
 import io.tenure.spi.Ticker;
 import io.tenure.spring.WithLock;
@@ -34,6 +35,7 @@ public final class LockedCall {
    */
   final List<String> missing = new ArrayList<>();
 
+  private final List<String> shown;
   private final SortedMap<String, Hold> holds = new TreeMap<>();
 
   /**
@@ -62,8 +64,9 @@ public final class LockedCall {
    *     Mono} have lent
    * @param around the turns of the calls around a {@code Mono}
    */
-  LockedCall(LockedMethod method, List<String> names, List<Hold> kept, List<Turn> around) {
+  LockedCall(LockedMethod method, CallNames names, List<Hold> kept, List<Turn> around) {
     this.method = method;
+    this.shown = names.shown();
     List<Hold> available = new ArrayList<>(kept);
     List<Turn> callers = new ArrayList<>(around);
     boolean mayBlock = false;
@@ -73,7 +76,7 @@ public final class LockedCall {
       mayBlock |= frame.call().method.result() != LockedMethod.Result.MONO;
     }
     mayBlockCaller = mayBlock;
-    for (String name : names) {
+    for (String name : names.locked()) {
       available.stream()
           .filter(hold -> hold.names.contains(name))
           .findFirst()
@@ -100,7 +103,8 @@ public final class LockedCall {
   }
 
   void acquired(Lease lease) {
-    Hold hold = new Hold(lease, List.copyOf(missing), method.holders());
+    Hold hold =
+        new Hold(lease, List.copyOf(missing), method.holders(), !shown.containsAll(missing));
     missing.forEach(name -> holds.put(name, hold));
     turn.ifPresent(running -> running.add(hold));
   }
@@ -125,7 +129,11 @@ public final class LockedCall {
   }
 
   public Lease lease() {
-    return requireNonNull(holds.get(missing.isEmpty() ? holds.firstKey() : missing.get(0))).lease;
+    String first = shown.stream().filter(missing::contains).findFirst().orElse(shown.get(0));
+    Hold hold = requireNonNull(holds.get(first));
+    return hold.hidesNames
+        ? new LeasePart(hold.lease, shown.stream().filter(hold.names::contains).toList())
+        : hold.lease;
   }
 
   /**

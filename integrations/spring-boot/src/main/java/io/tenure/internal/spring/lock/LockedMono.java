@@ -39,7 +39,7 @@ final class LockedMono {
     }
 
     /** Creates a call that shares the leases of those calls that are still running. */
-    LockedCall nest(LockedMethod method, List<String> names) {
+    LockedCall nest(LockedMethod method, CallNames names) {
       if (calls.isEmpty()) {
         return new LockedCall(method, names, List.of(), List.of());
       }
@@ -63,7 +63,7 @@ final class LockedMono {
   }
 
   static Object of(
-      ProxyMethodInvocation invocation, LockedMethod method, List<String> names, Starter starter) {
+      ProxyMethodInvocation invocation, LockedMethod method, CallNames names, Starter starter) {
     return Mono.deferContextual(
         context -> {
           Nesting outer = context.<Nesting>getOrEmpty(Nesting.class).orElse(new Nesting(List.of()));

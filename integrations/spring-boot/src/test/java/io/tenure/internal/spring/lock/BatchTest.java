@@ -4,14 +4,19 @@ import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tenure.CasResult;
 import io.tenure.CoordinationClient;
+import io.tenure.Expected;
 import io.tenure.Health;
 import io.tenure.Lease;
+import io.tenure.LeaseLostException;
+import io.tenure.fencing.FencingClaim;
 import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.jdbc.JdbcBackend;
 import io.tenure.spi.Backend;
 import io.tenure.spring.CurrentLease;
 import io.tenure.spring.LockNotAcquiredException;
+import io.tenure.spring.SpringFencingGuard;
 import io.tenure.spring.TenureAutoConfiguration;
 import io.tenure.spring.WithLock;
 import io.tenure.testkit.server.NeedsStore;
@@ -19,6 +24,7 @@ import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
@@ -51,7 +57,7 @@ class BatchTest {
     public void tryOnce(List<Integer> ids) {}
 
     @WithLock(name = "accounts/#{#ids}", waitFor = "2m", fenced = true)
-    public <T> T fenced(List<Integer> ids, Callable<T> work) throws Exception {
+    public <T> T fenced(Object ids, Callable<T> work) throws Exception {
       return work.call();
     }
   }
@@ -112,6 +118,41 @@ class BatchTest {
   }
 
   @Test
+  void guardsAcceptTheLeaseOfABatchAndOfACallInsideIt() {
+    withH2
+        .withPropertyValues("tenure.store=memory:")
+        .run(
+            context -> {
+              Accounts accounts = context.getBean(Accounts.class);
+              for (List<Integer> ids : List.of(LARGEST, Arrays.asList(7, null))) {
+                Lease ended = accounts.fenced(ids, () -> passGuards(context, ids));
+                assertThatThrownBy(() -> writeCell(context, ended))
+                    .isInstanceOf(LeaseLostException.class);
+                accounts.fenced(ids, () -> accounts.fenced(7, () -> passGuards(context, 7)));
+                accounts.fenced(7, () -> accounts.fenced(ids, () -> passGuards(context, ids)));
+                accounts.fenced(ids, () -> accounts.fenced(ids, () -> passGuards(context, ids)));
+              }
+            });
+  }
+
+  private static Lease passGuards(ApplicationContext context, Object id) throws Exception {
+    Lease lease = CurrentLease.get();
+    assertThat(lease.name()).isEqualTo("accounts/" + id);
+    assertThat(FencingClaim.of(lease, "a").name()).isEqualTo("accounts/" + id);
+    context.getBean(SpringFencingGuard.class).admit(lease);
+    assertThat(writeCell(context, lease)).isInstanceOf(CasResult.Swapped.class);
+    return lease;
+  }
+
+  private static CasResult writeCell(ApplicationContext context, Lease lease) throws Exception {
+    return context
+        .getBean(CoordinationClient.class)
+        .cells()
+        .guardedBy(lease)
+        .compareAndSwap("cell-" + lease.token(), Expected.absent(), new byte[1]);
+  }
+
+  @Test
   void aBatchThatTheStoreDoesNotTakeRunsAndIsReportedOnce() {
     withH2
         .withBean(Backend.class, () -> JdbcBackend.connect("jdbc:h2:mem:batches"))
@@ -148,7 +189,9 @@ class BatchTest {
 
   private static void assertLocksOnlyTheText(ApplicationContext context, List<Integer> ids)
       throws Exception {
-    assertThat(context.getBean(Accounts.class).fenced(ids, CurrentLease::get).name())
-        .isEqualTo("accounts/" + ids);
+    CoordinationClient client = context.getBean(CoordinationClient.class);
+    assertThat(context.getBean(Accounts.class).fenced(ids, client::leases))
+        .extracting(Lease::name)
+        .contains("accounts/" + ids);
   }
 }

@@ -30,7 +30,7 @@ class LockNamesTest {
   void locked(Object id) {}
 
   private List<String> names(String template, Object id) {
-    return template(template).evaluate(this, new Object[] {id}, () -> maxNames);
+    return template(template).evaluate(this, new Object[] {id}, () -> maxNames).locked();
   }
 
   @Test
