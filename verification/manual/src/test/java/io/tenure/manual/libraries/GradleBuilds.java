@@ -142,7 +142,10 @@ final class GradleBuilds {
             "strict", PLAIN + tenure("backend-postgresql") + strict,
             "compiles", PLAIN + tenure("backend-redis") + compiles);
 
-    assertThat(jars(Gradle.resolve("slf4j-2", projects).resolve("strict"))).contains(api);
+    Path root = Gradle.resolve("slf4j-2", projects);
+
+    assertThat(jars(root.resolve("strict"))).contains(api);
+    assertThat(jars(root.resolve("compiles"))).contains(api);
   }
 
   private static String log(Path folder, String backend) throws Exception {
