@@ -1,8 +1,8 @@
 package io.tenure.inmemory.model;
 
 import io.tenure.spi.Ticker;
-import java.time.Clock;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 
 /**
@@ -10,7 +10,7 @@ import java.time.temporal.ChronoUnit;
  * those of an earlier process, unless the clock was set back. This is not API, because one such
  * token would fence the clients of another store out of a shared database.
  */
-public record RevisionClock(Clock wall) implements Ticker {
+public record RevisionClock(InstantSource wall) implements Ticker {
   @Override
   public long read() {
     return Ticker.system().read();

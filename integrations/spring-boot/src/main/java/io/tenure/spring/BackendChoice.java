@@ -48,7 +48,9 @@ final class BackendChoice {
     if (store != null && !store.isBlank()) {
       Backend named =
           StoreUri.backend(store, properties.username(), properties.password(), settings);
-      return named instanceof InMemoryBackend ? memory(warnings) : named;
+      return named instanceof InMemoryBackend
+          ? context.getBean(MemoryStore.class).backend()
+          : named;
     }
     if (properties.username() != null || properties.password() != null) {
       throw notSet(", but tenure.username or tenure.password is");
@@ -79,14 +81,6 @@ final class BackendChoice {
       return new MongoStore(context).backend(settings);
     }
     throw noStore(source, redis.isPresent());
-  }
-
-  private Backend memory(Consumer<String> warnings) {
-    MemoryStore memory = new MemoryStore(context);
-    if (!properties.singleProcess()) {
-      memory.warning().ifPresent(warnings);
-    }
-    return memory.backend();
   }
 
   private boolean hasRedisBackend() {

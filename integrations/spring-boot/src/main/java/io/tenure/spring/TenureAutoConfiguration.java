@@ -19,6 +19,7 @@ import io.tenure.internal.spring.shutdown.ShutdownOrder;
 import io.tenure.internal.spring.store.BundleFiles;
 import io.tenure.internal.spring.store.DatabaseStore;
 import io.tenure.internal.spring.store.IdleTransactions;
+import io.tenure.internal.spring.store.MemoryStore;
 import io.tenure.internal.spring.store.MongoEventLoops;
 import io.tenure.internal.spring.store.MongoTransactions;
 import io.tenure.internal.warning.SetupWarnings;
@@ -103,12 +104,21 @@ public class TenureAutoConfiguration {
       thread.setContextClassLoader(context.getClassLoader());
       CoordinationClient client = builder.build();
       warnings.forEach(((SetupWarnings) client)::warnAboutSetup);
+      if (!properties.singleProcess()) {
+        context.getBean(MemoryStore.class).reportTo(((SetupWarnings) client)::warnAboutSetup);
+      }
       return client;
     } catch (IllegalArgumentException | IllegalStateException e) {
       throw new SetupException(e.getMessage(), e);
     } finally {
       thread.setContextClassLoader(before);
     }
+  }
+
+  @Bean
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  static MemoryStore tenureMemoryStore(ApplicationContext context) {
+    return new MemoryStore(context);
   }
 
   @Bean

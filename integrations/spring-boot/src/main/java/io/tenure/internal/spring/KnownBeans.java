@@ -33,7 +33,7 @@ public final class KnownBeans {
     return created;
   }
 
-  private static boolean isCreated(@Nullable BeanFactory beans, String name) {
+  public static boolean isCreated(@Nullable BeanFactory beans, String name) {
     return beans instanceof ConfigurableBeanFactory factory
         && (factory.containsLocalBean(name)
             ? factory.containsSingleton(name)

@@ -8,8 +8,6 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
-import org.springframework.beans.factory.config.BeanDefinition;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationContext;
 
 /**
@@ -38,13 +36,18 @@ final class DatabaseUrls {
   private final List<String> ofProperties;
   private final List<String> ofBeans;
 
-  DatabaseUrls(ApplicationContext context) {
+  /**
+   * While the singletons are being created, this creates no bean. A data source that is created
+   * before its turn can miss its settings or its post-processors.
+   */
+  DatabaseUrls(ApplicationContext context, boolean singletonsExist) {
     ofProperties =
         Stream.of("spring.datasource.url", "spring.datasource.hikari.jdbc-url", "spring.r2dbc.url")
             .flatMap(name -> StoreProperties.value(context, name).stream())
             .toList();
     // A lazy pool may wait for its server when it is created.
-    boolean createsLazy = ofProperties.stream().anyMatch(IS_EMBEDDED.and(IS_IN_MEMORY.negate()));
+    boolean createsLazy =
+        singletonsExist && ofProperties.stream().anyMatch(IS_EMBEDDED.and(IS_IN_MEMORY.negate()));
     List<String> names = KnownBeans.names(context, DataSource.class);
     ofBeans =
         names.stream().map(name -> urlOf(context, name, createsLazy && names.size() == 1)).toList();
@@ -66,7 +69,9 @@ final class DatabaseUrls {
 
   private static String urlOf(ApplicationContext context, String bean, boolean createsLazy) {
     try {
-      return createsLazy || !isLazy(context, bean) ? urlOf(context.getBean(bean), 0) : UNKNOWN;
+      return createsLazy || KnownBeans.isCreated(context.getAutowireCapableBeanFactory(), bean)
+          ? urlOf(context.getBean(bean), 0)
+          : UNKNOWN;
     } catch (RuntimeException | LinkageError e) {
       // The bean may need the client that is being created. Spring reports other failures itself.
       log.debug("the URL of the data source '{}' is unknown", bean, e);
@@ -85,14 +90,5 @@ final class DatabaseUrls {
 
   private static Optional<Object> first(Object source, String... getters) {
     return Stream.of(getters).flatMap(getter -> Getters.get(source, getter).stream()).findFirst();
-  }
-
-  private static boolean isLazy(ApplicationContext context, String bean) {
-    if (context.getAutowireCapableBeanFactory() instanceof ConfigurableListableBeanFactory beans
-        && !beans.containsSingleton(bean)) {
-      BeanDefinition definition = beans.getMergedBeanDefinition(bean);
-      return definition.isLazyInit() || !definition.isSingleton();
-    }
-    return false;
   }
 }

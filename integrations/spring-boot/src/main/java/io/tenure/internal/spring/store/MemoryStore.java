@@ -6,21 +6,63 @@ import io.tenure.inmemory.model.RevisionClock;
 import io.tenure.internal.spring.KnownBeans;
 import io.tenure.spi.Backend;
 import io.tenure.spi.Scheduler;
-import java.time.Clock;
+import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.ApplicationContext;
 
 /** Fits {@code tenure.store=memory:} to the application's other stores, without asking them. */
-public final class MemoryStore {
+public final class MemoryStore implements BeanPostProcessor, SmartInitializingSingleton {
   public static final String ADVICE =
       "for a single process set tenure.store=memory: in a profile that production does not use";
 
   private final ApplicationContext context;
-  private final DatabaseUrls databases;
+  private volatile boolean isChosen;
+  private volatile boolean singletonsExist;
+  private volatile boolean lastWasDataSource;
+  private volatile boolean followsClock;
+  private volatile Consumer<String> warnings = any -> {};
 
   public MemoryStore(ApplicationContext context) {
     this.context = context;
-    this.databases = new DatabaseUrls(context);
+  }
+
+  public Backend backend() {
+    isChosen = true;
+    chooseTokens();
+    var clock = new RevisionClock(() -> followsClock ? Instant.now() : Instant.EPOCH);
+    return InMemoryBackend.on(InMemoryStore.create(clock, Scheduler.create("tenure-memory-store")));
+  }
+
+  /** Serves fenced calls during the start. A data source is registered only after its own turn. */
+  @Override
+  public Object postProcessAfterInitialization(Object bean, String name) {
+    if (!singletonsExist) {
+      boolean isRegistered = lastWasDataSource;
+      lastWasDataSource = bean instanceof DataSource;
+      if (isRegistered) {
+        chooseTokens();
+      }
+    }
+    return bean;
+  }
+
+  @Override
+  public void afterSingletonsInstantiated() {
+    singletonsExist = true;
+    chooseTokens();
+    reportTo(warnings);
+  }
+
+  /** Warns once the singletons exist, which is at once for a lazy client. */
+  public void reportTo(Consumer<String> warnings) {
+    this.warnings = warnings;
+    if (isChosen && singletonsExist) {
+      warning().ifPresent(warnings);
+    }
   }
 
   /**
@@ -29,16 +71,16 @@ public final class MemoryStore {
    * database in memory forgets them, and tests imitate a successor there by raising a token a
    * little.
    */
-  public Backend backend() {
-    return databases.areEmbeddedAndPersistent() && !hasMongo()
-        ? InMemoryBackend.on(
-            InMemoryStore.create(
-                new RevisionClock(Clock.systemUTC()), Scheduler.create("tenure-memory-store")))
-        : InMemoryBackend.create();
+  private void chooseTokens() {
+    followsClock = isChosen && databases().areEmbeddedAndPersistent() && !hasMongo();
+  }
+
+  private DatabaseUrls databases() {
+    return new DatabaseUrls(context, singletonsExist);
   }
 
   /** Returns a warning if the application is no test, and has a store that replicas can share. */
-  public Optional<String> warning() {
+  private Optional<String> warning() {
     return sharedStore()
         .filter(any -> !context.containsBean(TestStores.MARKER))
         .map(
@@ -47,7 +89,7 @@ public final class MemoryStore {
   }
 
   private Optional<String> sharedStore() {
-    if (databases.includeStore()) {
+    if (databases().includeStore()) {
       return Optional.of("database");
     }
     if (RedisDetails.isConfigured(context)) {

@@ -27,8 +27,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -174,6 +177,48 @@ class MemoryStoreTest {
                 application.withBean(User.class).withBean(LockingPool.class),
                 application.withPropertyValues("spring.datasource.url=${spring.datasource.url}")))
         .allSatisfy(each -> assertThat(start(each).problems()).isEmpty());
+  }
+
+  @Test
+  void theClientDoesNotCreateAPoolBeforeItsTurn() {
+    ApplicationContextRunner late =
+        application.withAllowCircularReferences(true).withBean(LatePool.class);
+
+    assertThat(start(late.withPropertyValues("url=" + H2)).token()).isGreaterThan(SMALL);
+    assertThat(start(late.withPropertyValues("url=" + POSTGRES)).problems()).hasSize(1);
+  }
+
+  static class LatePool {
+    @Autowired CoordinationClient client;
+
+    @Value("${url}")
+    String url = "not injected yet";
+
+    @Bean
+    DataSource pool() {
+      return unasked(url);
+    }
+  }
+
+  @Test
+  void fencedCallsDuringTheStartFollowTheClock(@TempDir Path folder) {
+    DataSource source = new DriverManagerDataSource("jdbc:h2:file:" + folder.resolve("dev"));
+    application
+        .withBean(User.class)
+        .withBean(DataSource.class, () -> source)
+        .withBean(
+            DataSourceTransactionManager.class, () -> new DataSourceTransactionManager(source))
+        .withBean(Accounts.class)
+        .withBean(EarlyCall.class)
+        .run(context -> assertThat(context.getBean(EarlyCall.class).token).isGreaterThan(SMALL));
+  }
+
+  static class EarlyCall {
+    final long token;
+
+    EarlyCall(Accounts accounts) {
+      token = accounts.debit();
+    }
   }
 
   record User(CoordinationClient client) {}
