@@ -124,20 +124,31 @@ final class Proof {
   }
 
   /**
-   * Leaves a connection on which nothing arrives for a quarter of the session timeout. Even a
-   * single name or address may stand for several servers. But it may also be one slow server, whose
-   * leases a new connection would cost, so a late heartbeat is not reason enough.
+   * Leaves a connection on which nothing arrives for too long. Even a single name or address may
+   * stand for several servers. But it may also be one slow server, whose leases a new connection
+   * would cost, so a late heartbeat is not reason enough.
    */
   private void reconnectIfNothingArrives(long arrived, CompletableFuture<?> heartbeat) {
     CompletableFuture<Boolean> due = new CompletableFuture<>();
     heartbeat.thenRun(() -> due.complete(true));
-    due.completeOnTimeout(true, sessionTimeout.toNanos() / 4, TimeUnit.NANOSECONDS)
+    due.completeOnTimeout(true, patienceNanos(), TimeUnit.NANOSECONDS)
         .thenRun(
             () -> {
               if (!ended && connection.arrivals() == arrived) {
                 leave(clock.getAsLong());
               }
             });
+  }
+
+  /**
+   * Returns how long a connection may be silent. Leaving it fails the requests under way, so they
+   * get their whole timeout, unless the leases would then have too little time for a new
+   * connection.
+   */
+  private long patienceNanos() {
+    long leftNanos = ledger.validityNanos(clock.getAsLong()) - safetyMargin.toNanos();
+    long affordableNanos = Math.min(requestTimeout.toNanos(), leftNanos * 3 / 5);
+    return Math.max(sessionTimeout.toNanos() / 4, affordableNanos);
   }
 
   private void leave(long now) {

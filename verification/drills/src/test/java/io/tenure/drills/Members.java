@@ -58,6 +58,11 @@ final class Members implements AutoCloseable {
   /** Lets only the member with the first connection answer, and only after the given time. */
   void wakeOnlyFirstAfter(Duration time) {
     isSilent = member -> !member.equals(first.get());
+    stall(time);
+  }
+
+  /** Holds back all requests and answers for the given time. */
+  void stall(Duration time) {
     awake = CompletableFuture.runAsync(() -> {}, after(time));
   }
 
@@ -87,12 +92,12 @@ final class Members implements AutoCloseable {
   }
 
   private void copy(Socket client, Socket from, Socket to) throws IOException {
-    awake.join();
     byte[] buffer = new byte[16 * 1024];
     boolean isRequest = from.equals(client);
     int length;
     do {
       length = from.getInputStream().read(buffer);
+      awake.join();
       if (!isSilent.test(client.getLocalAddress()) && !forgotten.contains(client)) {
         byte[] bytes = Arrays.copyOf(buffer, Math.max(0, length));
         if (isRequest && length > 0) {

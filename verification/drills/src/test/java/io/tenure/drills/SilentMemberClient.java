@@ -3,6 +3,7 @@ package io.tenure.drills;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
+import io.tenure.Expected;
 import io.tenure.Lease;
 import io.tenure.spi.Backend;
 import io.tenure.testkit.Eventually;
@@ -37,7 +38,8 @@ record SilentMemberClient(String address, int serverPort, Duration ttl) {
     LEASE_WITH_A_LIST,
     LEASE_WITH_ONE_NAME,
     LEASE_BEHIND_ONE_ADDRESS,
-    LEASE_ON_A_SLOW_SERVER
+    LEASE_ON_A_SLOW_SERVER,
+    WRITE_DURING_A_STALL
   }
 
   public static void main(String[] args) throws Exception {
@@ -56,7 +58,8 @@ record SilentMemberClient(String address, int serverPort, Duration ttl) {
 
   private void loadClasses() throws Exception {
     try (Members members = new Members(serverPort);
-        CoordinationClient client = client(members, List.of(NAME), ttl.dividedBy(6))) {
+        CoordinationClient client =
+            client(members, List.of(NAME), Situation.FIRST_CALL_WITH_ONE_NAME)) {
       client.lock("first").acquire().close();
     }
   }
@@ -65,22 +68,21 @@ record SilentMemberClient(String address, int serverPort, Duration ttl) {
     List<String> hosts =
         switch (situation) {
           case FIRST_CALL_WITH_ONE_NAME, LEASE_WITH_ONE_NAME -> List.of(NAME);
-          case LEASE_BEHIND_ONE_ADDRESS, LEASE_ON_A_SLOW_SERVER -> LIST.subList(0, 1);
+          case LEASE_BEHIND_ONE_ADDRESS, LEASE_ON_A_SLOW_SERVER, WRITE_DURING_A_STALL ->
+              LIST.subList(0, 1);
           default -> LIST;
         };
-    // ZooKeeper proves a renewal with three answers in a row, which on a slow server barely fit.
-    Duration renewEvery = ttl.dividedBy(situation == Situation.LEASE_ON_A_SLOW_SERVER ? 8 : 6);
     try (Members members = new Members(serverPort);
-        CoordinationClient client = client(members, hosts, renewEvery)) {
+        CoordinationClient client = client(members, hosts, situation)) {
       String name = situation.name();
       switch (situation) {
         case FIRST_CALL_WITH_A_LIST, FIRST_CALL_WITH_ONE_NAME -> members.silenceFirst();
-        case FIRST_CALL_TO_A_SLOW_MEMBER ->
-            members.wakeOnlyFirstAfter(ttl.multipliedBy(4).dividedBy(15));
+        case FIRST_CALL_TO_A_SLOW_MEMBER -> members.wakeOnlyFirstAfter(ttl.dividedBy(5));
         case LEASE_WITH_A_LIST, LEASE_WITH_ONE_NAME -> hold(client, name, members::silenceLatest);
         case LEASE_BEHIND_ONE_ADDRESS -> hold(client, name, members::forgetConnections);
         case LEASE_ON_A_SLOW_SERVER ->
-            hold(client, name, () -> members.answerAfter(ttl.dividedBy(5)));
+            hold(client, name, () -> members.answerAfter(ttl.dividedBy(8)));
+        case WRITE_DURING_A_STALL -> writeDuringAStall(client, members);
       }
       Optional<Lease> lease =
           situation == Situation.LEASE_ON_A_SLOW_SERVER
@@ -100,13 +102,27 @@ record SilentMemberClient(String address, int serverPort, Duration ttl) {
     Eventually.throughout(ttl, isHeld);
   }
 
-  private CoordinationClient client(Members members, List<String> hosts, Duration renewEvery) {
+  private void writeDuringAStall(CoordinationClient client, Members members) throws Exception {
+    Lease lease = client.lock("stalled").acquire();
+    members.stall(ttl.dividedBy(3));
+    client.cells().compareAndSwap("stalled", Expected.absent(), new byte[1]);
+    assertThat(lease.isHeld()).as("the lease is held").isTrue();
+  }
+
+  private CoordinationClient client(Members members, List<String> hosts, Situation situation) {
+    // Frequent heartbeats are late even with delays that leave room for a busy machine.
+    int renewals =
+        switch (situation) {
+          case LEASE_ON_A_SLOW_SERVER -> 12;
+          case WRITE_DURING_A_STALL -> 30;
+          default -> 6;
+        };
     String servers =
         hosts.stream().map(host -> host + ":" + members.port()).collect(Collectors.joining(","));
     return CoordinationClient.builder(Backend.connect(address.replace("%s", servers)))
         .leaseTtl(ttl)
-        .renewEvery(renewEvery)
-        .requestTimeout(ttl.dividedBy(3))
+        .renewEvery(ttl.dividedBy(renewals))
+        .requestTimeout(ttl.dividedBy(situation == Situation.WRITE_DURING_A_STALL ? 2 : 3))
         .build();
   }
 }
