@@ -1,8 +1,10 @@
 package io.tenure;
 
 /**
- * The number that a resource compares in order to refuse a former holder. Each acquisition of a
- * name has a greater token than all earlier acquisitions of that name.
+ * The number that a resource compares in order to refuse a former holder. Each exclusive
+ * acquisition of a name has a greater token than all earlier acquisitions of that name. A shared
+ * token is greater than every earlier exclusive token, but can be smaller than an earlier shared
+ * one.
  *
  * <p>A token protects nothing by itself. The resource must remember the greatest token that it has
  * seen and refuse smaller tokens, in the same atomic step as the write. The guards in {@code

@@ -45,7 +45,9 @@ public interface Lease extends AutoCloseable {
   /**
    * Returns the fencing token of this acquisition, which never changes.
    *
-   * @return a token that is greater than the token of every earlier acquisition of this name
+   * @return for an exclusive lease, a token that is greater than the token of every earlier
+   *     acquisition of this name. A shared lease's token is greater than every earlier exclusive
+   *     token, but can be smaller than an earlier shared one
    */
   FencingToken token();
 
