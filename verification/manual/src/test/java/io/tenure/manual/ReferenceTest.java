@@ -60,7 +60,7 @@ final class ReferenceTest {
   }
 
   /** The cells of each row of a section's tables, by the first one. */
-  private static Map<String, List<String>> rows(String heading) throws IOException {
+  static Map<String, List<String>> rows(String heading) throws IOException {
     String page = Files.readString(PAGE);
     String section = page.substring(page.indexOf("\n" + heading + "\n") + heading.length() + 2);
     Map<String, List<String>> rows = new LinkedHashMap<>();

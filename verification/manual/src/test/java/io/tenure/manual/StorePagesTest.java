@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The pages of the stores have one form, and state the limits that their backends declare. */
+/** The pages of the stores have one form, and the reference has the limits of their backends. */
 final class StorePagesTest {
   private static final Path ROOT = Path.of("../..");
   private static final Path PAGES = ROOT.resolve("docs/backends");
@@ -87,7 +87,7 @@ final class StorePagesTest {
 
   @ParameterizedTest
   @MethodSource("storesForProduction")
-  void thePageAndTheReadmeHaveTheDefaultTakeoverTime(String page) throws IOException {
+  void theReferenceAndTheReadmeHaveTheDefaultTakeoverTime(String page) throws IOException {
     String time = defaultTakeover(traits(page));
 
     assertThat(limit(page, TAKEOVER)).endsWith(", which is " + time + " by default");
@@ -110,14 +110,14 @@ final class StorePagesTest {
     return (long) Math.ceil(seconds) + " s";
   }
 
-  /** Returns the value in a row of the page's table of limits. */
+  /** Returns a store's value in a column of the reference's table of limits. */
   private static String limit(String page, String name) throws IOException {
-    String start = "| " + name + " | ";
-    List<String> rows =
-        Files.readAllLines(PAGES.resolve(page)).stream()
-            .filter(line -> line.startsWith(start))
-            .toList();
-    assertThat(rows).as("the row '%s' in %s", name, page).hasSize(1);
-    return rows.get(0).substring(start.length(), rows.get(0).length() - " |".length());
+    Map<String, List<String>> table = ReferenceTest.rows("## Limits by store");
+    List<String> columns = table.values().iterator().next();
+    List<List<String>> rows =
+        table.values().stream().filter(row -> row.get(0).contains("/" + page + "#")).toList();
+    assertThat(columns).contains(name);
+    assertThat(rows).as("the row for %s", page).hasSize(1);
+    return rows.get(0).get(columns.indexOf(name));
   }
 }
