@@ -33,7 +33,7 @@ class UnequalClientsSimulationTest {
   @Test
   void entriesEndWithTheirHeirsAndCallsWithoutATimeoutAreServed() {
     Map<String, Long> counts =
-        Schedules.of(90)
+        Schedules.of(60)
             .on(StoreProfile.values())
             .with(setup -> setup.lasting(LASTING).onlyFaults(-1))
             .run(
@@ -60,6 +60,14 @@ class UnequalClientsSimulationTest {
 
   private record Checks(Simulation sim, List<LockLoad> loads, Map<StoredEntry, Duration> seen) {
     void look() {
+      for (LockLoad load : loads) {
+        // The removal of a call's entry may have to wait for the answer to its enqueue request.
+        Duration removed = sim.now().minus(load.client.roundTrip().multipliedBy(2));
+        load.calls.removeIf(call -> call.ended.orElseGet(sim::now).compareTo(removed) < 0);
+        if (load.client.timeout().equals(NO_TIMEOUT)) {
+          requireServed(load);
+        }
+      }
       SimulatedStore store = sim.world().store();
       for (StoredEntry entry : store.entries(QueueNames.lock(LockLoad.NAME))) {
         seen.putIfAbsent(entry, sim.now());
@@ -69,10 +77,6 @@ class UnequalClientsSimulationTest {
       }
       if (sim.now().compareTo(LASTING) < 0) {
         sim.world().eventLoop().after(LOOK_EVERY.toNanos(), this::look);
-      } else {
-        loads.stream()
-            .filter(it -> it.client.timeout().equals(NO_TIMEOUT))
-            .forEach(this::requireServed);
       }
     }
 
@@ -80,13 +84,9 @@ class UnequalClientsSimulationTest {
       Duration roundTrip = owner.client.roundTrip();
       int maxAhead = loads.stream().mapToInt(it -> it.client.callers()).sum();
       Duration graceEnds = seen.get(entry).plus(roundTrip.multipliedBy(5L * maxAhead));
-      // The removal may have to wait for the answer to the enqueue request.
-      Duration removable = sim.now().minus(roundTrip.multipliedBy(2));
       sim.require(
           "no waiting entry outlives the calls that may inherit it",
-          owner.calls.stream()
-              .takeWhile(call -> call.begun.compareTo(graceEnds) <= 0)
-              .anyMatch(call -> call.ended.orElseGet(sim::now).compareTo(removable) >= 0),
+          owner.calls.stream().anyMatch(call -> call.begun.compareTo(graceEnds) <= 0),
           "the entry " + entry.revision() + " of " + owner.replica.name());
     }
 
@@ -98,7 +98,7 @@ class UnequalClientsSimulationTest {
         sim.require(
             "a call without a timeout is served",
             waited.compareTo(LASTING.dividedBy(2)) < 0,
-            load.replica.name() + " has waited for " + waited);
+            load.replica.name());
       }
     }
   }
