@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Provides the Curator framework of one {@link Connection}.
  *
  * <p>ZooKeeper's client tries one server at a time. If that server stays silent before the first
- * connection, another framework therefore starts beside it. The first one to connect is chosen for
- * good, and the others are closed without having carried a request. This class is thread-safe.
+ * connection, another framework therefore starts beside it. The first one to connect is chosen, and
+ * the others are closed without having carried a request. This class is thread-safe.
  */
 final class Frameworks {
   private final Consumer<CuratorFramework> onStart;
@@ -94,7 +94,7 @@ final class Frameworks {
     return chosen.filter(it -> !it.equals(curator));
   }
 
-  /** Nobody waits for the others, because their servers may be silent, and they own no nodes. */
+  /** Nothing waits for the others, because their servers may be silent, and they own no nodes. */
   private void closeOthers() {
     started.forEach(
         (other, framework) -> {

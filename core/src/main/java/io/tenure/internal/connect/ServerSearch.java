@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 
 /**
  * Looks for another server while the first one of a new connection stays silent. The first server
- * may merely be slow, so nothing that was sent to it is given up. The search ends for good when any
- * server has answered. This class is thread-safe.
+ * may merely be slow, so nothing that was sent to it is given up. The search ends when any server
+ * has answered. This class is thread-safe.
  */
 public final class ServerSearch {
   /** How many other addresses are asked. One of them may belong to the silent host too. */

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,6 +35,9 @@ abstract class CancelContract extends ContractGroup {
    * This value differs from every other timer's delay, so that {@link HeldTimers} can recognize it.
    */
   private static final Duration TIMEOUT = Duration.ofMillis(401);
+
+  /** The grace of an entry that has only holders ahead lasts for at most 500 ms. */
+  private static final Duration BEYOND_GRACE = Duration.ofMillis(600);
 
   private static final int ROUNDS = 10;
 
@@ -174,10 +178,11 @@ abstract class CancelContract extends ContractGroup {
       HeldTimers timeout = new HeldTimers(TIMEOUT);
       TestClient a = clients.join("a", settings -> settings.scheduler(timeout));
       HeldAnswer departure = a.faults().next(StoreCall.WATCH_ENTRY).holdAnswer();
-      Attempt attempt = Attempt.start(a, means, timeout);
+      Supplier<Attempt> first = () -> Attempt.start(a, means, timeout);
+      Optional<TwoCalls> both =
+          hasNextCaller ? Optional.of(TwoCalls.begin(a, first)) : Optional.empty();
+      Attempt attempt = both.map(TwoCalls::first).orElseGet(first);
       departure.awaitCall();
-      Optional<CompletableFuture<Lease>> heir =
-          hasNextCaller ? Optional.of(a.lock("x").acquireAsync()) : Optional.empty();
       // Hold the answer of a second watch too, because the first watch may have been on the
       // client's own entry rather than on the holder's entry.
       HeldAnswer other = a.faults().next(StoreCall.WATCH_ENTRY).holdAnswer();
@@ -202,7 +207,7 @@ abstract class CancelContract extends ContractGroup {
       if (refusal != null) {
         attempt.assertGivenUp();
       }
-      heir.map(Eventually::answer).ifPresent(use);
+      both.map(TwoCalls::second).map(Eventually::answer).ifPresent(use);
       assertThat(tokens).isSorted().doesNotHaveDuplicates();
       awaitEntries(lockQueue("x"), 0);
       next.lock("x").acquire().close();
@@ -215,11 +220,11 @@ abstract class CancelContract extends ContractGroup {
     Lease held = clients.join("holder").lock("x").acquire();
     HeldTimers timeout = new HeldTimers(TIMEOUT);
     TestClient a = clients.join("a", settings -> settings.scheduler(timeout));
-    Attempt attempt = Attempt.start(a, means, timeout);
+    TwoCalls calls = TwoCalls.begin(a, () -> Attempt.start(a, means, timeout));
     awaitEntries(lockQueue("x"), 2);
     CompletableFuture<Lease> later = clients.join("later").lock("x").acquireAsync();
     awaitEntries(lockQueue("x"), 3);
-    CompletableFuture<Lease> heir = giveUpBefore(a, a.lock("x"), attempt);
+    CompletableFuture<Lease> heir = calls.giveUpFirst();
 
     held.close();
 
@@ -236,9 +241,9 @@ abstract class CancelContract extends ContractGroup {
     TestClient a =
         clients.join("a", settings -> settings.scheduler(timeout).requestTimeout(Eventually.BOUND));
     HeldAnswer enqueued = a.faults().next(StoreCall.ENQUEUE).holdAnswer();
-    Attempt attempt = Attempt.start(a, means, timeout);
+    TwoCalls calls = TwoCalls.begin(a, () -> Attempt.start(a, means, timeout));
     enqueued.awaitAnswer();
-    CompletableFuture<Lease> heir = giveUpBefore(a, a.lock("x"), attempt);
+    CompletableFuture<Lease> heir = calls.giveUpFirst();
 
     enqueued.deliver();
 
@@ -250,11 +255,11 @@ abstract class CancelContract extends ContractGroup {
   void anInheritedEntryEndsWithItsSession() throws InterruptedException {
     Lease held = clients.join("holder").lock("x").acquire();
     TestClient a = clients.joinWithFrequentRenewals("a");
-    Attempt attempt = Attempt.cancellable(a.lock("x"));
+    TwoCalls calls = TwoCalls.begin(a, () -> Attempt.cancellable(a.lock("x")));
     awaitEntries(lockQueue("x"), 2);
     CompletableFuture<Lease> later = clients.join("later").lock("x").acquireAsync();
     awaitEntries(lockQueue("x"), 3);
-    CompletableFuture<Lease> heir = giveUpBefore(a, a.lock("x"), attempt);
+    CompletableFuture<Lease> heir = calls.giveUpFirst();
 
     String session = a.session();
     fixture.expireSession(session);
@@ -272,11 +277,11 @@ abstract class CancelContract extends ContractGroup {
   void aWriterDoesNotInheritTheEntryOfASharedLease() throws InterruptedException {
     Lease held = clients.join("holder").lock("x").acquire();
     TestClient a = clients.join("a");
-    Attempt attempt = Attempt.cancellable(a.lock("x").sharedBy(2));
+    TwoCalls calls = TwoCalls.begin(a, () -> Attempt.cancellable(a.lock("x").sharedBy(2)));
     awaitEntries(lockQueue("x"), 2);
     CompletableFuture<Lease> reader = clients.join("reader").lock("x").shared().acquireAsync();
     awaitEntries(lockQueue("x"), 3);
-    CompletableFuture<Lease> writer = giveUpBefore(a, a.lock("x"), attempt);
+    CompletableFuture<Lease> writer = calls.giveUpFirst();
 
     held.close();
 
@@ -286,15 +291,53 @@ abstract class CancelContract extends ContractGroup {
     assertThat(answer(writer).token()).isGreaterThan(reading.token());
   }
 
-  /** Lets a client's only waiter give up while a further call waits, and returns that call. */
-  private static CompletableFuture<Lease> giveUpBefore(
-      TestClient member, DistributedLock lock, Attempt attempt) {
-    CompletableFuture<Lease> next = lock.acquireAsync();
-    eventually(() -> assertThat(member.client().health().waiting()).isEqualTo(2));
-    attempt.giveUp().run();
-    attempt.assertGivenUp();
-    eventually(() -> assertThat(member.client().health().waiting()).isEqualTo(1));
-    return next;
+  @Test
+  void aCallThatBeganAfterTheGraceQueuesBehindOtherClients() throws InterruptedException {
+    Lease held = clients.join("holder").lock("x").acquire();
+    TestClient a = clients.join("a");
+    Attempt attempt = Attempt.cancellable(a.lock("x"));
+    awaitEntries(lockQueue("x"), 2);
+    CompletableFuture<Lease> quiet = clients.join("quiet").lock("x").acquireAsync();
+    awaitEntries(lockQueue("x"), 3);
+    throughout(BEYOND_GRACE, () -> assertThat(attempt.result()).isNotDone());
+    CompletableFuture<Lease> late = TwoCalls.behind(a, attempt).giveUpFirst();
+
+    held.close();
+
+    Lease first = answer(quiet);
+    first.close();
+    assertThat(answer(late).token()).isGreaterThan(first.token());
+  }
+
+  /** The only two calls of a client, of which the second waits for the exclusive lock. */
+  private record TwoCalls(TestClient member, Attempt first, CompletableFuture<Lease> second) {
+    /** Holds a new client's session back, so that both calls begin before the entry is made. */
+    static TwoCalls begin(TestClient member, Supplier<Attempt> first) {
+      HeldAnswer opening = member.faults().next(StoreCall.OPEN_SESSION).holdAnswer();
+      Attempt attempt = first.get();
+      opening.awaitAnswer();
+      TwoCalls calls = behind(member, attempt);
+      opening.deliver();
+      return calls;
+    }
+
+    static TwoCalls behind(TestClient member, Attempt first) {
+      TwoCalls calls = new TwoCalls(member, first, member.lock("x").acquireAsync());
+      calls.awaitWaiting(2);
+      return calls;
+    }
+
+    /** Returns the second call. */
+    CompletableFuture<Lease> giveUpFirst() {
+      first.giveUp().run();
+      first.assertGivenUp();
+      awaitWaiting(1);
+      return second;
+    }
+
+    private void awaitWaiting(int calls) {
+      eventually(() -> assertThat(member.client().health().waiting()).isEqualTo(calls));
+    }
   }
 
   @Test
