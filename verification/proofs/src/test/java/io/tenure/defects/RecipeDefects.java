@@ -191,7 +191,7 @@ final class RecipeDefects {
           CoreDefect.of(
                   "GUARDED_WRITE_WITHOUT_ITS_GUARD",
                   "internal/recipe/cell/StoreCells.java",
-                  "write(Optional.of(lease.entry().own()), mutations)",
+                  "write(Optional.of(entry.own()), mutations)",
                   "write(Optional.empty(), mutations)")
               .inContract(
                   "VersionedCells.aGuardedWriteIsRefusedByTheStoreWhenTheEntryIsGoneBeforeTheClientNotices"),
