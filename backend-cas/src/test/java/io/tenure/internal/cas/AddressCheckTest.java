@@ -15,7 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,6 +63,29 @@ class AddressCheckTest {
     passInterval();
     assertThat(serverInUse()).isEqualTo("new");
     assertThat(checks).isEqualTo(3);
+  }
+
+  @Test
+  void noCallOnAFurtherThreadReachesThatServerEither() throws Exception {
+    CountDownLatch hasBegun = new CountDownLatch(1);
+    CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
+    CompletableFuture<Boolean> onFirstThread =
+        driver.call(
+            false,
+            it -> {
+              hasBegun.countDown();
+              return mayEnd.get();
+            });
+    try {
+      hasBegun.await();
+      primary = "new";
+      passInterval();
+
+      assertThat(lossOfData(false)).hasMessageContaining("the server old, and now leads to new");
+      assertThat(onFirstThread).isNotDone();
+    } finally {
+      mayEnd.complete(true);
+    }
   }
 
   @Test
@@ -173,6 +198,11 @@ class AddressCheckTest {
   /** A driver whose open connections stay with the server that it met first. */
   private final class Driver implements CasDriver {
     private final String first = primary;
+
+    @Override
+    public boolean allowsMoreThreads() {
+      return true;
+    }
 
     @Override
     public Server server() {
