@@ -53,6 +53,10 @@ final class Backlog {
     postponed.add(step);
   }
 
+  boolean postponesOnlyNewcomers() {
+    return postponed.areOnlyNewcomers();
+  }
+
   /** Tells whether a write of a bucket would overtake a postponed step. */
   boolean reserves(String key) {
     return postponed.reserved().contains(key);

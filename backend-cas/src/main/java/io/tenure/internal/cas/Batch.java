@@ -42,6 +42,9 @@ final class Batch {
   private final List<Step<?>> steps;
   private final Listener listener;
 
+  /** How long the last read or swap took, or 0 before the first. */
+  private long roundTripNanos;
+
   /** What the batches of one connection share. */
   record Shared(
       Context context,
@@ -152,7 +155,7 @@ final class Batch {
         .swap(changed, isChecked)
         .thenCompose(
             result -> {
-              long roundTripNanos = context.ticker.read() - sentNanos;
+              roundTripNanos = context.ticker.read() - sentNanos;
               if (isChecked) {
                 oldCopies.learn(old, result);
               }
@@ -164,7 +167,7 @@ final class Batch {
               // The failure counts as contention only if the swap was sent, and was based on recent
               // copies.
               return result.isPresent() && old.isEmpty()
-                  ? lost(expected, roundTripNanos)
+                  ? lost(expected)
                   : completedFuture(this::attempt);
             });
   }
@@ -185,7 +188,7 @@ final class Batch {
       Step<?> step = steps.get(answers.size());
       Runnable answer = step.apply(change);
       if (answer == null) {
-        backlog.postpone(steps.remove(answers.size()));
+        postpone(steps.remove(answers.size()));
         continue;
       }
       answers.add(answer);
@@ -222,14 +225,21 @@ final class Batch {
   }
 
   private CompletableFuture<Runnable> readThenRetry(Set<String> keys, List<String> sessions) {
-    return cache.read(keys, sessions).thenApply(read -> this::attempt);
+    long sentNanos = context.ticker.read();
+    return cache
+        .read(keys, sessions)
+        .thenApply(
+            read -> {
+              roundTripNanos = context.ticker.read() - sentNanos;
+              return this::attempt;
+            });
   }
 
   /**
    * Handles a swap that has failed. A swap of several buckets fails as a whole, so their present
    * content shows which buckets are contended, and only the steps of those buckets wait.
    */
-  private CompletableFuture<Runnable> lost(Map<String, Long> expected, long roundTripNanos) {
+  private CompletableFuture<Runnable> lost(Map<String, Long> expected) {
     Set<String> swapped = new LinkedHashSet<>(expected.keySet());
     if (swapped.size() == 1) {
       contention.lost(swapped, swapped, roundTripNanos);
@@ -252,10 +262,20 @@ final class Batch {
       Step<?> step = rest.next();
       if (step.writes && step.keys.stream().anyMatch(this::isHeldBack)) {
         rest.remove();
-        backlog.postpone(step);
+        postpone(step);
       }
     }
     attempt();
+  }
+
+  /** Writes keep their order, so newcomers wait longer only if no other step waits too. */
+  private void postpone(Step<?> step) {
+    backlog.postpone(step);
+    if (backlog.postponesOnlyNewcomers()) {
+      contention.spread(step, roundTripNanos);
+    } else {
+      contention.stopSpreading();
+    }
   }
 
   private void finish(List<Runnable> answers, long swapNanos) {

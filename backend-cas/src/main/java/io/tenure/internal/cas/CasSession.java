@@ -134,14 +134,28 @@ final class CasSession implements StoreSession {
   }
 
   private <T> CompletableFuture<T> whileLive(Collection<String> names, Function<Change, T> work) {
-    return engine.committer.onNames(
-        names,
-        change -> {
-          if (endReason != null) {
-            throw endReason;
-          }
-          return work.apply(change);
-        });
+    return engine.committer.onNames(names, ifLive(work));
+  }
+
+  private <T> Function<Change, T> ifLive(Function<Change, T> work) {
+    return change -> {
+      if (endReason != null) {
+        throw endReason;
+      }
+      return work.apply(change);
+    };
+  }
+
+  private <T> CompletableFuture<T> join(Collection<QueueName> queues, Function<Change, T> work) {
+    return engine.committer.onEnqueue(
+        queues.stream().map(Row::nameOf).toList(),
+        () -> queues.stream().anyMatch(this::hasOthers),
+        ifLive(work));
+  }
+
+  private boolean hasOthers(QueueName queue) {
+    return copyOf(queue).rows(Row.nameOf(queue)).stream()
+        .anyMatch(row -> !row.session().equals(id));
   }
 
   @Override
@@ -173,16 +187,13 @@ final class CasSession implements StoreSession {
 
   @Override
   public CompletionStage<Enqueued> enqueue(QueueName queue, EntrySpec spec) {
-    return whileLive(
-        List.of(Row.nameOf(queue)),
-        change -> Operations.enqueue(change, id, Map.of(queue, spec)).get(0));
+    return join(
+        List.of(queue), change -> Operations.enqueue(change, id, Map.of(queue, spec)).get(0));
   }
 
   @Override
   public CompletionStage<List<Enqueued>> enqueueAll(Map<QueueName, EntrySpec> specs) {
-    return whileLive(
-        specs.keySet().stream().map(Row::nameOf).toList(),
-        change -> Operations.enqueue(change, id, specs));
+    return join(specs.keySet(), change -> Operations.enqueue(change, id, specs));
   }
 
   @Override
@@ -247,9 +258,7 @@ final class CasSession implements StoreSession {
 
   @Override
   public boolean inOneWrite(Entry released, Runnable requests) {
-    boolean othersWait =
-        copyOf(released.queue()).rows(Row.nameOf(released.queue())).stream()
-            .anyMatch(row -> !row.session().equals(id));
+    boolean othersWait = hasOthers(released.queue());
     if (othersWait) {
       engine.committer.together(requests);
     }

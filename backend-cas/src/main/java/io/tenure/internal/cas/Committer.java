@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -68,9 +69,15 @@ final class Committer {
    * queues, cells or sessions that they hold, and keeps the order of the writes.
    */
   <T> CompletableFuture<T> onNames(Collection<String> names, Function<Change, T> work) {
-    List<String> keys = new ArrayList<>(names.size());
-    names.forEach(name -> keys.add(context.keys.bucketOf(name)));
-    return submit(new Step<>(keys, Step.Kind.REQUEST, work));
+    return submit(new Step<>(bucketsOf(names), Step.Kind.REQUEST, work));
+  }
+
+  /** Like {@link #onNames}, for new entries in queues. */
+  <T> CompletableFuture<T> onEnqueue(
+      Collection<String> names, BooleanSupplier isNewcomer, Function<Change, T> work) {
+    Step<T> step = new Step<>(bucketsOf(names), Step.Kind.REQUEST, work);
+    step.isNewcomer = isNewcomer;
+    return submit(step);
   }
 
   /** Like {@link #onNames}, for a release that other clients probably wait for. */
@@ -90,6 +97,12 @@ final class Committer {
   /** Reads buckets, and holds all later steps back until that read has succeeded or failed. */
   CompletableFuture<Boolean> readFirst(Collection<String> keys) {
     return submit(new Step<>(keys, Step.Kind.BARRIER, change -> true));
+  }
+
+  private List<String> bucketsOf(Collection<String> names) {
+    List<String> keys = new ArrayList<>(names.size());
+    names.forEach(name -> keys.add(context.keys.bucketOf(name)));
+    return keys;
   }
 
   private <T> CompletableFuture<T> submit(Step<T> step) {

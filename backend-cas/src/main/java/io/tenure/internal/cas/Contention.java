@@ -1,9 +1,11 @@
 package io.tenure.internal.cas;
 
 import io.tenure.internal.concurrent.Backoff;
+import io.tenure.spi.Scheduler;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +21,12 @@ final class Contention {
   private static final int MAX_DOUBLINGS = 5;
   private static final int LOSSES_BEFORE_CLAIM = 3;
 
+  /**
+   * A crowd makes the store answer slowly. While it answers quickly, a longer rest would only let
+   * the last winners win again.
+   */
+  private static final int MAX_SPREAD_ROUND_TRIPS = 64;
+
   /** Equally near clients settle their conflicts within this time, without the cost of a turn. */
   private static final long NANOS_BEFORE_CLAIM = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -27,6 +35,12 @@ final class Contention {
   private final Consumer<String> onRested;
   private final Map<String, Losses> losses = new HashMap<>();
   private final Set<String> resting = new HashSet<>();
+
+  /** The buckets that rest longer, with the timers that end their rests. */
+  private final Map<String, Scheduler.Cancellable> spreading = new HashMap<>();
+
+  /** Only a write of the bucket removes its time, which so outlasts a step that is retried. */
+  private final Map<String, Long> tryingSinceNanos = new HashMap<>();
 
   /** The swaps of a bucket that this client has lost in a row. */
   private record Losses(int count, long firstNanos) {}
@@ -40,7 +54,7 @@ final class Contention {
   /** Tells whether a bucket rests, and lets it rest if another client has the turn for it. */
   boolean rests(String key) {
     turns.yieldNanos(key).ifPresent(nanos -> rest(key, nanos));
-    return resting.contains(key);
+    return resting.contains(key) || spreading.containsKey(key);
   }
 
   /**
@@ -66,10 +80,47 @@ final class Contention {
     }
   }
 
+  /**
+   * Prolongs the rests of a newcomer's buckets by a random part of the time for which this client
+   * has tried to write each. That time grows with the number of rivals, so a crowd spreads its
+   * attempts until they stop colliding.
+   */
+  void spread(Step<?> newcomer, long roundTripNanos) {
+    long nowNanos = context.ticker.read();
+    // The step needs time for a further attempt, or its timeout would report a silent store.
+    long latestNanos = newcomer.submittedNanos + context.spec.requestTimeout().toNanos() / 8 * 7;
+    long maxNanos = Math.min(MAX_SPREAD_ROUND_TRIPS * roundTripNanos, latestNanos - nowNanos);
+    if (maxNanos <= 0) {
+      return;
+    }
+    for (String key : newcomer.keys) {
+      if (resting.contains(key) && !spreading.containsKey(key) && !turns.mayBeOwn(key)) {
+        long sinceNanos = tryingSinceNanos.computeIfAbsent(key, it -> newcomer.submittedNanos);
+        double random = context.scheduler.random();
+        long nanos = Backoff.afterConflict(nowNanos - sinceNanos, 0, maxNanos, random);
+        spreading.put(key, context.after(nanos, () -> stopSpreading(key)));
+      }
+    }
+  }
+
+  /** Cuts all prolonged rests back to their usual length. */
+  void stopSpreading() {
+    List.copyOf(spreading.keySet()).forEach(this::stopSpreading);
+  }
+
+  private void stopSpreading(String key) {
+    Scheduler.Cancellable timer = spreading.remove(key);
+    if (timer != null) {
+      timer.cancel();
+      wakeIfRested(key);
+    }
+  }
+
   void won(Set<String> swapped) {
     if (!losses.isEmpty()) {
       swapped.forEach(losses::remove);
     }
+    swapped.forEach(tryingSinceNanos::remove);
     turns.won(swapped);
   }
 
@@ -79,8 +130,14 @@ final class Contention {
           nanos,
           () -> {
             resting.remove(key);
-            onRested.accept(key);
+            wakeIfRested(key);
           });
+    }
+  }
+
+  private void wakeIfRested(String key) {
+    if (!resting.contains(key) && !spreading.containsKey(key)) {
+      onRested.accept(key);
     }
   }
 }

@@ -15,6 +15,7 @@ final class Postponed {
   /** The buckets of these steps. A release, for example, must not overtake a guarded write. */
   private final Set<String> reserved = new HashSet<>();
 
+  private boolean onlyNewcomers = true;
   private boolean due;
 
   Postponed(Context context) {
@@ -32,9 +33,14 @@ final class Postponed {
       return;
     }
     steps.add(step);
+    onlyNewcomers &= step.isNewcomer.getAsBoolean();
     if (step.keepsOrder()) {
       reserved.addAll(step.keys);
     }
+  }
+
+  boolean areOnlyNewcomers() {
+    return onlyNewcomers;
   }
 
   Set<String> reserved() {
@@ -54,6 +60,7 @@ final class Postponed {
   /** Puts the steps back at the front of the waiting steps. */
   void resume(Deque<Step<?>> waiting) {
     due = false;
+    onlyNewcomers = true;
     reserved.clear();
     while (!steps.isEmpty()) {
       waiting.addFirst(steps.remove(steps.size() - 1));

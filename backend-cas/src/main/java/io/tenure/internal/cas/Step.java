@@ -4,6 +4,7 @@ import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,9 @@ final class Step<T> {
 
   /** Whether this step shares no batch, because the store has refused one that included it. */
   boolean isAlone;
+
+  /** Tells whether this step is a newcomer, as far as the present copies show. */
+  BooleanSupplier isNewcomer = () -> false;
 
   Step(Collection<String> keys, Kind kind, Function<Change, T> work) {
     this.keys = keys;

@@ -36,6 +36,9 @@ final class Turns {
   private long ownTag;
   private Set<String> ownBuckets = Set.of();
 
+  /** Whether no read has shown yet what became of this client's claim. */
+  private boolean isClaimOpen;
+
   /** The latest write of the record. */
   private CompletableFuture<Boolean> write = CompletableFuture.completedFuture(true);
 
@@ -48,6 +51,7 @@ final class Turns {
 
   /** Takes the record as a read has found it, and deletes a turn that has lasted too long. */
   void observe(@Nullable Stored found) {
+    isClaimOpen &= !write.isDone();
     if (found == null) {
       present = null;
     } else if (present == null || present.tag() != found.tag()) {
@@ -86,6 +90,11 @@ final class Turns {
     return present != null && present.tag() == ownTag && covers(bucket);
   }
 
+  /** Tells whether other clients may be leaving a bucket alone for this client. */
+  boolean mayBeOwn(String bucket) {
+    return isOwn(bucket) || (isClaimOpen && ownBuckets.contains(bucket));
+  }
+
   /** Returns when to look again, if another client has the turn for a bucket. */
   OptionalLong yieldNanos(String bucket) {
     return present != null && present.tag() != ownTag && covers(bucket)
@@ -104,6 +113,7 @@ final class Turns {
             + ("roundTripMicros=" + roundTripNanos / 1_000 + "\n");
     Stored claim = context.tagged(text.getBytes(UTF_8));
     ownTag = claim.tag();
+    isClaimOpen = true;
     ownBuckets = Set.copyOf(buckets);
     send(() -> requests.create(false, Map.of(Keys.TURN, claim)));
   }

@@ -22,6 +22,8 @@
  *       that was sent after a step was submitted can prove that a copy is current for that step.
  *   <li>A <i>turn</i> is a record with which a client that keeps losing its swaps asks the others
  *       to leave some buckets alone. A bucket <i>rests</i> while this client holds its writes back.
+ *   <li>A <i>newcomer</i> is a step that joins a queue in which other sessions have entries, so the
+ *       lock does not stand idle while the step waits.
  *   <li>A <i>channel</i> is the name under which a client receives the keys of changed buckets, on
  *       a store with publish and subscribe.
  * </ul>

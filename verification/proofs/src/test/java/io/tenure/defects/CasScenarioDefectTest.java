@@ -60,6 +60,26 @@ class CasScenarioDefectTest {
             engine("Contention", "if (count > 1)", "if (false)"),
             "CasContentionTest.aContendedBucketDoesNotHoldUpOtherBuckets"),
         new Defect(
+            "A_WAITER_OVERSLEEPS",
+            engine("Pace", "waitedNanos / 2", "expectedNanos"),
+            "CasCrowdTest.theLockRecoversFromOneSlowHolder"),
+        new Defect(
+            "A_CROWD_IS_NOT_SPREAD",
+            engine("Batch", "contention.spread(step, roundTripNanos);", ""),
+            "CasCrowdTest.aCrowdIsServedByAServerThatItOverloads"),
+        new Defect(
+            "A_RELEASE_WAITS_FOR_A_NEWCOMER",
+            engine("Batch", "contention.stopSpreading();", ""),
+            "CasCrowdTest.aNewcomerDoesNotHoldUpARelease"),
+        new Defect(
+            "A_FREE_LOCK_HAS_NEWCOMERS",
+            engine("CasSession", "queues.stream().anyMatch(this::hasOthers)", "true"),
+            "CasCrowdTest.aCallForAFreeLockDoesNotPauseLonger"),
+        new Defect(
+            "A_NEWCOMER_SLEEPS_PAST_ITS_TIMEOUT",
+            engine("Contention", "latestNanos - nowNanos", "Long.MAX_VALUE"),
+            "CasCrowdTest.aNewcomerThatKeepsWaitingReportsContentionAndNoSilentStore"),
+        new Defect(
             "A_STEP_THAT_HAS_TIMED_OUT_IS_APPLIED",
             engine(
                 "Batch",

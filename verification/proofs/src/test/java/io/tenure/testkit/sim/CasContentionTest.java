@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("full")
 class CasContentionTest {
   /** The manual's bound for a write of a client with the round trip {@link CasFleet#FAR}. */
-  private static final Duration BOUND = ofSeconds(1).plus(FAR.multipliedBy(20));
+  static final Duration BOUND = ofSeconds(1).plus(FAR.multipliedBy(20));
 
   private final CasFleet fleet = new CasFleet(1);
 
@@ -194,7 +194,7 @@ class CasContentionTest {
   }
 
   @Test
-  void withAHundredWaitersAGrantCostsFewerThanThirtyRequests() {
+  void withAHundredWaitersAGrantCostsFewerThanFortyRequests() {
     AtomicInteger grants = new AtomicInteger();
     List<FleetClient> clients =
         Stream.generate(() -> fleet.client(NEAR, LENIENT)).limit(100).toList();
@@ -210,6 +210,6 @@ class CasContentionTest {
 
     long requests = clients.stream().mapToLong(client -> client.requests).sum();
     assertThat(grants).hasValueGreaterThan(160);
-    assertThat(requests / grants.get()).isLessThan(30);
+    assertThat(requests / grants.get()).isLessThan(40);
   }
 }

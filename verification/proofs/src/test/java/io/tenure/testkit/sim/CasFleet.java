@@ -46,6 +46,11 @@ final class CasFleet {
   private int server;
   private int servers;
 
+  private long serverFreeNanos;
+
+  /** The time that the server needs for a request. It handles one at a time. */
+  Duration serviceTime = Duration.ZERO;
+
   Checks checks = Checks.NONE;
   final Set<List<String>> proofs = new HashSet<>();
 
@@ -96,6 +101,12 @@ final class CasFleet {
 
   FleetClient client(Duration roundTrip, Settings settings, Successors successors) {
     return new FleetClient(this, roundTrip, settings, successors);
+  }
+
+  /** Queues a request at the server, and returns the time until its answer leaves. */
+  Duration serve() {
+    serverFreeNanos = Math.max(serverFreeNanos, loop.nowNanos()) + serviceTime.toNanos();
+    return Duration.ofNanos(serverFreeNanos).minus(now());
   }
 
   Duration now() {

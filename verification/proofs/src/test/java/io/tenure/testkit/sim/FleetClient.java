@@ -69,8 +69,11 @@ final class FleetClient implements Backend {
 
   /** Acquires and releases a lock again and again, with a pause after each release. */
   void keepLocking(String name, Duration hold, Duration pause, Runnable onGrant) {
-    lock(name)
-        .acquireAsync()
+    keepLocking(lock(name), hold, pause, onGrant);
+  }
+
+  void keepLocking(DistributedLock lock, Duration hold, Duration pause, Runnable onGrant) {
+    lock.acquireAsync()
         .thenAccept(
             lease -> {
               onGrant.run();
@@ -80,7 +83,7 @@ final class FleetClient implements Backend {
                       lease
                           .releaseAsync()
                           .thenRun(
-                              () -> after(pause, () -> keepLocking(name, hold, pause, onGrant))));
+                              () -> after(pause, () -> keepLocking(lock, hold, pause, onGrant))));
             });
   }
 
@@ -137,7 +140,9 @@ final class FleetClient implements Backend {
       driver.ignoresStamps = ignoresStamps;
       CasDriver present = driver;
       CompletableFuture<T> answer = new CompletableFuture<>();
-      fleet.loop.after(arrivalNanos - nowNanos, () -> after(back, arrive(call, present, answer)));
+      fleet.loop.after(
+          arrivalNanos - nowNanos,
+          () -> after(back.plus(fleet.serve()), arrive(call, present, answer)));
       return answer;
     }
 
