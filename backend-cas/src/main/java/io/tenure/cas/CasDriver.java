@@ -154,6 +154,22 @@ public interface CasDriver extends AutoCloseable {
   }
 
   /**
+   * Tells whether a swap of several records may leave some of them {@linkplain Swap#isUnchanged
+   * unchanged}. A guarded write then keeps the tag of its lock's record, so that the lock's waiters
+   * need not read that record again. At least one record of each swap still gets a new tag. The
+   * backend asks once, when it has opened the driver.
+   *
+   * <p>Return true only if no other write can change such a record between the comparison of its
+   * tag and the commit of the swap. That is not so in a store that detects conflicts only between
+   * the records that transactions have changed.
+   *
+   * @return false by default
+   */
+  default boolean allowsUnchangedRecords() {
+    return false;
+  }
+
+  /**
    * Returns the size of all records, as the answer to the last request has reported it. Only a
    * backend with {@link CasBackend.Builder#maxStoreBytes} needs it. Any thread may call this
    * method, and it must not block.
@@ -212,7 +228,17 @@ public interface CasDriver extends AutoCloseable {
    * @param channels where a driver that can {@linkplain #subscribe subscribe} publishes the key
    *     after a successful swap. Other drivers ignore the channels
    */
-  record Swap(String key, long expectedTag, Stored next, Set<String> channels) {}
+  record Swap(String key, long expectedTag, Stored next, Set<String> channels) {
+    /**
+     * Tells whether the record keeps its tag and its value, so that it only has to be compared.
+     * Only a driver that {@linkplain CasDriver#allowsUnchangedRecords allows it} gets such a swap.
+     *
+     * @return whether the next tag is the expected one
+     */
+    public boolean isUnchanged() {
+      return next.tag() == expectedTag;
+    }
+  }
 
   /**
    * The result of {@link #swapChecked}.

@@ -53,6 +53,7 @@ final class ManualStore {
   final Records records = new Records();
   boolean notifies;
   boolean checksSwaps;
+  boolean keepsTags = true;
   int server;
 
   /** While this is set, the server has a later identity, which stands for no loss of data. */
@@ -181,6 +182,11 @@ final class ManualStore {
       } catch (Exception e) {
         return failedFuture(e);
       }
+    }
+
+    @Override
+    public boolean keepsTags() {
+      return keepsTags;
     }
 
     @Override

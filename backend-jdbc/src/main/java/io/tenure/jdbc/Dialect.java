@@ -54,6 +54,11 @@ interface Dialect {
     return Optional.empty();
   }
 
+  /** Tells whether a swap keeps other writes away from the rows that it only compares. */
+  default boolean locksUnchangedRows() {
+    return false;
+  }
+
   /** Is called after swaps have succeeded. */
   default void afterSwap(List<Swap> swaps) {}
 

@@ -134,11 +134,13 @@ final class JdbcDriver implements CasDriver {
 
   private boolean swapSeveral(List<Swap> swaps, Sql condition) throws SQLException {
     int changed = updateUnlessConflict(swapAll(swaps).add(condition));
-    if (changed > 0 && changed < swaps.size()) {
+    // With useAffectedRows, the count leaves out the unchanged records.
+    long replaced = swaps.stream().filter(swap -> !swap.isUnchanged()).count();
+    if (changed > 0 && changed < replaced) {
       throw regressed(
           new StoreException(Outcome.STORE_REGRESSED, "rows of " + table + " were deleted"));
     }
-    return changed == swaps.size();
+    return changed > 0;
   }
 
   /**
@@ -244,6 +246,11 @@ final class JdbcDriver implements CasDriver {
   private StoreException regressed(StoreException e) {
     regression = e;
     return e;
+  }
+
+  @Override
+  public boolean allowsUnchangedRecords() {
+    return dialect.locksUnchangedRows();
   }
 
   @Override

@@ -164,7 +164,13 @@ final class MySql implements Dialect {
 
   @Override
   public Sql nextContent(Swap swap) {
-    return partialWrites.nextContent(swap);
+    return swap.isUnchanged() ? Sql.of("content") : partialWrites.nextContent(swap);
+  }
+
+  /** The subquery of {@link #addCount} locks all rows until the commit, at any isolation level. */
+  @Override
+  public boolean locksUnchangedRows() {
+    return !setup.mayCertifyWrites();
   }
 
   @Override

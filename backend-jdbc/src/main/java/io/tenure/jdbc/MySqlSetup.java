@@ -42,6 +42,14 @@ final class MySqlSetup {
     return variables.getOrDefault("version", "").contains("MariaDB");
   }
 
+  /**
+   * Tells whether the server has the plugin for group replication. While a new primary applies its
+   * backlog, the group finds conflicts by comparing the changed rows, and ignores row locks.
+   */
+  boolean mayCertifyWrites() {
+    return variables.containsKey("group_replication_single_primary_mode");
+  }
+
   long maxAllowedPacket() {
     return Long.parseLong(variables.getOrDefault("max_allowed_packet", "" + Long.MAX_VALUE));
   }

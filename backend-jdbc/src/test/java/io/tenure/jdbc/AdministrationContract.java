@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Adds the limits and settings with which an administrator can get in the driver's way. */
-abstract class AdministrationContract extends ServerContract {
+abstract class AdministrationContract extends GuardedWriteContract {
   @Test
   void aUserAtItsConnectionLimitIsAnOutage() throws Exception {
     url = urlOfUserWith("ALL");

@@ -1,6 +1,7 @@
 package io.tenure.jdbc;
 
 import static io.tenure.internal.testkit.MySqlCommands.asRoot;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.testkit.server.NeedsStore;
@@ -15,6 +16,14 @@ class MySqlTest extends IdentityContract {
   @Override
   ServerSetup setup() {
     return Servers.mysql();
+  }
+
+  @Test
+  void withGroupReplicationEveryRowOfASwapChanges() throws Exception {
+    asRoot(server, "INSTALL PLUGIN group_replication SONAME 'group_replication.so'");
+    closing(() -> asRoot(server, "UNINSTALL PLUGIN group_replication"));
+
+    assertThat(driver(JdbcBackend.connect(url)).allowsUnchangedRecords()).isFalse();
   }
 
   @Test

@@ -261,7 +261,7 @@ abstract class ServerContract extends DriverContract {
     return edited;
   }
 
-  private static long status(Statement statement, String variable) throws SQLException {
+  static long status(Statement statement, String variable) throws SQLException {
     try (ResultSet row = statement.executeQuery("SHOW GLOBAL STATUS LIKE '" + variable + "'")) {
       row.next();
       return row.getLong(2);

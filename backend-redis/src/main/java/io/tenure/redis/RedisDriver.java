@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** One client's records in Redis. Each read or write is one script and one round trip. */
 final class RedisDriver implements CasDriver {
   private static final byte[] NO_HEADER = new byte[0];
+  private static final byte[] UNCHANGED = new byte[0];
   private static final Long DONE = 1L;
 
   private final String prefix;
@@ -90,7 +91,7 @@ final class RedisDriver implements CasDriver {
     for (Swap swap : swaps) {
       keys.add(prefix + swap.key());
       arguments.add(RecordFormat.header(swap.expectedTag()));
-      arguments.add(RecordFormat.encode(swap.next()));
+      arguments.add(swap.isUnchanged() ? UNCHANGED : RecordFormat.encode(swap.next()));
     }
     checks.forEach(
         (key, tag) -> {
@@ -184,6 +185,11 @@ final class RedisDriver implements CasDriver {
 
   @Override
   public boolean allowsMoreThreads() {
+    return true;
+  }
+
+  @Override
+  public boolean allowsUnchangedRecords() {
     return true;
   }
 

@@ -53,7 +53,7 @@ enum Script {
   /**
    * Replaces the first n keys if all keys have their expected headers. The arguments are n, the
    * expected header and the new record for each of these keys, the expected header for each further
-   * key, and pairs of a channel and a message to publish. An empty header matches any record. If
+   * key, and pairs of a channel and a message to publish. An empty header matches any record, and an empty new record leaves its key unchanged. If
    * there are further keys and all of them match, a conflict returns the first n records.
    *
    * <p>The script writes with a single MSET, which cannot fail halfway. It publishes with pcall, so
@@ -75,8 +75,10 @@ enum Script {
           for j = 1, n do records[j] = redis.call('get', KEYS[j]) end
           return records
         end
-        writes[2 * i - 1] = KEYS[i]
-        writes[2 * i] = ARGV[2 * i + 2]
+        if ARGV[2 * i + 2] ~= '' then
+          writes[#writes + 1] = KEYS[i]
+          writes[#writes + 1] = ARGV[2 * i + 2]
+        end
       end
       redis.call('mset', unpack(writes))
       for i = n + #KEYS + 3, #ARGV, 2 do

@@ -91,6 +91,17 @@ class RedisDriverTest {
   }
 
   @Test
+  void anUnchangedRecordIsComparedButNotWritten() {
+    assertThat(driver.allowsUnchangedRecords()).isTrue();
+
+    assertThat(driver.swap(List.of(swap("a", 9, 9), swap("b", 2, 3)))).isFalse();
+    assertThat(driver.swap(List.of(swap("a", 1, 1), swap("b", 2, 4)))).isTrue();
+
+    assertThat(run(server, "GET", "{tenure}:a")).isEqualTo("0000000000000001\nfirst");
+    assertThat(driver.read(Map.of("b", 0L)).get("b").tag()).isEqualTo(4);
+  }
+
+  @Test
   void eachCallIsOneCommandOnceTheServerKnowsItsScript() {
     driver.read(A);
     driver.swap(List.of(swap("a", 1, 3)));

@@ -23,6 +23,14 @@ public interface AsyncDriver {
     return 1;
   }
 
+  /**
+   * Tells whether the present driver is open and {@linkplain CasDriver#allowsUnchangedRecords
+   * allows unchanged records}. The names differ so that one class can implement both interfaces.
+   */
+  default boolean keepsTags() {
+    return false;
+  }
+
   /** Closes the present driver. Later calls go to a new driver. */
   void reopen();
 

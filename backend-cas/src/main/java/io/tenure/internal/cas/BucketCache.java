@@ -62,6 +62,12 @@ final class BucketCache {
    */
   private final Map<String, Long> unverified = new LinkedHashMap<>();
 
+  /**
+   * The buckets of swaps that may still reach the store. A bucket stays in this set, even after a
+   * loss of data, until this client has given it a new tag.
+   */
+  private final Set<String> inDoubt = new HashSet<>();
+
   private Listener listener = (key, bucket, changed, requestNumber) -> {};
   private long lastRequest;
   private int swapsSinceRead;
@@ -119,6 +125,14 @@ final class BucketCache {
   /** Demands a read before the bucket is used again. */
   void distrust(String key) {
     outdated.add(key);
+  }
+
+  /**
+   * Tells whether a swap may compare a bucket without giving it a new tag. After an unanswered swap
+   * it may not, or a late guarded write could be applied after the next one of its lease.
+   */
+  boolean mayKeepTag(String key) {
+    return requests.keepsTags() && !inDoubt.contains(key);
   }
 
   boolean isReadOverdue() {
@@ -214,7 +228,7 @@ final class BucketCache {
 
   /**
    * Atomically replaces buckets in the store. It replaces none if any of them has changed since
-   * this client cached it.
+   * this client cached it. A bucket that equals its copy is compared too, but keeps its tag.
    *
    * @param checked whether the request must also find the layout unchanged and this client's
    *     sessions present, as a read would
@@ -229,7 +243,10 @@ final class BucketCache {
         (key, bucket) -> {
           Copy copy = requireNonNull(copies.get(key));
           Set<String> channels = Wakeups.channels(copy.bucket(), bucket, context.channel);
-          swaps.add(new Swap(key, copy.tag(), context.tagged(bucket.encode()), channels));
+          byte[] value = bucket.encode();
+          Stored next =
+              bucket.equals(copy.bucket()) ? new Stored(copy.tag(), value) : context.tagged(value);
+          swaps.add(new Swap(key, copy.tag(), next, channels));
           outdated.add(key);
           unverified.put(key, number);
         });
@@ -243,6 +260,9 @@ final class BucketCache {
               // request number, which only later heartbeats cover.
               lastRequest++;
               changed.keySet().forEach(key -> unverified.put(key, lastRequest));
+              if (failure != null) {
+                inDoubt.addAll(changed.keySet());
+              }
             })
         .thenApply(
             result -> {
@@ -251,6 +271,7 @@ final class BucketCache {
                 String key = swap.key();
                 Stored present = result.get().present().get(key);
                 if (result.get().swapped()) {
+                  inDoubt.remove(key);
                   Bucket bucket = requireNonNull(changed.get(key));
                   fresh.put(key, new Copy(swap.next().tag(), bucket, number, sentNanos));
                 } else if (present != null) {

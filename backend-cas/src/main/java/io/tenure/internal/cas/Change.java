@@ -123,10 +123,24 @@ final class Change {
    * @return the number
    */
   long touch(Collection<String> names) {
+    return touch(names, name -> false);
+  }
+
+  /**
+   * Like {@link #touch(Collection)}, but where possible, the bucket of a name that is only compared
+   * keeps its number and its tag, so that other clients' copies stay current. The swap still fails
+   * if that bucket has changed. The caller must not edit the rows of such a name.
+   */
+  long touch(Collection<String> names, Predicate<String> isOnlyCompared) {
     List<String> keys = names.stream().map(context.keys::bucketOf).toList();
     keys.forEach(this::sweep);
     long number = nextNumber(keys);
-    keys.forEach(key -> put(key, number, peek(key).rows()));
+    for (String name : names) {
+      String key = context.keys.bucketOf(name);
+      Bucket bucket = peek(key);
+      boolean isKept = isOnlyCompared.test(name) && cache.mayKeepTag(key);
+      put(key, isKept ? bucket.number() : number, bucket.rows());
+    }
     return number;
   }
 

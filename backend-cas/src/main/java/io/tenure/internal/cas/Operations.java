@@ -138,9 +138,9 @@ final class Operations {
         return new WriteOutcome.Mismatch(i, current);
       }
     }
-    // The guard's bucket is swapped together with
-    // the cells' buckets, so that the swap fails if the entry is removed first.
-    long version = change.touch(names(guard, writes));
+    // The guard's bucket is among the swaps, so that the write fails if the entry is removed first.
+    // The checks of a checked swap would not do, because MySQL reads them without a lock.
+    long version = change.touch(names(guard, writes), name -> name.startsWith(Row.QUEUE));
     List<OptionalLong> versions = new ArrayList<>();
     for (Mutation write : writes) {
       Optional<Row> former = cell(change, write.key());

@@ -65,6 +65,10 @@ final class Requests {
     return driver.maxBatches();
   }
 
+  boolean keepsTags() {
+    return driver.keepsTags();
+  }
+
   ChangingIdentity identities() {
     return driver.identities();
   }

@@ -16,8 +16,15 @@ final class CasDefects {
           defect(
                   "THE_BUCKET_OF_THE_GUARD_IS_NOT_SWAPPED",
                   "Operations",
-                  "change.touch(names(guard, writes))",
-                  "change.touch(names(Optional.empty(), writes))")
+                  "change.touch(names(guard, writes),",
+                  "change.touch(names(Optional.empty(), writes),")
+              .inSchedules(
+                  "GUARDED_WRITES", "CAS", Set.of("SLOW"), "a guarded write needs its lease"),
+          defect(
+                  "AN_UNCHANGED_BUCKET_IS_NOT_COMPARED",
+                  "Change",
+                  "put(key, isKept ? bucket.number() : number,",
+                  "if (!isKept) put(key, number,")
               .inSchedules(
                   "GUARDED_WRITES", "CAS", Set.of("SLOW"), "a guarded write needs its lease"),
           defect(

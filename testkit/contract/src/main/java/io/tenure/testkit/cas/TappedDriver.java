@@ -202,6 +202,11 @@ final class TappedDriver implements CasDriver {
   }
 
   @Override
+  public boolean allowsUnchangedRecords() {
+    return real.allowsUnchangedRecords();
+  }
+
+  @Override
   public List<String> problems() {
     return real.problems();
   }

@@ -142,6 +142,7 @@ final class CasSchedules {
     private final SimulatedRecords records;
     private final Successors successors;
     private final BatchOverlaps overlaps;
+    private final boolean keepsTags;
     private CasDriver driver;
 
     Network(Replica replica, SimulatedRecords records, Successors successors) {
@@ -149,6 +150,8 @@ final class CasSchedules {
       this.replica = replica;
       this.records = records;
       this.overlaps = new BatchOverlaps(replica.simulation().world(), records);
+      // Every third client acts like the releases whose guarded writes always draw a new tag.
+      this.keepsTags = ++records.clients % 3 != 0;
       reopen();
     }
 
@@ -160,6 +163,11 @@ final class CasSchedules {
     @Override
     public int maxBatches() {
       return records.isLikeRedis ? 3 : 1;
+    }
+
+    @Override
+    public boolean keepsTags() {
+      return keepsTags;
     }
 
     private <T> CompletableFuture<T> send(Call<T> call) {

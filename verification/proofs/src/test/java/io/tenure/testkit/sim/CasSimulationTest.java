@@ -59,7 +59,7 @@ class CasSimulationTest {
   @Test
   void noGuardedWriteIsAppliedUnderTheNextHolder() {
     assertThat(run(CasSchedules.setup(FAULTS, false), GuardedWritesProgram::new))
-        .containsKeys("guarded cells", "expiries while held");
+        .containsKeys("guarded cells", "unchanged buckets", "expiries while held");
   }
 
   /**

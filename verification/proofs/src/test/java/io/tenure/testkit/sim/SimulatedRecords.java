@@ -47,6 +47,9 @@ final class SimulatedRecords {
 
   final Set<List<String>> proofs = new HashSet<>();
 
+  /** The number of clients that have connected so far. */
+  int clients;
+
   SimulatedRecords(World world, boolean isLikeRedis) {
     this.world = world;
     this.mirror = new RecordMirror(world);
@@ -194,6 +197,10 @@ final class SimulatedRecords {
       List<Row> before = new ArrayList<>();
       List<Row> after = new ArrayList<>();
       for (Swap swap : swaps) {
+        if (swap.isUnchanged()) {
+          world.count("unchanged buckets");
+          continue;
+        }
         next.put(swap.key(), swap.next());
         if (swap.key().equals(Keys.LAYOUT)) {
           if (text(records.get(Keys.LAYOUT)).contains("pause=")

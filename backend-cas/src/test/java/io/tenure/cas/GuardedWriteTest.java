@@ -1,0 +1,103 @@
+package io.tenure.cas;
+
+import static io.tenure.cas.Answers.answer;
+import static io.tenure.cas.Answers.failure;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.Expected;
+import io.tenure.cas.CasDriver.Stored;
+import io.tenure.internal.cas.Keys;
+import io.tenure.internal.cas.Row;
+import io.tenure.spi.Mutation;
+import io.tenure.spi.WriteOutcome;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** When a guarded write leaves the bucket of its guard unchanged, and what holds all the same. */
+class GuardedWriteTest {
+  private static final String BUCKET = Keys.of(false).bucketOf(Row.nameOf(Contender.QUEUE));
+
+  private final ManualStore store = new ManualStore();
+  private final Contender holder = new Contender(store.client());
+
+  private CompletionStage<WriteOutcome> write(String cell) {
+    Mutation write = new Mutation(cell, Expected.absent(), Optional.of(new byte[1]), false);
+    return holder.session.write(Optional.of(holder.entry), List.of(write));
+  }
+
+  private long tag() {
+    return store.records.snapshot().get(BUCKET).tag();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theBucketStaysUnchangedOnlyIfTheDriverAllowsIt(boolean allows) {
+    store.keepsTags = allows;
+    long tag = tag();
+    String text = store.text(BUCKET);
+
+    assertThat(answer(write("cell"))).isInstanceOf(WriteOutcome.Applied.class);
+
+    assertThat(List.of(tag() == tag, store.text(BUCKET).equals(text))).containsOnly(allows);
+  }
+
+  @Test
+  void aRemovalThatTheHolderHasNotSeenStopsTheWrite() {
+    store.duringNextSwap = () -> store.client().connection.change(holder.entry, Optional.empty());
+
+    assertThat(answer(write("cell"))).isEqualTo(new WriteOutcome.HolderGone());
+  }
+
+  @Test
+  void anotherChangeInTheSameBatchGivesTheBucketANewTag() {
+    long tag = tag();
+    store.duringNextSwap =
+        () -> {
+          write("before");
+          holder.session.update(holder.entry, new byte[1]);
+          write("after");
+        };
+
+    answer(write("first"));
+
+    assertThat(answer(holder.client.connection.get("after"))).isPresent();
+    assertThat(tag()).isNotEqualTo(tag);
+  }
+
+  @Test
+  void aLateWriteIsNotAppliedAfterTheNextWriteOfItsLease() {
+    store.delaysNextSwap = true;
+    failure(write("late"));
+
+    answer(write("next"));
+
+    assertThat(store.records.swap(store.delayedSwap)).isFalse();
+    long tag = tag();
+    answer(write("third"));
+    assertThat(tag()).as("the tag once no swap is in doubt").isEqualTo(tag);
+  }
+
+  @Test
+  void theVersionExceedsTheGuardsTokenWhileTheClockStandsStill() {
+    answer(write("cell"));
+
+    assertThat(answer(holder.client.connection.get("cell")).orElseThrow().version())
+        .isGreaterThan(holder.entry.revision());
+  }
+
+  @Test
+  void aLostWriteEndsTheSessionAtTheNextHeartbeat() {
+    Map<String, Stored> snapshot = store.records.snapshot();
+    answer(write("cell"));
+    store.records.restore(snapshot);
+
+    answer(holder.session.heartbeat());
+
+    assertThat(answer(holder.session.ended())).hasMessageContaining("has gone back");
+  }
+}
