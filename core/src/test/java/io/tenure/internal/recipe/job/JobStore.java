@@ -47,6 +47,9 @@ final class JobStore implements Backend, StoreConnection, DataLossReports {
   /** Selects the keys whose writes fail. */
   Predicate<String> isUnwritable = key -> false;
 
+  /** Selects the keys whose reads fail. It is asked once for each read. */
+  Predicate<String> isUnreadable = key -> false;
+
   Runnable beforeNextWrite = () -> {};
 
   /** Receives the delivery of each cell that was read, and may delay it. */
@@ -235,7 +238,7 @@ final class JobStore implements Backend, StoreConnection, DataLossReports {
   @Override
   public CompletionStage<Optional<Versioned>> get(String key) {
     requests++;
-    if (isDown) {
+    if (isDown || isUnreadable.test(key)) {
       return down();
     }
     if (reportsLoss) {

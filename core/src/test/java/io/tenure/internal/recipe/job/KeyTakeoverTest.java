@@ -6,6 +6,11 @@ import io.tenure.CoordinationClient;
 import io.tenure.CoordinationEvent;
 import io.tenure.CoordinationException;
 import io.tenure.JobDetails;
+import java.util.function.IntUnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +19,8 @@ import org.junit.jupiter.api.Test;
 
 /** How a new leader reads the keys, while the test decides when the store answers. */
 class KeyTakeoverTest extends KeysFixture {
+  private static final int CELLS = 5;
+
   private final List<Runnable> unanswered = new ArrayList<>();
 
   private void takeOverUpToTheFirstKey() {
@@ -28,15 +35,40 @@ class KeyTakeoverTest extends KeysFixture {
     while (unanswered.size() == 1) {
       answer();
     }
-    assertThat(unanswered).hasSize(2);
+    assertThat(unanswered).hasSize(CELLS);
   }
 
-  /** Goes on until the store has read all cells of the first key, and still owes one answer. */
-  private void takeOverUpToTheLastCell() {
-    takeOverUpToTheFirstKey();
+  /** The keys are due at 12:30, and are read in the order k1000, k1001 and so on. */
+  private void storeKeys(int count) {
+    IntStream.range(1000, 1000 + count).forEach(i -> table.put("k" + i, minutes(30)));
+    keyed("one").close();
+  }
+
+  /**
+   * Answers until the takeover has ended, and returns the number of keys in each round trip.
+   *
+   * @param millis how long the store needs for a number of keys
+   */
+  private List<Integer> windows(IntUnaryOperator millis) {
+    List<Integer> windows = new ArrayList<>();
+    while (!unanswered.isEmpty()) {
+      windows.add(answerAfter(millis.applyAsInt(unanswered.size() / CELLS)));
+    }
+    return windows;
+  }
+
+  private int answerAfter(int millis) {
+    int keys = unanswered.size() / CELLS;
+    turns.pass(Duration.ofMillis(millis));
     answer();
-    answer();
-    assertThat(unanswered).hasSize(1);
+    return keys;
+  }
+
+  private void answerUpToAWindowOf(int keys) {
+    while (unanswered.size() < keys * CELLS) {
+      assertThat(unanswered).isNotEmpty();
+      answer();
+    }
   }
 
   private void answer() {
@@ -46,25 +78,80 @@ class KeyTakeoverTest extends KeysFixture {
     turns.settle();
   }
 
-  private void answerFromNowOn() {
+  @AfterEach
+  void answerFromNowOn() {
     store.answersOfReads = Runnable::run;
     answer();
   }
 
-  @Test
-  void aKeyCostsThreeRoundTripsOfAtMostTwoReads() {
-    IntStream.range(0, 100).forEach(i -> table.put("a" + i, minutes(30)));
-    keyed("one").close();
+  @ParameterizedTest
+  @ValueSource(ints = {100, 1_000})
+  @Tag("slow")
+  void twentyFiveKeysShareARoundTripToADistantStore(int count) {
+    storeKeys(count);
     takeOverUpToTheFirstKey();
 
-    List<Integer> roundTrips = new ArrayList<>();
-    while (!unanswered.isEmpty()) {
-      roundTrips.add(unanswered.size());
+    List<Integer> windows = windows(keys -> 30);
+
+    assertThat(windows).hasSizeBetween(count / 25, count / 25 + 8).allMatch(keys -> keys <= 25);
+    assertThat(windows.stream().mapToInt(keys -> keys).sum()).isEqualTo(count);
+  }
+
+  @Test
+  void theWindowStaysSmallIfTheReadsQueueUp() {
+    storeKeys(40);
+    takeOverUpToTheFirstKey();
+
+    assertThat(windows(keys -> 10 * keys)).contains(6).allMatch(keys -> keys <= 6);
+  }
+
+  @Test
+  void aFailedReadIsRepeatedAloneAndThenKeysAreReadSinglyUntilTheStoreIsPrompt() {
+    storeKeys(40);
+    takeOverUpToTheFirstKey();
+    List<String> reads = new ArrayList<>();
+    answerUpToAWindowOf(4);
+    store.isUnreadable = cell -> reads.add(cell) && reads.size() == 1;
+    answer();
+    assertThat(reads).hasSize(8 * CELLS);
+
+    answer();
+    assertThat(reads).hasSize(8 * CELLS + 1).endsWith(reads.get(0));
+    answer();
+
+    assertThat(List.of(answerAfter(2_000), answerAfter(2_000), answerAfter(2_000))).containsOnly(1);
+    assertThat(windows(keys -> 1)).startsWith(1, 2, 4, 8);
+    assertThat(reads.subList(1, reads.size())).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void aCommandDiscardsTheCellsThatWereReadAhead() throws Exception {
+    storeKeys(7);
+    takeOverUpToTheFirstKey();
+    answerUpToAWindowOf(4);
+
+    store.answersOfReads = Runnable::run;
+    jobs.forKey("k1006").runNow(JOB);
+    turns.settle();
+    answer();
+
+    passUntil(at(5));
+    assertThat(runs).containsExactly("k1006@0");
+  }
+
+  @Test
+  void anOverdueKeyRunsBeforeTheOthersAreRead() {
+    table.put("z", minutes(5));
+    storeKeys(150);
+    passUntil(at(10));
+    takeOverUpToTheFirstKey();
+
+    while (runs.isEmpty() && !unanswered.isEmpty()) {
       answer();
     }
 
-    assertThat(roundTrips).hasSizeBetween(300, 305).allMatch(reads -> reads <= 2);
-    answerFromNowOn();
+    assertThat(runs).containsExactly("z@5");
+    assertThat(windows(keys -> 0)).contains(25);
   }
 
   @Test
@@ -72,7 +159,7 @@ class KeyTakeoverTest extends KeysFixture {
     table.put("a", minutes(5));
     keyed("one").close();
     passUntil(at(10));
-    takeOverUpToTheLastCell();
+    takeOverUpToTheFirstKey();
 
     store.answersOfReads = Runnable::run;
     store.losesWakes = true;
@@ -95,7 +182,7 @@ class KeyTakeoverTest extends KeysFixture {
     jobs.forKey("a").pause(JOB);
     one.close();
     passUntil(at(5).minusSeconds(22));
-    takeOverUpToTheLastCell();
+    takeOverUpToTheFirstKey();
 
     store.answersOfReads = Runnable::run;
     jobs.forKey("a").resume(JOB);

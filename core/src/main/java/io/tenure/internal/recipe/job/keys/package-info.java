@@ -9,6 +9,7 @@
  *   KeysLeader: the loop in the thread of the term
  *     +--&gt; KeyRoster: which keys exist, stored in the KeyIndex
  *     +--&gt; KeyAgenda: which key needs steps, and which is due
+ *     +--&gt; KeyReader: how many keys are read together
  *     +--&gt; KeyThreads: a thread for each attempt in progress
  *     +--&gt; JobPause, ChangedKeysCell: what operators have ordered
  *     +--&gt; BarredKeys, Resignation: whether the leader has to resign, and when
