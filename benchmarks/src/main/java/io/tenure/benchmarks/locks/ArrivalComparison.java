@@ -16,16 +16,17 @@ import java.util.concurrent.ExecutorService;
 public final class ArrivalComparison {
   private static final int CLIENTS = 4;
 
+  static final Table TABLE =
+      new Table(
+          "| Store | Calls a second | Library | Median | 99th percentile |",
+          "|---|--:|---|--:|--:|",
+          ArrivalComparison::rows);
+
   private ArrivalComparison() {}
 
   /** Prints the table. */
   public static void main(String... args) throws Exception {
-    Options options = Options.parse(args);
-    System.out.println("| Store | Calls a second | Library | Median | 99th percentile |");
-    System.out.println("|---|--:|---|--:|--:|");
-    for (String store : options.stores()) {
-      rows(store, options).forEach(System.out::println);
-    }
+    TABLE.print(Options.parse(args));
     // The clients of some stores leave non-daemon threads behind.
     System.exit(0);
   }

@@ -16,6 +16,12 @@ import java.util.concurrent.atomic.LongAdder;
 public final class AttemptComparison {
   private static final int CLIENTS = 4;
 
+  static final Table TABLE =
+      new Table(
+          "| Store | Other library | Its grants a second | Tenure's | Ratio |",
+          "|---|---|--:|--:|--:|",
+          (store, options) -> List.of(row(store, options)));
+
   private AttemptComparison() {}
 
   /** The competing clients of one library, with a thread for each. */
@@ -61,12 +67,7 @@ public final class AttemptComparison {
 
   /** Prints the table. */
   public static void main(String... args) throws Exception {
-    Options options = Options.parse(args);
-    System.out.println("| Store | Other library | Its grants a second | Tenure's | Ratio |");
-    System.out.println("|---|---|--:|--:|--:|");
-    for (String store : options.stores()) {
-      System.out.println(row(store, options));
-    }
+    TABLE.print(Options.parse(args));
     // The clients of some stores leave non-daemon threads behind.
     System.exit(0);
   }

@@ -19,18 +19,18 @@ public final class BusyLockComparison {
   private static final int THREADS = CasComparison.THREADS;
   private static final List<Integer> ACCOUNTS = List.of(100, 1);
 
+  static final Table TABLE =
+      new Table(
+          "| Store | Round trip | Accounts | Library | Grants a second | Ratio | Median wait |"
+              + " 99th percentile | Share |",
+          "|---|--:|--:|---|--:|--:|--:|--:|--:|",
+          BusyLockComparison::rows);
+
   private BusyLockComparison() {}
 
   /** Prints the table. */
   public static void main(String... args) throws Exception {
-    Options options = Options.parse(args);
-    System.out.println(
-        "| Store | Round trip | Accounts | Library | Grants a second | Ratio | Median wait |"
-            + " 99th percentile | Share |");
-    System.out.println("|---|--:|--:|---|--:|--:|--:|--:|--:|");
-    for (String store : options.stores()) {
-      rows(store, options).forEach(System.out::println);
-    }
+    TABLE.print(Options.parse(args));
     // The clients of some stores leave non-daemon threads behind.
     System.exit(0);
   }

@@ -100,10 +100,14 @@ public final class CasComparison {
 
   /** Prints the tables, and writes the chart to {@code target/throughput.svg}. */
   public static void main(String... args) throws Exception {
-    Options options = Options.parse(args);
+    print(Options.parse(args));
+  }
+
+  static void print(Options options) throws Exception {
     ThroughputChart chart = new ThroughputChart(options.newNames());
     for (String store : options.stores()) {
-      System.out.println(table(store, options, chart));
+      System.out.println(
+          StolenTime.OF_THIS_MACHINE.measure(store, () -> table(store, options, chart)));
     }
     System.out.println("Chart: " + chart.write());
   }

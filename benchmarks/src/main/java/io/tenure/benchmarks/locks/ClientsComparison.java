@@ -13,6 +13,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class ClientsComparison {
   private static final int CLIENTS = 8;
 
+  static final Table TABLE =
+      new Table(
+          "| Store | Other library | Its rate | Tenure's rate | Ratio |",
+          "|---|---|--:|--:|--:|",
+          (store, options) -> List.of(row(store, options)));
+
   private ClientsComparison() {}
 
   /** The clients of one library, with a thread for each. */
@@ -56,12 +62,7 @@ public final class ClientsComparison {
 
   /** Prints the table. */
   public static void main(String... args) throws Exception {
-    Options options = Options.parse(args);
-    System.out.println("| Store | Other library | Its rate | Tenure's rate | Ratio |");
-    System.out.println("|---|---|--:|--:|--:|");
-    for (String store : options.stores()) {
-      System.out.println(row(store, options));
-    }
+    TABLE.print(Options.parse(args));
     // The clients of some stores leave non-daemon threads behind.
     System.exit(0);
   }

@@ -13,19 +13,19 @@ import java.util.concurrent.Executors;
  * {@code --seconds} and {@code --round-trip-ms}.
  */
 public final class CrowdBenchmark {
-  /** With 300 clients, a round on Redis did not end within a minute. */
   private static final List<Integer> CLIENTS = List.of(10, 50, 100, 150, 200);
+
+  static final Table TABLE =
+      new Table(
+          "| Store | Clients | Grants a second | Clients without a grant |",
+          "|---|--:|--:|--:|",
+          (store, options) -> rows(store, options, CLIENTS));
 
   private CrowdBenchmark() {}
 
   /** Prints the table. */
   public static void main(String... args) throws Exception {
-    Options options = Options.parse(args);
-    System.out.println("| Store | Clients | Grants a second | Clients without a grant |");
-    System.out.println("|---|--:|--:|--:|");
-    for (String store : options.stores()) {
-      rows(store, options, CLIENTS).forEach(System.out::println);
-    }
+    TABLE.print(Options.parse(args));
     // The clients of some stores leave non-daemon threads behind.
     System.exit(0);
   }

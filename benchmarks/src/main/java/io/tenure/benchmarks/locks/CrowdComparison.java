@@ -16,18 +16,18 @@ public final class CrowdComparison {
   private static final int CLIENTS = 4;
   private static final int FURTHER_CLIENTS = 20;
 
+  static final Table TABLE =
+      new Table(
+          "| Store | Clients | Library | Grants a second | Ratio | Median wait | 99th percentile |"
+              + " Share |",
+          "|---|---|---|--:|--:|--:|--:|--:|",
+          (store, options) -> rows(store, options, FURTHER_CLIENTS));
+
   private CrowdComparison() {}
 
   /** Prints the table. */
   public static void main(String... args) throws Exception {
-    Options options = Options.parse(args);
-    System.out.println(
-        "| Store | Clients | Library | Grants a second | Ratio | Median wait | 99th percentile |"
-            + " Share |");
-    System.out.println("|---|---|---|--:|--:|--:|--:|--:|");
-    for (String store : options.stores()) {
-      rows(store, options, FURTHER_CLIENTS).forEach(System.out::println);
-    }
+    TABLE.print(Options.parse(args));
     // The clients of some stores leave non-daemon threads behind.
     System.exit(0);
   }

@@ -18,6 +18,13 @@ import java.util.function.ToDoubleFunction;
 public final class OverloadComparison {
   private static final int CLIENTS = 5;
 
+  static final Table TABLE =
+      new Table(
+          "| Store | Library | Capacity, in grants a second | Used at twice the capacity |"
+              + " Used at five times | Quiet client |",
+          "|---|---|--:|--:|--:|--:|",
+          OverloadComparison::rows);
+
   private OverloadComparison() {}
 
   /** What one round has measured. The results are those at twice and five times the capacity. */
@@ -25,14 +32,7 @@ public final class OverloadComparison {
 
   /** Prints the table. */
   public static void main(String... args) throws Exception {
-    Options options = Options.parse(args);
-    System.out.println(
-        "| Store | Library | Capacity, in grants a second | Used at twice the capacity |"
-            + " Used at five times | Quiet client |");
-    System.out.println("|---|---|--:|--:|--:|--:|");
-    for (String store : options.stores()) {
-      rows(store, options).forEach(System.out::println);
-    }
+    TABLE.print(Options.parse(args));
     // The clients of some stores leave non-daemon threads behind.
     System.exit(0);
   }

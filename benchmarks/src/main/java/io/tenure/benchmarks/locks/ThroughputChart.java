@@ -32,10 +32,11 @@ final class ThroughputChart {
     subtitle = newNames ? "Every lock has a new name." : "Each thread reuses one lock name.";
   }
 
+  /** Adds a bar, or replaces that of an earlier run. */
   void add(String store, String peer, String threads, double ratio) {
-    groups
-        .computeIfAbsent(new Pair(store, peer), key -> new ArrayList<>())
-        .add(new Bar(threads, ratio));
+    List<Bar> bars = groups.computeIfAbsent(new Pair(store, peer), key -> new ArrayList<>());
+    bars.removeIf(bar -> bar.threads().equals(threads));
+    bars.add(new Bar(threads, ratio));
   }
 
   /** Writes the chart to {@code target/throughput.svg}, and returns the file's absolute path. */

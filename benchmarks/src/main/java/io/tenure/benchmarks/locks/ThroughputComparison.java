@@ -25,16 +25,19 @@ public final class ThroughputComparison {
 
   /** Prints the table, and writes the chart to {@code target/throughput.svg}. */
   public static void main(String... args) throws Exception {
-    Options options = Options.parse(args);
-    ThroughputChart chart = new ThroughputChart(options.newNames());
-    System.out.println("| Store | Threads | Other library | Its rate | Tenure's rate | Ratio |");
-    System.out.println("|---|--:|---|--:|--:|--:|");
-    for (String store : options.stores()) {
-      System.out.print(rows(store, options, chart));
-    }
-    System.out.println("\nChart: " + chart.write());
+    print(Options.parse(args));
     // The clients of some stores leave non-daemon threads behind.
     System.exit(0);
+  }
+
+  static void print(Options options) throws Exception {
+    ThroughputChart chart = new ThroughputChart(options.newNames());
+    new Table(
+            "| Store | Threads | Other library | Its rate | Tenure's rate | Ratio |",
+            "|---|--:|---|--:|--:|--:|",
+            (store, given) -> rows(store, given, chart).lines().toList())
+        .print(options);
+    System.out.println("\nChart: " + chart.write());
   }
 
   /** Measures one store, and adds it to the chart. */
