@@ -2,8 +2,8 @@ package io.tenure;
 
 import static java.util.Objects.requireNonNull;
 
-import io.tenure.internal.address.SettingText;
 import io.tenure.internal.address.StoreLocation;
+import io.tenure.internal.address.SuspiciousNames;
 import io.tenure.internal.crash.CrashWatcher;
 import io.tenure.internal.execution.ApplicationThreads;
 import io.tenure.internal.execution.ClientConfig;
@@ -117,7 +117,7 @@ public final class ClientBuilder {
    */
   public ClientBuilder namespace(String namespace) {
     names = new Names(namespace);
-    namespaceWarning = SettingText.suspiciousName("the namespace", namespace);
+    namespaceWarning = SuspiciousNames.warning("the namespace", namespace);
     return this;
   }
 

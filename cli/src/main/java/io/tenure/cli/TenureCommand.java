@@ -2,7 +2,7 @@ package io.tenure.cli;
 
 import io.tenure.CoordinationException;
 import io.tenure.OutcomeUnknownException;
-import io.tenure.internal.address.SettingText;
+import io.tenure.internal.address.SuspiciousNames;
 import io.tenure.internal.support.Build;
 import io.tenure.internal.warning.Causes;
 import io.tenure.spi.Printable;
@@ -123,7 +123,7 @@ public final class TenureCommand {
     Consumer<String> warn = warning -> err.println(NAME + ": " + Printable.line(warning));
     arguments.store().warning().ifPresent(warn);
     if (arguments.action() == Action.EXEC) {
-      SettingText.suspiciousName("the name", arguments.lock()).ifPresent(warn);
+      SuspiciousNames.warning("the name", arguments.lock()).ifPresent(warn);
       return Execution.run(arguments, invocation.last(arguments.program().size()), warn);
     }
     if (arguments.action() == Action.SIDECAR) {
@@ -132,7 +132,7 @@ public final class TenureCommand {
     }
     // Warn if the namespace looks mistyped. The commands exec and sidecar were handled above and do
     // not need this check, because they create a client, which logs the same warning.
-    SettingText.suspiciousName("the namespace", arguments.namespace()).ifPresent(warn);
+    SuspiciousNames.warning("the namespace", arguments.namespace()).ifPresent(warn);
     if (arguments.action() == Action.STATUS) {
       new StatusCommand(arguments, out, err).run();
       return written(out, err);

@@ -10,7 +10,6 @@ import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.text.Normalizer;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
@@ -21,7 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads durations, names and secrets as people type them, for Spring Boot and the command line. */
+/** Reads durations, flags and secrets as people type them, for Spring Boot and the command line. */
 public final class SettingText {
   private static final String BYTE_ORDER_MARK = "\uFEFF";
   private static final Pattern PADDING =
@@ -29,16 +28,6 @@ public final class SettingText {
   private static final Pattern NUMBER = Pattern.compile("[+-]?[0-9]{1,18}");
   private static final Pattern PART =
       Pattern.compile("\\G([0-9]{1,18}(?:\\.[0-9]{1,9})?)\\h*([a-z]+)\\h*");
-
-  private static final Pattern INVISIBLE = Pattern.compile("(^|/)\\p{Z}|\\p{Z}(/|$)|\\p{Cf}");
-  private static final Pattern QUOTED =
-      Pattern.compile("^[\"'\\p{Pi}\\p{Pf}„]|[\"'\\p{Pi}\\p{Pf}]$");
-
-  /**
-   * Matches a replacement character, or UTF-8 bytes that were decoded as Latin-1 or Windows-1252.
-   */
-  private static final Pattern MISDECODED =
-      Pattern.compile("\uFFFD|[Â-ÅÐÑâ][\u0080-\u00BF€‚ƒ„…†‡ˆ‰Š‹ŒŽ‘’“”•–—˜™š›œžŸ]|^ï»¿");
 
   private SettingText() {}
 
@@ -126,38 +115,6 @@ public final class SettingText {
   /** Removes spaces and invisible characters from both ends. */
   public static String strip(String text) {
     return PADDING.matcher(text).replaceAll("");
-  }
-
-  /**
-   * Returns a warning if a name looks mistyped. The name itself must not be corrected, because data
-   * may be stored under it.
-   */
-  public static Optional<String> suspiciousName(String setting, String name) {
-    return flaw(name)
-        .map(
-            flaw ->
-                ("%s '%s' %s. Tenure uses it unchanged, so replicas that spell it differently"
-                        + " do not exclude each other: stop all replicas before you correct it")
-                    .formatted(setting, Printable.line(name), flaw));
-  }
-
-  private static Optional<String> flaw(String name) {
-    if (Placeholders.existIn(name)) {
-      return Optional.of(Placeholders.FLAW);
-    }
-    if (MISDECODED.matcher(name).find()) {
-      return Optional.of("seems to have been read with the wrong character encoding");
-    }
-    if (INVISIBLE.matcher(name).find()) {
-      return Optional.of("begins or ends with a space, or contains an invisible character");
-    }
-    if (QUOTED.matcher(name).find()) {
-      return Optional.of("includes quotes");
-    }
-    return Normalizer.isNormalized(name, Normalizer.Form.NFC)
-        ? Optional.empty()
-        : Optional.of(
-            "has accents that are stored apart from their letters (it is not in Unicode NFC)");
   }
 
   /** Reads a user name, password or token. An empty text means that there is none. */

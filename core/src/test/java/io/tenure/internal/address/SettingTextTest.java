@@ -52,33 +52,6 @@ final class SettingTextTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "shop ",
-        "eu/ shop",
-        "shop\u00A0",
-        "\uFEFFshop",
-        "\"shop\"",
-        "'shop'",
-        "${SHOP_NAMESPACE}",
-        "shop-$(STAGE)",
-        "“shop”",
-        "mÃ¼nchen",
-        "m\uFFFDnchen",
-        "mu\u0308nchen"
-      })
-  void aMistypedNameCausesAWarning(String name) {
-    assertThat(SettingText.suspiciousName("the namespace", name)).isPresent();
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {"shop", "eu/my shop", "münchen", "SÃO-PAULO", "l'été", "店", "a$b", "$#{#id}"})
-  void anOrdinaryNameCausesNoWarning(String name) {
-    assertThat(SettingText.suspiciousName("the namespace", name)).isEmpty();
-  }
-
-  @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
   void aByteOrderMarkIsNoPartOfASecret(String charset, @TempDir Path folder) throws IOException {
     Path file = Files.write(folder.resolve("secret"), "\uFEFFgeheim ß\r\n".getBytes(charset));

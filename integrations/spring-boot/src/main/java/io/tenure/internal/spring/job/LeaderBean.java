@@ -5,6 +5,7 @@ import io.tenure.LeaderLatch;
 import io.tenure.Lease;
 import io.tenure.SingletonTask;
 import io.tenure.internal.address.SettingText;
+import io.tenure.internal.address.SuspiciousNames;
 import io.tenure.internal.spring.AnnotatedMethods;
 import io.tenure.internal.spring.SetupException;
 import io.tenure.internal.warning.Causes;
@@ -55,7 +56,7 @@ public final class LeaderBean implements LeaderWork {
       IntegrationFlows.check(
           bean, sentence -> warnings.accept("@LeaderOnly on " + origin() + ": " + sentence));
       name = String.valueOf(placeholders.resolveStringValue(annotation.name()));
-      SettingText.suspiciousName("the election's name", name).ifPresent(warnings);
+      SuspiciousNames.warning("the election's name", name).ifPresent(warnings);
       drainWithin =
           Optional.ofNullable(placeholders.resolveStringValue(annotation.drainWithin()))
               .filter(text -> !text.isBlank())

@@ -6,6 +6,7 @@ import io.tenure.Lease;
 import io.tenure.Schedule;
 import io.tenure.SingletonTask;
 import io.tenure.internal.address.SettingText;
+import io.tenure.internal.address.SuspiciousNames;
 import io.tenure.internal.concurrent.Throttle;
 import io.tenure.internal.spring.Fencing;
 import io.tenure.internal.spring.KotlinMethods;
@@ -80,7 +81,7 @@ record ScheduledMethod(
       ReflectionUtils.makeAccessible(method);
       String name = String.valueOf(placeholders.resolveStringValue(annotation.name()));
       List<String> warnings = new ArrayList<>();
-      SettingText.suspiciousName("the job's name", name).ifPresent(warnings::add);
+      SuspiciousNames.warning("the job's name", name).ifPresent(warnings::add);
       Function<String, String> resolve =
           text -> SettingText.strip(String.valueOf(placeholders.resolveStringValue(text)));
       Consumer<String> warn = sentence -> warnings.add("the job '" + name + "': " + sentence);

@@ -3,6 +3,7 @@ package io.tenure.internal.spring.lock;
 import io.tenure.CoordinationClient;
 import io.tenure.DistributedLock;
 import io.tenure.internal.address.SettingText;
+import io.tenure.internal.address.SuspiciousNames;
 import io.tenure.internal.queue.GrantRule;
 import io.tenure.internal.recipe.lock.BatchLocks;
 import io.tenure.internal.spring.AsyncResults;
@@ -80,7 +81,7 @@ record LockedMethod(
           "a fenced method must not return a future or a Mono, whose work would be outside its transaction");
     }
     List<String> texts = Stream.of(annotation.name()).map(placeholders).toList();
-    texts.forEach(text -> SettingText.suspiciousName("the name", text).ifPresent(warnings));
+    texts.forEach(text -> SuspiciousNames.warning("the name", text).ifPresent(warnings));
     return new LockedMethod(
         new LockNames(method, texts, beans, warnings),
         waitFor,
