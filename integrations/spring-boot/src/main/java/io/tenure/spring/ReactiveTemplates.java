@@ -2,7 +2,7 @@ package io.tenure.spring;
 
 import io.tenure.internal.spring.AnnotatedMethods;
 import io.tenure.internal.spring.KnownBeans;
-import io.tenure.internal.spring.job.LeaderScheduledTasks;
+import io.tenure.internal.spring.SetupMistakes;
 import io.tenure.spi.ClientLog;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -42,7 +42,7 @@ final class ReactiveTemplates {
             (name, path) -> {
               if (hasFencedWork(name) && mentions.isFirst("the reactive writes of " + name)) {
                 beans
-                    .getBean(LeaderScheduledTasks.class)
+                    .getBean(SetupMistakes.class)
                     .warn(
                         log,
                         "the bean '%s' has a fenced job or method and depends on a ReactiveMongoTemplate (%s), whose writes are outside the guarded transaction, and so are neither fenced nor rolled back: write through MongoTemplate or a synchronous repository instead. If the fenced work makes no reactive write, move it to a bean without that dependency, or inject the dependency as an ObjectProvider"

@@ -9,6 +9,7 @@ import io.tenure.internal.spring.AnnotatedMethods;
 import io.tenure.internal.spring.Fencing;
 import io.tenure.internal.spring.Libraries;
 import io.tenure.internal.spring.SetupException;
+import io.tenure.internal.spring.SetupMistakes;
 import io.tenure.internal.spring.job.Candidacies;
 import io.tenure.internal.spring.job.FencedJobProcessor;
 import io.tenure.internal.spring.job.JobsEndFirst;
@@ -133,6 +134,12 @@ public class TenureAutoConfiguration {
   }
 
   @Bean
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  static SetupMistakes tenureSetupMistakes() {
+    return new SetupMistakes();
+  }
+
+  @Bean
   static ShutdownOrder tenureShutdownOrder() {
     return new ShutdownOrder();
   }
@@ -141,9 +148,10 @@ public class TenureAutoConfiguration {
   static LeaderScheduledTasks leaderScheduledTasks(
       ConfigurableApplicationContext context,
       ObjectProvider<CoordinationClient> client,
+      SetupMistakes mistakes,
       Mentions mentions) {
     return new LeaderScheduledTasks(
-        context, client, fencing(context, mentions), Duration.ofMinutes(1));
+        context, client, fencing(context, mentions), mistakes, Duration.ofMinutes(1));
   }
 
   @Bean
@@ -155,28 +163,25 @@ public class TenureAutoConfiguration {
   static WithLockProcessor withLockProcessor(
       ConfigurableApplicationContext context,
       ObjectProvider<CoordinationClient> client,
-      ObjectProvider<LeaderScheduledTasks> health,
+      ObjectProvider<LeaderScheduledTasks> jobs,
+      SetupMistakes mistakes,
       Mentions mentions) {
     return new WithLockProcessor(
         context.getBeanFactory(),
         SingletonSupplier.of(() -> client.getObject())::obtain,
         fencing(context, mentions),
         () -> context.getBeanFactory().containsSingleton(DatabaseStore.BEAN),
-        name -> health.getObject().hasFencedJob(name),
+        name -> jobs.getObject().hasFencedJob(name),
         LockNotAcquiredException::new,
         TenureProperties.refreshEntitiesIn(context.getEnvironment()),
-        warning -> health.getObject().warn(warning));
+        mistakes::warn);
   }
 
   @Bean
   static FencedJobProcessor tenureFencedJobs(
-      ConfigurableApplicationContext context,
-      ObjectProvider<LeaderScheduledTasks> health,
-      Mentions mentions) {
+      ConfigurableApplicationContext context, SetupMistakes mistakes, Mentions mentions) {
     return new FencedJobProcessor(
-        context.getBeanFactory(),
-        fencing(context, mentions),
-        warning -> health.getObject().warn(warning));
+        context.getBeanFactory(), fencing(context, mentions), mistakes::warn);
   }
 
   private static Fencing fencing(ConfigurableApplicationContext context, Mentions mentions) {

@@ -1,7 +1,7 @@
 package io.tenure.spring;
 
 import io.tenure.internal.spring.KnownBeans;
-import io.tenure.internal.spring.job.LeaderScheduledTasks;
+import io.tenure.internal.spring.SetupMistakes;
 import io.tenure.spi.ClientLog;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.data.mongodb.MongoDatabaseFactory;
@@ -33,7 +33,7 @@ final class UnfencedTemplates {
                   && bypasses(template.getMongoDatabaseFactory(), guarded)
                   && mentions.isFirst(name)) {
                 beans
-                    .getBean(LeaderScheduledTasks.class)
+                    .getBean(SetupMistakes.class)
                     .warn(
                         log,
                         "the MongoTemplate '%s' does not have the transaction manager's MongoDatabaseFactory, so it does not join the transaction of a fenced job or method, and neither its writes nor those of its repositories are fenced: create the template and the MongoTransactionManager from the same factory"

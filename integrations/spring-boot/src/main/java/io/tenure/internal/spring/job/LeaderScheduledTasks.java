@@ -8,7 +8,7 @@ import io.tenure.internal.spring.AnnotatedMethods;
 import io.tenure.internal.spring.Fencing;
 import io.tenure.internal.spring.KnownBeans;
 import io.tenure.internal.spring.SetupException;
-import io.tenure.internal.warning.SetupWarnings;
+import io.tenure.internal.spring.SetupMistakes;
 import io.tenure.spi.ClientLog;
 import io.tenure.spring.LeaderOnly;
 import io.tenure.spring.LeaderScheduled;
@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -70,6 +69,7 @@ public final class LeaderScheduledTasks
 
   private final ConfigurableApplicationContext context;
   private final Fencing fencing;
+  private final SetupMistakes mistakes;
 
   /**
    * The time after which the jobs start even if the application is not ready, because an {@code
@@ -84,8 +84,6 @@ public final class LeaderScheduledTasks
   private final AtomicBoolean hasSeenBean = new AtomicBoolean();
   private final Set<String> withJobs = new ConcurrentSkipListSet<>();
   private final Set<String> present = new ConcurrentSkipListSet<>();
-  private final Set<String> mistakes = new ConcurrentSkipListSet<>();
-  private final Set<SetupWarnings> clients = new CopyOnWriteArraySet<>();
   private final Set<String> zoneWarnings = new ConcurrentSkipListSet<>();
 
   /** The number of {@link SingletonTask} beans that have not ended. */
@@ -100,8 +98,10 @@ public final class LeaderScheduledTasks
       ConfigurableApplicationContext context,
       ObjectProvider<CoordinationClient> client,
       Fencing fencing,
+      SetupMistakes mistakes,
       Duration maxStartDelay) {
     this.fencing = fencing;
+    this.mistakes = mistakes;
     this.context = context;
     Binder properties = Binder.get(context.getEnvironment());
     this.enabled = properties.bind("tenure.jobs.enabled", Boolean.class).orElseGet(() -> true);
@@ -146,7 +146,7 @@ public final class LeaderScheduledTasks
   @Override
   public Object postProcessBeforeInitialization(Object bean, String beanName) {
     if (!hasSeenBean.getAndSet(true)) {
-      EarlyBeans.warnings(context.getBeanFactory()).forEach(this::warn);
+      EarlyBeans.warnings(context.getBeanFactory()).forEach(mistakes::warn);
     }
     return bean;
   }
@@ -159,7 +159,7 @@ public final class LeaderScheduledTasks
       Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
       AnnotatedMethods.of(type, LeaderScheduled.class)
           .forEach((method, annotation) -> add(bean, beanName, method, annotation));
-      LeaderBean.misplacedIn(type).forEach(this::warn);
+      LeaderBean.misplacedIn(type).forEach(mistakes::warn);
       LeaderBean.annotationOf(context.getBeanFactory(), beanName)
           .filter(annotation -> !(bean instanceof FactoryBean))
           .ifPresent(annotation -> add(bean, beanName, annotation));
@@ -170,7 +170,7 @@ public final class LeaderScheduledTasks
     if (bean instanceof CoordinationClient client
         && context.getBeanFactory().containsBeanDefinition(beanName)
         && context.isSingleton(beanName)) {
-      listMistakesIn(client);
+      mistakes.listIn(client);
     }
     return bean;
   }
@@ -190,7 +190,8 @@ public final class LeaderScheduledTasks
     withJobs.add(beanName);
     present.add(beanName);
     if (!AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class).isEmpty()) {
-      warn(method + " is also @Scheduled, which runs it in every replica: remove that annotation");
+      mistakes.warn(
+          method + " is also @Scheduled, which runs it in every replica: remove that annotation");
     }
     ScheduledMethod job =
         ScheduledMethod.of(
@@ -203,10 +204,10 @@ public final class LeaderScheduledTasks
             context.getBeanFactory(),
             fencing,
             requireNonNull(context.getClassLoader()),
-            this::warn);
-    job.warnings().forEach(this::warn);
+            mistakes::warn);
+    job.warnings().forEach(mistakes::warn);
     if (enabled && !job.isOff()) {
-      job.limits().shutdownWarning(job.name(), context.getEnvironment()).ifPresent(this::warn);
+      job.limits().shutdownWarning(job.name(), context.getEnvironment()).ifPresent(mistakes::warn);
     }
     if (job.isCronInUtc()) {
       warnAboutZone(job.name(), method);
@@ -218,7 +219,7 @@ public final class LeaderScheduledTasks
   private void add(Object bean, String beanName, LeaderOnly annotation) {
     withJobs.add(beanName);
     present.add(beanName);
-    jobs.add(new LeaderBean(bean, beanName, annotation, context, placeholders, this::warn));
+    jobs.add(new LeaderBean(bean, beanName, annotation, context, placeholders, mistakes::warn));
     if (bean instanceof SmartLifecycle && context.isSingleton(beanName)) {
       // Spring stops a dependent first. It would otherwise stop a listener container itself, and
       // the lease could be released while a listener is still running.
@@ -233,26 +234,6 @@ public final class LeaderScheduledTasks
             work instanceof ScheduledMethod job
                 && job.fencedBy().isPresent()
                 && job.name().equals(name));
-  }
-
-  /** Logs a configuration mistake once, and lists it in the health report. */
-  public void warn(String mistake) {
-    warn(log, mistake);
-  }
-
-  /** Like {@link #warn(String)}, with the caller's logger. */
-  public void warn(ClientLog logger, String mistake) {
-    if (mistakes.add(mistake)) {
-      logger.warn("{}", mistake);
-      clients.forEach(client -> client.listInHealth(mistake));
-    }
-  }
-
-  /** Most mistakes are found before the client exists, and a warning must not create it. */
-  private void listMistakesIn(CoordinationClient client) {
-    if (client instanceof SetupWarnings health && clients.add(health)) {
-      mistakes.forEach(health::listInHealth);
-    }
   }
 
   /**
@@ -288,7 +269,7 @@ public final class LeaderScheduledTasks
     // An early client, or that of a parent context, has not passed through this processor.
     KnownBeans.created(context.getBeanFactory(), CoordinationClient.class)
         .values()
-        .forEach(this::listMistakesIn);
+        .forEach(mistakes::listIn);
     if (!context.containsLocalBean(STARTED_BY_BOOT)) {
       ready.countDown();
     }
@@ -319,7 +300,7 @@ public final class LeaderScheduledTasks
     UncreatedBeans uncreated = new UncreatedBeans(context);
     withJobs.addAll(uncreated.withJobs());
     absent().forEach(sentence -> log.warn("{}", sentence));
-    uncreated.hiddenClasses().ifPresent(this::warn);
+    uncreated.hiddenClasses().ifPresent(mistakes::warn);
   }
 
   private Stream<String> absent() {
@@ -333,7 +314,7 @@ public final class LeaderScheduledTasks
    */
   public List<String> problems() {
     Stream<String> failures = jobs.beans().stream().flatMap(bean -> bean.problem().stream());
-    return Stream.concat(Stream.concat(mistakes.stream(), absent()), failures).toList();
+    return Stream.concat(Stream.concat(mistakes.sentences(), absent()), failures).toList();
   }
 
   /**

@@ -7,6 +7,7 @@ import io.tenure.CoordinationClient;
 import io.tenure.LeaderLatch;
 import io.tenure.SingletonTask;
 import io.tenure.inmemory.InMemoryBackend;
+import io.tenure.internal.spring.SetupMistakes;
 import io.tenure.spi.Backend;
 import io.tenure.spring.LeaderScheduled;
 import io.tenure.spring.TenureAutoConfiguration;
@@ -168,7 +169,11 @@ class LifecycleTest {
           LeaderScheduledTasks.class,
           () ->
               new LeaderScheduledTasks(
-                  context, context.getBeanProvider(CoordinationClient.class), null, Duration.ZERO));
+                  context,
+                  context.getBeanProvider(CoordinationClient.class),
+                  null,
+                  new SetupMistakes(),
+                  Duration.ZERO));
       context.register(Job.class);
       context.refresh();
       context.getBean(Job.class).ran.await();

@@ -1,0 +1,49 @@
+package io.tenure.internal.spring;
+
+import io.tenure.CoordinationClient;
+import io.tenure.internal.warning.SetupWarnings;
+import io.tenure.spi.ClientLog;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.stream.Stream;
+
+/**
+ * The configuration mistakes in the jobs, locks and guards of one application context. A mistake
+ * stays listed for as long as the context lives. This class is thread-safe.
+ */
+public final class SetupMistakes {
+  // Applications name this logger in their settings, so its name must not follow the class.
+  private static final ClientLog log = ClientLog.of("io.tenure.spring.LeaderScheduledTasks");
+
+  private final Set<String> mistakes = new ConcurrentSkipListSet<>();
+  private final Set<SetupWarnings> clients = new CopyOnWriteArraySet<>();
+
+  /** Logs a configuration mistake once, and lists it in the health report. */
+  public void warn(String mistake) {
+    warn(log, mistake);
+  }
+
+  /** Like {@link #warn(String)}, with the caller's logger. */
+  public void warn(ClientLog logger, String mistake) {
+    if (mistakes.add(mistake)) {
+      logger.warn("{}", mistake);
+      clients.forEach(client -> client.listInHealth(mistake));
+    }
+  }
+
+  /**
+   * Lists all earlier and later mistakes in a client's health. Most mistakes are found before the
+   * client exists, and a warning must not create it.
+   */
+  public void listIn(CoordinationClient client) {
+    if (client instanceof SetupWarnings health && clients.add(health)) {
+      mistakes.forEach(health::listInHealth);
+    }
+  }
+
+  /** Returns a sentence for each mistake. */
+  public Stream<String> sentences() {
+    return mistakes.stream();
+  }
+}
