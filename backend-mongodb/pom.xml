@@ -18,7 +18,7 @@
 
   <properties>
     <module.name>io.tenure.mongodb</module.name>
-    <gradle-metadata.phase>package</gradle-metadata.phase>
+    <gradle-metadata.phase>${publication.phase}</gradle-metadata.phase>
   </properties>
 
   <dependencies>

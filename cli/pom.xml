@@ -148,6 +148,18 @@
                     <exclude>META-INF/*.DSA</exclude>
                     <exclude>META-INF/*.RSA</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
+                    <!-- Several jars have these files, and the JVM reads none of them. -->
+                    <exclude>META-INF/DEPENDENCIES</exclude>
+                    <exclude>META-INF/native-image/native-image.properties</exclude>
+                    <exclude>META-INF/native-image/reflect-config.json</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <!-- Curator's copy of Guava repeats the descriptors of Guava's own jars. -->
+                  <artifact>org.apache.curator:curator-client</artifact>
+                  <excludes>
+                    <exclude>META-INF/maven/com.google.guava/failureaccess/**</exclude>
+                    <exclude>META-INF/maven/com.google.guava/listenablefuture/**</exclude>
                   </excludes>
                 </filter>
               </filters>

@@ -18,7 +18,7 @@
 
   <properties>
     <module.name>io.tenure.core</module.name>
-    <gradle-metadata.phase>package</gradle-metadata.phase>
+    <gradle-metadata.phase>${publication.phase}</gradle-metadata.phase>
     <surefire.forks>2</surefire.forks>
     <!--
       Lincheck attaches an agent to its JVM. It rewrites so much code that the optimizing compiler would use half of the

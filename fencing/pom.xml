@@ -18,7 +18,7 @@
 
   <properties>
     <module.name>io.tenure.fencing</module.name>
-    <gradle-metadata.phase>package</gradle-metadata.phase>
+    <gradle-metadata.phase>${publication.phase}</gradle-metadata.phase>
     <surefire.forks>2</surefire.forks>
   </properties>
 
@@ -125,8 +125,8 @@
           <scope>test</scope>
         </dependency>
         <dependency>
-          <groupId>org.apache.geronimo.specs</groupId>
-          <artifactId>geronimo-jta_1.0.1B_spec</artifactId>
+          <groupId>javax.transaction</groupId>
+          <artifactId>javax.transaction-api</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

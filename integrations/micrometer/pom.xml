@@ -19,7 +19,7 @@
 
   <properties>
     <module.name>io.tenure.micrometer</module.name>
-    <gradle-metadata.phase>package</gradle-metadata.phase>
+    <gradle-metadata.phase>${publication.phase}</gradle-metadata.phase>
     <micrometer.version>1.18.0</micrometer.version>
     <!-- This is the Micrometer version of Spring Boot 3.5. -->
     <micrometer.oldest>1.15.12</micrometer.oldest>

@@ -19,7 +19,7 @@
 
   <properties>
     <module.name>io.tenure.servlet</module.name>
-    <gradle-metadata.phase>package</gradle-metadata.phase>
+    <gradle-metadata.phase>${publication.phase}</gradle-metadata.phase>
   </properties>
 
   <dependencies>

@@ -19,7 +19,7 @@
 
   <properties>
     <module.name>io.tenure.spring</module.name>
-    <gradle-metadata.phase>package</gradle-metadata.phase>
+    <gradle-metadata.phase>${publication.phase}</gradle-metadata.phase>
     <!-- Spring Boot takes the names of an endpoint's parameters from the class file. -->
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <activemq.version>6.1.7</activemq.version>

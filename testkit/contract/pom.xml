@@ -19,7 +19,7 @@
 
   <properties>
     <module.name>io.tenure.testkit</module.name>
-    <gradle-metadata.phase>package</gradle-metadata.phase>
+    <gradle-metadata.phase>${publication.phase}</gradle-metadata.phase>
     <surefire.forks>2</surefire.forks>
     <docker-java.version>3.7.1</docker-java.version>
   </properties>
