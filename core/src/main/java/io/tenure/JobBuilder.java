@@ -195,6 +195,17 @@ public interface JobBuilder {
    * Schedule#orInvalid bad schedule}, or beyond the store's limit on keys, is reported and does not
    * run.
    *
+   * <ul>
+   *   <li>If a pause begins while a key's run is waiting for a free thread, that run starts when
+   *       the pause ends, unless a later due time has passed by then.
+   *   <li>The leader stores the change of a key's schedule when that key's attempt in progress has
+   *       ended. If the leader crashes before that, the change counts from the moment at which the
+   *       next leader sees it.
+   *   <li>If some replicas schedule a job with keys, and others a job of the same name without
+   *       keys, the job runs in the way that the current leader has scheduled it. A replica with
+   *       keys reports the mismatch when it starts and when it is elected.
+   * </ul>
+   *
    * @param schedules returns all keys with their schedules. A key and the job's name may have 230
    *     bytes of UTF-8 together
    * @param work the work, which must be thread-safe if {@link #parallel} is more than 1

@@ -81,6 +81,19 @@ public final class PostgresBackend implements Backend {
   /**
    * Creates a backend with default settings, which opens its own connections.
    *
+   * <ul>
+   *   <li>If an address names no database, Tenure uses {@code postgres}.
+   *   <li>{@code sslcert} and {@code sslkey} take PEM files, and {@code sslrootcert=system} uses
+   *       the JDK's CA certificates. The libpq parameters {@code dbname}, {@code channel_binding},
+   *       {@code require_auth}, {@code gssencmode}, {@code krbsrvname} and {@code sslnegotiation}
+   *       work too.
+   *   <li>In the name of a database, write {@code +} as {@code %2B}.
+   *   <li>In the parameters of a JDBC URL, write a plus sign as {@code %2B} too, because {@code +}
+   *       usually means a space there. It stays a plus sign only in {@code user}, the passwords,
+   *       {@code dbname}, {@code schema} and {@code currentSchema}, and only if you do not pass the
+   *       URL to {@code PostgresBackend} yourself.
+   * </ul>
+   *
    * @param address {@code postgresql://host:port/database} or {@code jdbc:postgresql://…}, followed
    *     by the driver's parameters if needed, such as {@code ?sslmode=verify-full}. If the address
    *     lists several hosts, separated by commas, the backend uses the primary

@@ -68,6 +68,8 @@ class ManualTest {
         }
       }
     }
+    String unit = Files.readString(Path.of("../examples/deployment/reports-sidecar.service"));
+    CALL.matcher(unit).results().forEach(it -> calls.add(it.group(1)));
     assertThat(calls).anyMatch(call -> call.contains("waitOutQuarantine")).contains("status");
     return calls;
   }

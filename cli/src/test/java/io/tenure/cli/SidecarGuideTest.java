@@ -16,21 +16,16 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the samples of the guide as they stand. Neither a kubelet nor systemd runs them. */
 class SidecarGuideTest {
-  private static final Path GUIDE = Path.of("..", "docs", "guides", "fast-failover.md");
+  private static final Path SAMPLES = Path.of("..", "examples", "deployment");
 
-  private static List<String> blocks(String language) throws IOException {
-    return Pattern.compile("(?s)```" + language + "\n(.*?)```")
-        .matcher(Files.readString(GUIDE))
-        .results()
-        .map(block -> block.group(1))
-        .toList();
+  private static String sample(String name) throws IOException {
+    return Files.readString(SAMPLES.resolve(name));
   }
 
   /** Checks that the CLI accepts a sidecar's command, and that it matches the application. */
@@ -59,7 +54,7 @@ class SidecarGuideTest {
               "/apis/apps/v1/namespaces/default/deployments/reports"
                   + "?fieldManager=test&fieldValidation=Strict",
               "application/apply-patch+yaml",
-              blocks("yaml").get(0));
+              sample("sidecar.yaml"));
     }
 
     assertThat(answer.statusCode()).as(answer.body()).isEqualTo(201);
@@ -79,8 +74,8 @@ class SidecarGuideTest {
 
   @Test
   void theTwoUnitsShareTheirUserAndDirectory() throws IOException {
-    String application = blocks("ini").get(0);
-    String sidecar = blocks("ini").get(1);
+    String application = sample("reports.service");
+    String sidecar = sample("reports-sidecar.service");
 
     for (String setting : List.of("User", "RuntimeDirectory", "RuntimeDirectoryPreserve")) {
       assertThat(values(sidecar, setting)).hasSize(1).isEqualTo(values(application, setting));
@@ -94,12 +89,9 @@ class SidecarGuideTest {
   @Tag("release") // It needs systemd-analyze, from Debian's package systemd.
   void systemdAcceptsBothUnitsWithoutAWarning(@TempDir Path directory) throws Exception {
     List<String> command = new ArrayList<>(List.of("systemd-analyze", "verify"));
-    for (String unit : blocks("ini")) {
-      // A unit's first line is a comment with its path.
-      String comment = unit.substring(0, unit.indexOf('\n'));
-      String name = comment.substring(comment.lastIndexOf('/') + 1);
+    for (String name : List.of("reports.service", "reports-sidecar.service")) {
       // The check requires that the programs exist on this machine.
-      String runnable = unit.replaceAll("ExecStart=\\S+", "ExecStart=/bin/true");
+      String runnable = sample(name).replaceAll("ExecStart=\\S+", "ExecStart=/bin/true");
       command.add(Files.writeString(directory.resolve(name), runnable).toString());
     }
 

@@ -30,9 +30,15 @@ import java.util.function.Function;
  * <p><b>Guaranteed.</b> After this verifier has admitted a token for a name, it admits no request
  * with a smaller token for that name. A request with a newer token waits until the admitted
  * requests with older tokens have ended, so it never runs concurrently with them and it sees all
- * their writes. Older requests that take too long are aborted. Requests with the same token run
- * concurrently, and so do requests under shared leases. If claims carry sequence numbers, each pair
- * of token and number is admitted at most once, in ascending order.
+ * their writes. Requests with the same token run concurrently, and so do requests under shared
+ * leases. If claims carry sequence numbers, each pair of token and number is admitted at most once,
+ * in ascending order.
+ *
+ * <p>The verifier aborts older requests that take too long, by interrupting their threads or
+ * cancelling their {@code Context} in gRPC. If a cancelled request has passed work to other
+ * threads, the verifier cannot see when that work ends. It then admits the new holder's requests
+ * after half of {@code waitForOlderRequests}, which is 5 of the default 10 s. If your work can take
+ * longer, check the token again with a guard in the transaction that writes.
  *
  * <p><b>Not guaranteed.</b>
  *

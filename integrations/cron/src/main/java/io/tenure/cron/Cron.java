@@ -46,12 +46,20 @@ public final class Cron {
    *
    * <ul>
    *   <li>Five fields, as in Unix: minute, hour, day of month, month, day of week. If both day
-   *       fields are restricted, a day is due when <em>either</em> of them matches.
+   *       fields are restricted, a day is due when <em>either</em> of them matches. As in Unix, a
+   *       field that begins with {@code *}, such as <code>*&#47;2</code>, does not count as
+   *       restricted.
    *   <li>Six fields, as in Spring, which begin with the second. A day is due when <em>both</em>
    *       day fields match.
    *   <li>{@code @yearly}, {@code @annually}, {@code @monthly}, {@code @weekly}, {@code @daily},
    *       {@code @midnight} or {@code @hourly}.
    * </ul>
+   *
+   * <p>The day of the month may be {@code L} for the last day, {@code L-3} for three days before
+   * it, or {@code 15W} for the weekday nearest to the 15th. The day of the week may be {@code FRIL}
+   * for the month's last Friday, or {@code FRI#2} for its second Friday. {@code L} alone means
+   * Sunday there. A step may be as long as its field, so <code>*&#47;60</code> in the minutes means
+   * the full hour.
    *
    * <p>A range may wrap around, as {@code NOV-MAR} does. Sunday is 0 or 7, and Monday is 1.
    * <b>Quartz and AWS count from 1 for Sunday</b>, so use names such as {@code MON} in an

@@ -18,6 +18,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -32,7 +33,7 @@ import org.yaml.snakeyaml.Yaml;
 
 @Tag("slow")
 final class KubernetesGuideTest {
-  private static final Path GUIDE = Path.of("..", "..", "docs", "guides", "kubernetes.md");
+  private static final Path SAMPLES = Path.of("..", "..", "examples", "deployment");
   private static final Path STORE_PAGE = Path.of("..", "..", "docs", "backends", "kubernetes.md");
   private static final Pattern YAML_BLOCK = Pattern.compile("(?s)```yaml\n(.*?)```");
 
@@ -134,13 +135,17 @@ final class KubernetesGuideTest {
     }
   }
 
-  /** Returns the text of each YAML document on the store's page and in the guide. */
+  /** Returns the text of each YAML document on the store's page and in the samples. */
   static List<String> documents() throws IOException {
-    return YAML_BLOCK
-        .matcher(Files.readString(STORE_PAGE) + Files.readString(GUIDE))
+    List<String> texts = new ArrayList<>();
+    YAML_BLOCK
+        .matcher(Files.readString(STORE_PAGE))
         .results()
-        .flatMap(block -> Stream.of(block.group(1).split("(?m)^---\n", -1)))
-        .toList();
+        .forEach(it -> texts.add(it.group(1)));
+    for (String name : List.of("priority-level.yaml", "deployment.yaml", "route-to-leader.yaml")) {
+      texts.add(Files.readString(SAMPLES.resolve(name)));
+    }
+    return texts.stream().flatMap(text -> Stream.of(text.split("(?m)^---\n", -1))).toList();
   }
 
   /** The guide's manifests by their kinds. */

@@ -25,7 +25,10 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <p>A run is finished when the method returns normally. If the method returns a future or a
  * reactive type, the run is finished when that result completes. When the application stops, the
  * method is interrupted after half of {@link #drainWithin}, and any future or reactive result is
- * cancelled. A {@code suspend} function of Kotlin counts as a method with a reactive result.
+ * cancelled. A {@code suspend} function of Kotlin counts as a method with a reactive result. If a
+ * job returns a {@code CompletableFuture}, an interrupt cancels the future but does not stop
+ * running code, so such code should check {@code lease.isHeld()}. {@code @Async} has no effect on a
+ * job.
  *
  * <p>Set one of {@link #cron}, {@link #every}, {@link #fixedDelay} and {@link #schedules}. All text
  * attributes may contain placeholders. A job that could never run is rejected when the application
@@ -157,13 +160,26 @@ public @interface LeaderScheduled {
    * are not protected.
    *
    * <p>Of the method's own {@code @Transactional}, the transaction manager, the isolation and the
-   * timeout apply. If that manager has another data source, both transactions are guarded. If the
-   * second cannot be guarded, Tenure warns. The second commits first, after a check that the main
-   * transaction is still open. The two commits are not atomic.
+   * timeout apply. If that manager has another data source, both transactions are guarded. The
+   * second commits first, after a check that the main transaction is still open. The two commits
+   * are not atomic.
+   *
+   * <ul>
+   *   <li>If the second database has {@code readOnly = true} in {@code @Transactional}, Tenure
+   *       guards only the main database.
+   *   <li>If the second database is read-only, as a replica is, Tenure warns, runs the job, and
+   *       rolls that transaction back. The run fails if the database has become writable meanwhile.
+   *   <li>If the second database lacks the guard's table and cannot get it, or does not let the
+   *       role write to it, Tenure warns, and runs the job without fencing that database, even if
+   *       that is a replica.
+   *   <li>If the second database refuses a guard that you have defined for it, the run fails.
+   * </ul>
    *
    * <p>The method's other advice runs inside the transaction, so {@code @Retryable} needs {@code
-   * REQUIRES_NEW}. Only the lock of a {@link WithLock} on the same method is taken before the
-   * transaction of a scheduled run begins, if that transaction is above READ COMMITTED.
+   * REQUIRES_NEW}, which gives each call a new guarded transaction. The job's {@link #attempts} can
+   * replace it. Only the lock of a {@link WithLock} on the same method is taken before the
+   * transaction of a scheduled run begins, if that transaction is above READ COMMITTED. A direct
+   * call is then refused.
    *
    * <p>If the application's PostgreSQL database is also the store, regardless of how the client was
    * configured, the transaction begins with {@link SpringLeaseGuard#require}. In that case <b>the

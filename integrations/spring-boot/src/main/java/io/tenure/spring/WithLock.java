@@ -32,9 +32,15 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <p>{@link CurrentLease#get()} returns the lease. A nested call for the same name uses the same
  * lease, while the outer method is on the stack, within the same transaction, or as a part of the
- * outer method's {@code Mono} until that completes. Nested asynchronous calls take turns under that
- * lease, and the {@link #waitFor} of a waiting one restarts whenever another one ends. As with
- * every annotation that needs a proxy, <b>a call from the same object takes no lock</b>.
+ * outer method's {@code Mono} until that completes. For a {@code Mono}, that works in any thread. A
+ * future shares a lease only while the outer method is on its caller's stack. As with every
+ * annotation that needs a proxy, <b>a call from the same object takes no lock</b>.
+ *
+ * <p>Nested futures and {@code Mono}s take turns under the lease, as far as their own {@code
+ * shared} and {@code permits} demand, even if the lease is only one permit. A waiting call keeps
+ * the lease, and its {@code waitFor} restarts whenever another one ends. A future waits in its
+ * caller's thread, and so does a {@code Mono} inside a blocking locked method. Otherwise a {@code
+ * Mono} continues in a thread of the client, where it may block.
  *
  * <p><b>Tenure cannot tell a nested call from unrelated code that the holder wakes on its own
  * thread</b>, for example by completing a future or by emitting to a sink. Such code shares the
@@ -112,10 +118,23 @@ public @interface WithLock {
    * <p>The refresh also changes what the caller sees: it fills a collection of which the caller has
    * loaded only a part, and overwrites the values of read-only entities. And {@code @Version} does
    * not stop the method from storing a value that the caller has computed from the old state.
-   * Tenure warns about these cases, unless that property is true.
+   * Tenure warns about these cases, unless that property is true. If it is false, Tenure warns if
+   * entities were loaded before the lock, but not for a method that sets this attribute to false.
    *
    * <p>If the refresh finds a newer {@code @Version}, only locked methods can change that entity. A
    * change by the caller fails with the usual optimistic-locking exception.
+   *
+   * <p>The refresh has these limits:
+   *
+   * <ul>
+   *   <li>An entity whose row has been deleted is detached. Passing it to {@code save()} can insert
+   *       the row again, so look it up inside the locked method.
+   *   <li>If a loop over a collection calls locked methods, and the previous holder has added or
+   *       removed elements, the iterator usually throws {@code ConcurrentModificationException}.
+   *       Loop over a copy.
+   *   <li>Tenure does not refresh Hibernate's second-level cache, detached entities, the entities
+   *       of other JPA providers, or an entity type without a table.
+   * </ul>
    *
    * @return true by default
    */

@@ -16,11 +16,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the text of the README's first program, as the README tells its readers to. */
+/** Runs the README's first program, as the README tells its readers to. */
 @Tag("full")
 final class FirstProgramTest {
-  static final String DECLARATION = "public class Worker {";
-
   private static final String TICK = "wrote a tick with token ";
   private static final String WAITING = "waiting, because ";
 
@@ -28,10 +26,7 @@ final class FirstProgramTest {
 
   @Test
   void oneOfThreeProcessesWritesAndAnotherTakesOverWhenTheLeaderEnds() throws IOException {
-    String readme = Files.readString(Path.of("../../README.md"));
-    int start = readme.lastIndexOf("```java\n", readme.indexOf(DECLARATION)) + "```java\n".length();
-    Files.writeString(
-        directory.resolve("Worker.java"), readme.substring(start, readme.indexOf("```", start)));
+    Files.copy(Path.of("../../examples/Worker.java"), directory.resolve("Worker.java"));
 
     try (ChildProgram first = start();
         ChildProgram second = start();

@@ -63,7 +63,6 @@ final class ReadmeTest {
         + " integrations/micrometer/src/test/java/io/tenure/micrometer/MetricsGuideTest.java",
     "docs/guides/migration.md,"
         + " integrations/shedlock/src/test/java/io/tenure/shedlock/MigratedApplicationTest.java"
-        + " integrations/shedlock/src/test/java/io/tenure/shedlock/BothProviders.java"
         + " backend-zookeeper/src/test/java/io/tenure/zookeeper/FromLeaderSelectorTest.java"
         + " integrations/spring-boot/src/test/java/io/tenure/spring/LockRegistryTest.java",
     "docs/guides/spring-boot.md,"
@@ -115,8 +114,6 @@ final class ReadmeTest {
             .matcher(Files.readString(document))
             .results()
             .map((MatchResult block) -> block.group(1))
-            // FirstProgramTest compiles and runs this block.
-            .filter(block -> !block.contains(FirstProgramTest.DECLARATION))
             // GettingStartedSamples builds and runs these blocks.
             .filter(block -> !block.contains("class Reporter"))
             .flatMap(block -> Stream.of(block.split("\n\n")))

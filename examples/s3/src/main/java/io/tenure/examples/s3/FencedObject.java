@@ -19,12 +19,24 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  * A small text in S3 that a former holder of an exclusive lock cannot overwrite.
  *
  * <p>The object's first line has the greatest token so far, and the text follows it. The token is
- * part of the content because the ETag, which is all that S3 compares, ignores the metadata.
+ * part of the content because the ETag, which is all that S3 compares, ignores the metadata. With
+ * the token in the metadata, a late {@code PUT} would still match after a seal.
  *
- * <p>Any thread may call the methods, which block until S3 has answered. Deleting the object ends
- * the protection. Concurrent calls with the same token are not ordered, and a write that has thrown
- * an exception may still have been applied. A call that other writes overtake 100 times throws the
- * last {@link S3Exception}.
+ * <p>Any thread may call the methods, which block until S3 has answered. Concurrent calls with the
+ * same token are not ordered. A call that other writes overtake 100 times throws the last {@link
+ * S3Exception}.
+ *
+ * <ul>
+ *   <li>Use a new key. The class keeps the token in the object's first line, which other readers
+ *       have to skip.
+ *   <li>A write that throws an exception, even {@code StaleTokenException}, may have been applied
+ *       before the next holder's seal. Read the object before you repeat a change.
+ *   <li>Grant {@code s3:GetObject}, {@code s3:PutObject} and {@code s3:ListBucket}. Without the
+ *       last, S3 answers with status 403 if the object does not exist yet.
+ *   <li>Upload large or binary data under a new key each time, and then write that key into the
+ *       fenced object, where readers look it up.
+ *   <li>Do not delete the fenced object or let it expire, because its token would be lost.
+ * </ul>
  */
 public final class FencedObject {
   private static final int CONFLICT = 409;
