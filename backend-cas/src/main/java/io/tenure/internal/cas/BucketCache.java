@@ -6,6 +6,7 @@ import io.tenure.cas.CasDriver.Checked;
 import io.tenure.cas.CasDriver.Stored;
 import io.tenure.cas.CasDriver.Swap;
 import io.tenure.internal.concurrent.Stages;
+import io.tenure.spi.ClientLog;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * state unless the store itself has lost writes.
  */
 final class BucketCache {
+  private static final ClientLog sizeLog = ClientLog.of(SizeAdvice.LOGGER);
+
   /** A busy client reads at least this often, so that it sees pauses and turns. */
   static final int MAX_SWAPS_WITHOUT_READ = 16;
 
@@ -42,6 +45,7 @@ final class BucketCache {
   private final StoreLayout layout;
   private final Peers peers;
   private final Turns turns;
+  private final SizeAdvice advice;
 
   /** The open sessions of this client, by their ids. */
   private final Map<String, CasSession> sessions;
@@ -98,6 +102,7 @@ final class BucketCache {
     this.peers = peers;
     this.turns = turns;
     this.sessions = sessions;
+    this.advice = new SizeAdvice(context.settings.store(), line -> sizeLog.warn("{}", line));
   }
 
   void listen(Listener newListener) {
@@ -273,6 +278,7 @@ final class BucketCache {
                 if (result.get().swapped()) {
                   inDoubt.remove(key);
                   Bucket bucket = requireNonNull(changed.get(key));
+                  advice.written(key, bucket);
                   fresh.put(key, new Copy(swap.next().tag(), bucket, number, sentNanos));
                 } else if (present != null) {
                   Bucket bucket = decode(key, present, copies.get(key));

@@ -16,11 +16,12 @@ public final class Keys {
   public static final String LAYOUT = "layout";
   public static final String TURN = "turn";
   public static final String SESSIONS = "sessions/";
+  static final String CELLS = "cells/";
 
   private static final int QUEUE_BUCKETS = 1_024;
 
   /** Cells have buckets of their own, so that a large value does not slow down any lock. */
-  private static final int CELL_BUCKETS = 256;
+  static final int CELL_BUCKETS = 256;
 
   private static final Keys HASHED = new Keys(QUEUE_BUCKETS, CELL_BUCKETS);
   private static final Keys SINGLE = new Keys(1, 0);
@@ -32,7 +33,7 @@ public final class Keys {
 
   private Keys(int queues, int cells) {
     queueBuckets = IntStream.range(0, queues).mapToObj(i -> "queues/" + i).toList();
-    cellBuckets = IntStream.range(0, cells).mapToObj(i -> "cells/" + i).toList();
+    cellBuckets = IntStream.range(0, cells).mapToObj(i -> CELLS + i).toList();
     buckets = Stream.concat(queueBuckets.stream(), cellBuckets.stream()).toList();
     bucketSet = Set.copyOf(buckets);
   }
