@@ -52,7 +52,8 @@ abstract class GuardedWriteContract extends ServerContract {
     ClientSpec spec = new ClientSpec("test", Duration.ofMinutes(5), PATIENT, PATIENT, PATIENT);
     StoreConnection operator = closing(backend.open(spec));
     StoreSession holder = answer(closing(backend.open(spec)).openSession());
-    Entry entry = answer(holder.enqueue(QUEUE, new EntrySpec(holder.id(), "w", new byte[0]))).self();
+    Entry entry =
+        answer(holder.enqueue(QUEUE, new EntrySpec(holder.id(), "w", new byte[0]))).self();
     CasDriver reader = driver(backend);
     String guardsRow = Keys.of(false).bucketOf(Row.nameOf(QUEUE));
     List<Long> tag = tags(reader, guardsRow);

@@ -53,8 +53,9 @@ enum Script {
   /**
    * Replaces the first n keys if all keys have their expected headers. The arguments are n, the
    * expected header and the new record for each of these keys, the expected header for each further
-   * key, and pairs of a channel and a message to publish. An empty header matches any record, and an empty new record leaves its key unchanged. If
-   * there are further keys and all of them match, a conflict returns the first n records.
+   * key, and pairs of a channel and a message to publish. An empty header matches any record, and
+   * an empty new record leaves its key unchanged. If there are further keys and all of them match,
+   * a conflict returns the first n records.
    *
    * <p>The script writes with a single MSET, which cannot fail halfway. It publishes with pcall, so
    * that a failed notification does not fail the swap.
