@@ -6,16 +6,16 @@ import io.tenure.CoordinationClient;
 import io.tenure.CoordinationEvent;
 import io.tenure.CoordinationException;
 import io.tenure.JobDetails;
-import java.util.function.IntUnaryOperator;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a new leader reads the keys, while the test decides when the store answers. */
 class KeyTakeoverTest extends KeysFixture {
