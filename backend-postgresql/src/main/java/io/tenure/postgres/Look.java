@@ -20,17 +20,24 @@ import java.util.Optional;
  * @param queues the entries of each watched queue, by the position of its watch, counting from 1
  */
 record Look(List<Row> entries, Map<Long, List<Row>> queues, List<SessionRow> sessions) {
+  /**
+   * Reads the states of the sessions once, into an array in which each watch has a place. A lookup
+   * can be expensive, because an old snapshot keeps a version of the row for each heartbeat.
+   */
   private static final String ENTRIES =
       """
-      SELECT (%s), e.revision IS NOT NULL, CASE WHEN w.own THEN e.payload END,
+      SELECT (ARRAY (SELECT (%s)
+          FROM unnest(:sessions, :histories) WITH ORDINALITY s (session, expected, place)
+          ORDER BY s.place))[w.place],
+        e.revision IS NOT NULL, CASE WHEN w.own THEN e.payload END,
         CASE WHEN e.revision IS NULL THEN (SELECT revision FROM tenure_entry
           WHERE queue = w.queue AND revision >= w.floor ORDER BY revision LIMIT 1) END
-      FROM unnest(:queues, :revisions, :sessions, :histories, :own, :floors)
-        WITH ORDINALITY w (queue, revision, session, expected, own, floor, nth)
+      FROM unnest(:queues, :revisions, :places, :own, :floors)
+        WITH ORDINALITY w (queue, revision, place, own, floor, nth)
       LEFT JOIN LATERAL (SELECT revision, payload FROM tenure_entry
         WHERE queue = w.queue AND revision = w.revision OFFSET 0) e ON true
       ORDER BY w.nth"""
-          .formatted(Sessions.state("w.session", "w.expected"));
+          .formatted(Sessions.state("s.session", "s.expected"));
 
   private static final String QUEUES =
       """
@@ -68,8 +75,10 @@ record Look(List<Row> entries, Map<Long, List<Row>> queues, List<SessionRow> ses
     values.put("queues", Entries.paths(entries.stream().map(watch -> watch.entry.queue())));
     values.put("revisions", entries.stream().map(it -> it.entry.revision()).toArray(Long[]::new));
     List<Sessions.Key> keys = entries.stream().map(watch -> watch.session.key()).toList();
-    values.put("sessions", keys.stream().map(Sessions.Key::id).toArray(Long[]::new));
-    values.put("histories", keys.stream().map(Sessions.Key::history).toArray(String[]::new));
+    List<Sessions.Key> distinct = keys.stream().distinct().toList();
+    values.put("places", keys.stream().map(key -> distinct.indexOf(key) + 1L).toArray(Long[]::new));
+    values.put("sessions", distinct.stream().map(Sessions.Key::id).toArray(Long[]::new));
+    values.put("histories", distinct.stream().map(Sessions.Key::history).toArray(String[]::new));
     values.put("own", entries.stream().map(watch -> watch.own).toArray(Boolean[]::new));
     values.put("floors", entries.stream().map(EntryWatch::floor).toArray(Long[]::new));
     if (queues.isEmpty() && question.isEmpty()) {
