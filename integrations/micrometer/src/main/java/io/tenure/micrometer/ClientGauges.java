@@ -140,7 +140,7 @@ final class ClientGauges {
    * gauges must be removed. Closing a latch that is not leading emits no event, so the periodic
    * renewal event triggers the search too.
    */
-  private static boolean mayEndAnElection(CoordinationEvent event) {
+  static boolean mayEndAnElection(CoordinationEvent event) {
     return event instanceof CoordinationEvent.Renewed
         || event instanceof CoordinationEvent.SessionLost
         || (event instanceof CoordinationEvent.Released released

@@ -60,10 +60,12 @@ public final class TenureMetrics {
   private final MeterRegistry registry;
   private final Tags tags;
   private final Timer remaining;
+  private final RunMeters runs;
 
   private TenureMetrics(MeterRegistry registry, Tags tags) {
     this.registry = registry;
     this.tags = tags;
+    this.runs = new RunMeters(registry, tags);
     this.remaining =
         Timer.builder("tenure.renewal.remaining")
             .tags(tags)
@@ -103,6 +105,7 @@ public final class TenureMetrics {
             event -> {
               metrics.count(event);
               gauges.update(client, event);
+ if (ClientGauges.mayEndAnElection(event)) { metrics.runs.removeClosed(client); }
             });
     Subscription countingJobs =
         client.onJobEvent(
@@ -119,15 +122,11 @@ public final class TenureMetrics {
 
   private void count(JobEvent event) {
     if (event instanceof JobEvent.Planned plan) {
-      Stream.of(JobRun.Outcome.values()).forEach(outcome -> runs(plan.name(), outcome));
-      duration(plan.name());
+      runs.add(plan.name());
     } else if (event instanceof JobEvent.KeyStuck) {
       problems(event.getClass()).increment();
     } else if (event instanceof JobEvent.RunEnded ended) {
-      runs(ended.name(), ended.run().outcome()).increment();
-      if (ended.run().outcome() != JobRun.Outcome.GIVEN_UP) {
-        duration(ended.name()).record(ended.run().duration());
-      }
+      runs.count(ended.name(), ended.run());
     }
   }
 
@@ -159,20 +158,6 @@ public final class TenureMetrics {
 
   private Timer timer(String name, Kind kind) {
     return Timer.builder(name).tags(tags.and("kind", lowerCase(kind))).register(registry);
-  }
-
-  /**
-   * Returns the counter of a job's runs with an outcome. The job's name is in the tag "election"
-   * rather than "job", because Prometheus uses the label "job" for the application.
-   */
-  private Counter runs(String job, JobRun.Outcome outcome) {
-    return counter(
-        "tenure.job.runs",
-        tags.and("election", job).and("outcome", outcome.name().toLowerCase(Locale.ROOT)));
-  }
-
-  private Timer duration(String job) {
-    return Timer.builder("tenure.job.duration").tags(tags.and("election", job)).register(registry);
   }
 
   private Counter losses(LossReason reason) {
