@@ -1,11 +1,18 @@
 package io.tenure.benchmarks.locks;
 
+import static java.util.Objects.requireNonNull;
+
 import io.tenure.CoordinationClient;
 import io.tenure.JobStatus;
 import io.tenure.Jobs;
 import io.tenure.Schedule;
 import io.tenure.testkit.FaultyBackend;
 import io.tenure.testkit.StoreCall;
+import io.tenure.spi.Backend;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,92 +24,138 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 
 /**
- * Measures how long a new leader needs to read the 10,000 keys of a job, and how long a free lock
- * of the same client takes during and after that takeover. No key is due. It takes {@code
- * --stores}, {@code --rounds}, {@code --round-trip-ms}, and {@code --seconds} for the locks after a
- * takeover.
+ * Measures how long a new leader needs to read the keys of a job. During and after that takeover,
+ * it also measures how long a free lock of the same client takes, and how late one key starts that
+ * is due five times a second. It takes {@code --stores}, {@code --rounds}, {@code --round-trip-ms},
+ * {@code --seconds} for the time after a takeover, and {@code --keys} for fewer keys than a store
+ * allows.
  */
 public final class TakeoverBenchmark {
   private static final String JOB = "tenants";
-  private static final int KEYS = 10_000;
+  private static final String KEYS_OPTION = "--keys=";
 
-  /** The API does not say when a leader has read all keys, so we count its requests. */
+  /** This key is due after all others, so a leader reads it last. */
+  private static final String LAST = "last";
+
   private static final long READS_PER_KEY = 5;
-
   private static final Duration PATIENCE = Duration.ofMinutes(20);
   private static final long LOCK_PAUSE_MILLIS = 20;
+  private static final long TICK_MILLIS = 200;
 
-  private TakeoverBenchmark() {}
+  private final Instant start = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+  private final Map<String, Schedule> schedules = new HashMap<>();
+  private int leaders;
+
+  /** The nanoseconds that the locks took, and those by which the runs were late. */
+  private record Waits(List<Long> locks, List<Long> runs) {
+    Waits() {
+      this(new ArrayList<>(), new CopyOnWriteArrayList<>());
+    }
+  }
+
+  private TakeoverBenchmark(int keys) {
+    Duration sinceEpoch = Duration.ofSeconds(start.getEpochSecond());
+    Schedule daily = Schedule.every(Duration.ofDays(1));
+    Schedule shifted = time -> daily.next(time.minus(sinceEpoch)).plus(sinceEpoch);
+    schedules.put("due", TakeoverBenchmark::nextTick);
+    for (int i = 2; i < keys; i++) {
+      schedules.put("tenant-" + i, shifted);
+    }
+  }
+
+  private static Instant nextTick(Instant time) {
+    return Instant.ofEpochMilli((time.toEpochMilli() / TICK_MILLIS + 1) * TICK_MILLIS);
+  }
 
   /** Prints the table. */
   public static void main(String... args) throws Exception {
-    Options options = Options.parse(args);
-    System.out.println("| Store | Takeover | A lock meanwhile | A lock afterwards |");
-    System.out.println("|---|--:|--:|--:|");
+    int keys = TakeoverStore.MAX_KEYS;
+    List<String> others = new ArrayList<>();
+    for (String arg : args) {
+      if (arg.startsWith(KEYS_OPTION)) {
+        keys = Integer.parseInt(arg.substring(KEYS_OPTION.length()));
+      } else {
+        others.add(arg);
+      }
+    }
+    Options options = Options.parse(others.toArray(String[]::new));
+    System.out.println(
+        "| Store | Keys | Takeover | A lock meanwhile | Afterwards | A due key meanwhile | Afterwards |");
+    System.out.println("|---|--:|--:|--:|--:|--:|--:|");
     for (String store : options.stores()) {
-      System.out.println(row(store, options, KEYS));
+      System.out.println(row(store, options, keys));
     }
     // The clients of some stores leave non-daemon threads behind.
     System.exit(0);
   }
 
   /** Measures one store. */
-  static String row(String name, Options options, int keys) throws Exception {
+  static String row(String name, Options options, int wantedKeys) throws Exception {
     double[] seconds = new double[options.rounds()];
-    List<Long> during = new ArrayList<>();
-    List<Long> after = new ArrayList<>();
-    Map<String, Schedule> schedules = dueTomorrow(keys);
-    try (BusyStore store = BusyStore.start(name);
-        SlowLink link = new SlowLink(store.server(), options.roundTrip())) {
-      create(store, schedules);
+    Waits during = new Waits();
+    Waits after = new Waits();
+    try (TakeoverStore store = TakeoverStore.start(name, options.roundTrip())) {
+      int keys = Math.min(wantedKeys, store.maxKeys());
+      TakeoverBenchmark job = new TakeoverBenchmark(keys);
+      // A first leader stores the keys, which is also the warm-up.
+      job.takeOver(store.near(), new Waits(), new Waits(), 0);
       for (int round = 0; round < seconds.length; round++) {
-        FaultyBackend backend = FaultyBackend.around(store.backend().apply(link));
-        try (CoordinationClient client = CoordinationClient.create(backend)) {
-          client.lock("first").acquire().close();
-          long begunNanos = System.nanoTime();
-          lead(client, schedules);
-          during.addAll(
-              lockUntil(client, () -> backend.calls(StoreCall.GET) >= READS_PER_KEY * keys));
-          long endedNanos = System.nanoTime();
-          seconds[round] = (endedNanos - begunNanos) / 1e9;
-          after.addAll(
-              lockUntil(client, () -> System.nanoTime() - endedNanos > options.seconds() * 1e9));
-        }
+        seconds[round] = job.takeOver(store.far(), during, after, options.seconds());
       }
       return String.format(
           Locale.ROOT,
-          "| %s | %.0f s | %s | %s |",
+          "| %s | %,d | %.1f s | %s | %s | %s | %s |",
           store.title(),
+          keys,
           Turns.median(seconds),
-          quantiles(during),
-          quantiles(after));
+          quantiles(during.locks()),
+          quantiles(after.locks()),
+          quantiles(during.runs()),
+          quantiles(after.runs()));
     }
   }
 
-  private static Map<String, Schedule> dueTomorrow(int keys) {
-    Duration sinceEpoch = Duration.ofSeconds(Instant.now().getEpochSecond());
-    Schedule daily = Schedule.every(Duration.ofDays(1));
-    Schedule shifted = time -> daily.next(time.minus(sinceEpoch)).plus(sinceEpoch);
-    Map<String, Schedule> schedules = new HashMap<>();
-    for (int i = 0; i < keys; i++) {
-      schedules.put("tenant-" + i, shifted);
+  /**
+   * Returns the seconds of one takeover. The API does not say when a leader has read all keys, so
+   * each leader gives the last key a new due time, which its status then shows.
+   */
+  private double takeOver(Backend store, Waits during, Waits after, double secondsAfter)
+      throws Exception {
+    leaders++;
+    Instant mark = start.plus(Duration.ofDays(1L + leaders));
+    schedules.put(LAST, time -> time.isBefore(mark) ? mark : Instant.MAX);
+    FaultyBackend backend = FaultyBackend.around(store);
+    try (CoordinationClient client = CoordinationClient.create(backend)) {
+      client.lock("first").acquire().close();
+      AtomicReference<Waits> phase = new AtomicReference<>(during);
+      long begunNanos = System.nanoTime();
+      lead(client, phase);
+      Jobs last = client.jobs().forKey(LAST);
+      // Counting comes first, because asking for the status all the time would slow the takeover.
+      Callable<Boolean> isRead =
+          () ->
+              backend.calls(StoreCall.GET) >= READS_PER_KEY * schedules.size()
+                  && last.status(JOB).flatMap(JobStatus::nextDue).equals(Optional.of(mark));
+      during.locks().addAll(lockUntil(client, isRead));
+      long endedNanos = System.nanoTime();
+      phase.set(after);
+      after.locks().addAll(lockUntil(client, () -> System.nanoTime() - endedNanos > secondsAfter * 1e9));
+      return (endedNanos - begunNanos) / 1e9;
     }
-    return schedules;
   }
 
-  /** Lets a first leader store the keys, without the round trip. This is also the warm-up. */
-  private static void create(BusyStore store, Map<String, Schedule> schedules) throws Exception {
-    try (SlowLink direct = new SlowLink(store.server(), Duration.ZERO);
-        CoordinationClient client = CoordinationClient.create(store.backend().apply(direct))) {
-      lead(client, schedules);
-      // Keys with the same due time are stored in the order of their names.
-      Jobs last = client.jobs().forKey(Collections.max(schedules.keySet()));
-      lockUntil(client, () -> last.status(JOB).flatMap(JobStatus::nextDue).isPresent());
-    }
-  }
-
-  private static void lead(CoordinationClient client, Map<String, Schedule> schedules) {
-    client.jobs().named(JOB).scheduleEach(() -> schedules, (lease, key, due) -> {});
+  private void lead(CoordinationClient client, AtomicReference<Waits> phase) {
+    // A late run stands in for the times that it has missed, so it counts from the first of them.
+    AtomicReference<Instant> owed = new AtomicReference<>(Instant.now());
+    client
+        .jobs()
+        .named(JOB)
+        .scheduleEach(
+            () -> schedules,
+            (lease, key, due) -> {
+              Instant since = owed.getAndSet(nextTick(due));
+              requireNonNull(phase.get()).runs().add(Duration.between(since, Instant.now()).toNanos());
+            });
   }
 
   /** Keeps acquiring and releasing a lock, and returns the nanoseconds that each cycle took. */
@@ -123,6 +176,9 @@ public final class TakeoverBenchmark {
   }
 
   private static String quantiles(List<Long> nanos) {
+    if (nanos.isEmpty()) {
+      return "none";
+    }
     return String.format(
         Locale.ROOT,
         "%.1f ms (%.0f)",
