@@ -6,22 +6,21 @@ import io.tenure.CoordinationClient;
 import io.tenure.JobStatus;
 import io.tenure.Jobs;
 import io.tenure.Schedule;
+import io.tenure.spi.Backend;
 import io.tenure.testkit.FaultyBackend;
 import io.tenure.testkit.StoreCall;
-import io.tenure.spi.Backend;
-import java.time.temporal.ChronoUnit;
-import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicReference;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Measures how long a new leader needs to read the keys of a job. During and after that takeover,
@@ -139,7 +138,9 @@ public final class TakeoverBenchmark {
       during.locks().addAll(lockUntil(client, isRead));
       long endedNanos = System.nanoTime();
       phase.set(after);
-      after.locks().addAll(lockUntil(client, () -> System.nanoTime() - endedNanos > secondsAfter * 1e9));
+      after
+          .locks()
+          .addAll(lockUntil(client, () -> System.nanoTime() - endedNanos > secondsAfter * 1e9));
       return (endedNanos - begunNanos) / 1e9;
     }
   }
@@ -154,7 +155,9 @@ public final class TakeoverBenchmark {
             () -> schedules,
             (lease, key, due) -> {
               Instant since = owed.getAndSet(nextTick(due));
-              requireNonNull(phase.get()).runs().add(Duration.between(since, Instant.now()).toNanos());
+              requireNonNull(phase.get())
+                  .runs()
+                  .add(Duration.between(since, Instant.now()).toNanos());
             });
   }
 

@@ -29,7 +29,11 @@ record TakeoverStore(String title, Backend near, Backend far, int maxKeys, Runna
       case "consul" ->
           of(Servers.consul().start(), it -> ConsulBackend.connect(it.url()), MAX_KEYS, roundTrip);
       case "mongodb" ->
-          of(Servers.mongodbReplicaSet().start(), it -> MongoBackend.connect(it.url()), 1_024, roundTrip);
+          of(
+              Servers.mongodbReplicaSet().start(),
+              it -> MongoBackend.connect(it.url()),
+              1_024,
+              roundTrip);
       case "sqlite" -> {
         Path file = Files.createTempFile(Files.createDirectories(Path.of("target")), "keys", ".db");
         Backend local = JdbcBackend.connect("jdbc:sqlite:" + file);
@@ -55,7 +59,8 @@ record TakeoverStore(String title, Backend near, Backend far, int maxKeys, Runna
     SlowLink far = new SlowLink(server, roundTrip);
     Runnable stop =
         () -> {
-          try (server; near) {
+          try (server;
+              near) {
             far.close();
           }
         };

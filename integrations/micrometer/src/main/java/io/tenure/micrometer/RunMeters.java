@@ -1,6 +1,7 @@
 package io.tenure.micrometer;
 
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
@@ -8,12 +9,11 @@ import io.tenure.CoordinationClient;
 import io.tenure.Health;
 import io.tenure.JobRun;
 import io.tenure.LeaderLatch;
-import io.micrometer.core.instrument.Meter;
-import java.util.List;
-import java.util.ArrayList;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -82,7 +82,9 @@ final class RunMeters {
       if (nowNanos - sinceNanos >= jobs.getOrDefault(job, KEPT).toNanos()) {
         jobs.remove(job);
         // A filter may have merged the meters of several jobs, which then have to stay.
-        meters(job).stream().filter(it -> job.equals(it.getId().getTag(TAG))).forEach(registry::remove);
+        meters(job).stream()
+            .filter(it -> job.equals(it.getId().getTag(TAG)))
+            .forEach(registry::remove);
       }
     }
   }

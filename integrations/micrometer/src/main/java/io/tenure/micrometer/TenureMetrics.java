@@ -10,7 +10,6 @@ import io.tenure.CoordinationClient;
 import io.tenure.CoordinationEvent;
 import io.tenure.CoordinationEvent.Kind;
 import io.tenure.JobEvent;
-import io.tenure.JobRun;
 import io.tenure.LossReason;
 import io.tenure.Subscription;
 import java.time.Duration;
@@ -105,7 +104,9 @@ public final class TenureMetrics {
             event -> {
               metrics.count(event);
               gauges.update(client, event);
- if (ClientGauges.mayEndAnElection(event)) { metrics.runs.removeClosed(client); }
+              if (ClientGauges.mayEndAnElection(event)) {
+                metrics.runs.removeClosed(client);
+              }
             });
     Subscription countingJobs =
         client.onJobEvent(

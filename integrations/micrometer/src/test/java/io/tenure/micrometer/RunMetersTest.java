@@ -34,11 +34,17 @@ class RunMetersTest {
   @AutoClose private final CoordinationClient client = client();
 
   private CoordinationClient client() {
-    return CoordinationClient.builder(store).leaseTtl(HOUR).renewEvery(Duration.ofMillis(20)).build();
+    return CoordinationClient.builder(store)
+        .leaseTtl(HOUR)
+        .renewEvery(Duration.ofMillis(20))
+        .build();
   }
 
   private static SingletonTask schedule(CoordinationClient client) {
-    return client.jobs().named(JOB).schedule(Schedule.every(Duration.ofDays(36_500)), (lease, due) -> {});
+    return client
+        .jobs()
+        .named(JOB)
+        .schedule(Schedule.every(Duration.ofDays(36_500)), (lease, due) -> {});
   }
 
   private List<Meter> leftAfter(Duration time) {
@@ -67,7 +73,8 @@ class RunMetersTest {
   @Test
   void aFailureOfAClosedJobWaitsForItsExport() {
     Instant due = Instant.EPOCH;
-    meters.count(JOB, new JobRun(due, due, HOUR, "one", 1, false, JobRun.Outcome.FAILED, Optional.empty()));
+    meters.count(
+        JOB, new JobRun(due, due, HOUR, "one", 1, false, JobRun.Outcome.FAILED, Optional.empty()));
 
     assertThat(leftAfter(Duration.ofMinutes(9))).hasSize(5);
     assertThat(leftAfter(Duration.ofMinutes(1))).isEmpty();
