@@ -152,6 +152,11 @@ final class FleetClient implements Backend {
     }
 
     @Override
+    public boolean keepsTags() {
+      return fleet.checks != CasFleet.Checks.NONE;
+    }
+
+    @Override
     public int maxBatches() {
       return overlapsBatches ? 3 : 1;
     }
