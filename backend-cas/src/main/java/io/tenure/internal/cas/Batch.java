@@ -155,7 +155,8 @@ final class Batch {
         .swap(changed, isChecked)
         .thenCompose(
             result -> {
-              roundTripNanos = context.ticker.read() - sentNanos;
+              // A checked swap that the driver does not offer has not reached the store.
+              result.ifPresent(sent -> answered(sentNanos));
               if (isChecked) {
                 oldCopies.learn(old, result);
               }
@@ -170,6 +171,11 @@ final class Batch {
                   ? lost(expected)
                   : completedFuture(this::attempt);
             });
+  }
+
+  private void answered(long sentNanos) {
+    roundTripNanos = context.ticker.read() - sentNanos;
+    contention.answeredIn(roundTripNanos);
   }
 
   private boolean isHeldBack(String key) {
@@ -230,7 +236,7 @@ final class Batch {
         .read(keys, sessions)
         .thenApply(
             read -> {
-              roundTripNanos = context.ticker.read() - sentNanos;
+              answered(sentNanos);
               return this::attempt;
             });
   }

@@ -42,6 +42,8 @@ final class Contention {
   /** Only a write of the bucket removes its time, which so outlasts a step that is retried. */
   private final Map<String, Long> tryingSinceNanos = new HashMap<>();
 
+  private long fastestNanos = Long.MAX_VALUE;
+
   /** The swaps of a bucket that this client has lost in a row. */
   private record Losses(int count, long firstNanos) {}
 
@@ -49,6 +51,11 @@ final class Contention {
     this.context = context;
     this.turns = turns;
     this.onRested = onRested;
+  }
+
+  /** Notes how long a read or a swap has taken. */
+  void answeredIn(long roundTripNanos) {
+    fastestNanos = Math.min(fastestNanos, roundTripNanos);
   }
 
   /** Tells whether a bucket rests, and lets it rest if another client has the turn for it. */
@@ -86,6 +93,10 @@ final class Contention {
    * attempts until they stop colliding.
    */
   void spread(Step<?> newcomer, long roundTripNanos) {
+    // Distance makes answers slow too, but a distant client that rests only misses its turns.
+    if (roundTripNanos / 2 < fastestNanos) {
+      return;
+    }
     long nowNanos = context.ticker.read();
     // The step needs time for a further attempt, or its timeout would report a silent store.
     long latestNanos = newcomer.submittedNanos + context.spec.requestTimeout().toNanos() / 8 * 7;

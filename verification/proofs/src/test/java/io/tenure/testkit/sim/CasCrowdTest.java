@@ -122,7 +122,7 @@ class CasCrowdTest {
 
   @Test
   void aCallForAFreeLockDoesNotPauseLonger() {
-    FleetClient client = connect(ROUND_TRIP);
+    FleetClient client = slowedDownTo(ROUND_TRIP);
     for (int round = 0; round < 10; round++) {
       fleet.run(ofSeconds(1));
       CompletableFuture<Lease> call = client.lock(LOCK).acquireAsync();
@@ -134,9 +134,22 @@ class CasCrowdTest {
   }
 
   @Test
+  void aDistantNewcomerDoesNotPauseLonger() {
+    connect(NEAR).acquire(LOCK);
+    for (int waiters = 1; waiters <= 10; waiters++) {
+      connect(FAR).lock(LOCK).acquireAsync();
+      giveTurnsToOthers(LOCK, ofSeconds(3));
+
+      fleet.run(FAR.multipliedBy(6));
+
+      assertThat(entries(LOCK)).isEqualTo(1 + waiters);
+    }
+  }
+
+  @Test
   void aNewcomerThatKeepsWaitingReportsContentionAndNoSilentStore() {
     connect(NEAR).acquire(LOCK);
-    FleetClient client = connect(FAR);
+    FleetClient client = slowedDownTo(FAR);
     client.lock(LOCK).acquireAsync();
     giveTurnsToOthers(LOCK, ofSeconds(10));
 
@@ -156,7 +169,7 @@ class CasCrowdTest {
     for (int round = 0; round < 10; round++) {
       String lock = "lock-" + round;
       holder.acquire(lock);
-      FleetClient client = connect(ROUND_TRIP);
+      FleetClient client = slowedDownTo(ROUND_TRIP);
       Lease lease = client.acquire(CasFleet.besides(lock));
       fleet.run(ofSeconds(1));
       client.lock(lock).acquireAsync();
@@ -198,6 +211,13 @@ class CasCrowdTest {
 
   private void keepLocking(FleetClient client, DistributedLock lock) {
     client.keepLocking(lock, HOLD, ZERO, () -> granted.add(client));
+  }
+
+  /** Returns a client whose answers have become slow, as they do in a crowd. */
+  private FleetClient slowedDownTo(Duration roundTrip) {
+    FleetClient client = connect(NEAR);
+    client.roundTrip = roundTrip;
+    return client;
   }
 
   private List<FleetClient> connect(int count) {
