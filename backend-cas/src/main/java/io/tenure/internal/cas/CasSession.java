@@ -149,13 +149,14 @@ final class CasSession implements StoreSession {
   private <T> CompletableFuture<T> join(Collection<QueueName> queues, Function<Change, T> work) {
     return engine.committer.onEnqueue(
         queues.stream().map(Row::nameOf).toList(),
-        () -> queues.stream().anyMatch(this::hasOthers),
+        () -> queues.stream().mapToLong(this::entriesOfOthers).sum(),
         ifLive(work));
   }
 
-  private boolean hasOthers(QueueName queue) {
+  private long entriesOfOthers(QueueName queue) {
     return copyOf(queue).rows(Row.nameOf(queue)).stream()
-        .anyMatch(row -> !row.session().equals(id));
+        .filter(row -> !row.session().equals(id))
+        .count();
   }
 
   @Override
@@ -258,7 +259,7 @@ final class CasSession implements StoreSession {
 
   @Override
   public boolean inOneWrite(Entry released, Runnable requests) {
-    boolean othersWait = hasOthers(released.queue());
+    boolean othersWait = entriesOfOthers(released.queue()) > 0;
     if (othersWait) {
       engine.committer.together(requests);
     }

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,9 +74,9 @@ final class Committer {
 
   /** Like {@link #onNames}, for new entries in queues. */
   <T> CompletableFuture<T> onEnqueue(
-      Collection<String> names, BooleanSupplier isNewcomer, Function<Change, T> work) {
+      Collection<String> names, LongSupplier entriesAhead, Function<Change, T> work) {
     Step<T> step = new Step<>(bucketsOf(names), Step.Kind.REQUEST, work);
-    step.isNewcomer = isNewcomer;
+    step.entriesAhead = entriesAhead;
     return submit(step);
   }
 

@@ -27,6 +27,9 @@ final class Contention {
    */
   private static final int MAX_SPREAD_ROUND_TRIPS = 64;
 
+  /** So long a queue shows a crowd even to a client that has never seen the store answer faster. */
+  private static final int CROWD_ENTRIES = 16;
+
   /** Equally near clients settle their conflicts within this time, without the cost of a turn. */
   private static final long NANOS_BEFORE_CLAIM = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -94,7 +97,7 @@ final class Contention {
    */
   void spread(Step<?> newcomer, long roundTripNanos) {
     // Distance makes answers slow too, but a distant client that rests only misses its turns.
-    if (roundTripNanos / 2 < fastestNanos) {
+    if (roundTripNanos / 2 < fastestNanos && newcomer.entriesAhead.getAsLong() < CROWD_ENTRIES) {
       return;
     }
     long nowNanos = context.ticker.read();

@@ -33,7 +33,7 @@ final class Postponed {
       return;
     }
     steps.add(step);
-    onlyNewcomers &= step.isNewcomer.getAsBoolean();
+    onlyNewcomers &= step.entriesAhead.getAsLong() > 0;
     if (step.keepsOrder()) {
       reserved.addAll(step.keys);
     }

@@ -4,8 +4,8 @@ import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A step, with what {@link Batch} knows about its attempts. */
@@ -41,8 +41,8 @@ final class Step<T> {
   /** Whether this step shares no batch, because the store has refused one that included it. */
   boolean isAlone;
 
-  /** Tells whether this step is a newcomer, as far as the present copies show. */
-  BooleanSupplier isNewcomer = () -> false;
+  /** Counts other sessions' entries in the queues that this step joins, by the present copies. */
+  LongSupplier entriesAhead = () -> 0;
 
   Step(Collection<String> keys, Kind kind, Function<Change, T> work) {
     this.keys = keys;

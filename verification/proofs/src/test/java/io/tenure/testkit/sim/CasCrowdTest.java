@@ -125,6 +125,8 @@ class CasCrowdTest {
     FleetClient client = slowedDownTo(ROUND_TRIP);
     for (int round = 0; round < 10; round++) {
       fleet.run(ofSeconds(1));
+      // A client that has just read the bucket would otherwise swap before it sees a turn.
+      giveTurnsToOthers(LOCK, ofMillis(200));
       CompletableFuture<Lease> call = client.lock(LOCK).acquireAsync();
       giveTurnsToOthers(LOCK, ofSeconds(3));
 
