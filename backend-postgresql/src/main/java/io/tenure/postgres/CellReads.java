@@ -17,7 +17,11 @@ import java.util.function.Function;
  * This class is thread-safe.
  */
 final class CellReads {
-  private static final int MAX_CELLS = 128;
+  /**
+   * The cells of a statement share one connection and one timeout, and each may have 64 KiB. With
+   * fewer, the 125 reads of a takeover would leave no connection free.
+   */
+  private static final int MAX_CELLS = 64;
 
   /**
    * Each read gets the outcome of its statement, even a failed one. No key can cause a failure, so

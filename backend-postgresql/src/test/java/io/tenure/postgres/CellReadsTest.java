@@ -47,6 +47,24 @@ class CellReadsTest extends WithDatabase {
   }
 
   @Test
+  void aLargeBurstDoesNotDependOnOneStatement() {
+    List<Integer> sizes = new CopyOnWriteArrayList<>();
+    CompletableFuture<Map<String, Versioned>> outcome = new CompletableFuture<>();
+    CellReads cells =
+        new CellReads(
+            keys -> {
+              sizes.add(keys.size());
+              return outcome;
+            });
+    var reads = KEYS.stream().map(cells::get).toList();
+
+    outcome.complete(Map.of());
+
+    assertThat(reads).allSatisfy(read -> assertThat(answer(read)).isEmpty());
+    assertThat(sizes).allMatch(size -> size <= 64);
+  }
+
+  @Test
   void aFailedStatementFailsItsReadsWithoutRepeatingThem() {
     List<String> sent = new CopyOnWriteArrayList<>();
     CompletableFuture<Map<String, Versioned>> outcome = new CompletableFuture<>();
