@@ -27,6 +27,9 @@ final class Contention {
    */
   private static final int MAX_SPREAD_ROUND_TRIPS = 64;
 
+  /** So long a queue shows a crowd even to a client that has never seen the store answer faster. */
+  private static final int CROWD_ENTRIES = 16;
+
   /** Equally near clients settle their conflicts within this time, without the cost of a turn. */
   private static final long NANOS_BEFORE_CLAIM = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -42,6 +45,8 @@ final class Contention {
   /** Only a write of the bucket removes its time, which so outlasts a step that is retried. */
   private final Map<String, Long> tryingSinceNanos = new HashMap<>();
 
+  private long fastestNanos = Long.MAX_VALUE;
+
   /** The swaps of a bucket that this client has lost in a row. */
   private record Losses(int count, long firstNanos) {}
 
@@ -49,6 +54,11 @@ final class Contention {
     this.context = context;
     this.turns = turns;
     this.onRested = onRested;
+  }
+
+  /** Notes how long a read or a swap has taken. */
+  void answeredIn(long roundTripNanos) {
+    fastestNanos = Math.min(fastestNanos, roundTripNanos);
   }
 
   /** Tells whether a bucket rests, and lets it rest if another client has the turn for it. */
@@ -86,6 +96,10 @@ final class Contention {
    * attempts until they stop colliding.
    */
   void spread(Step<?> newcomer, long roundTripNanos) {
+    // Distance makes answers slow too, but a distant client that rests only misses its turns.
+    if (roundTripNanos / 2 < fastestNanos && newcomer.entriesAhead.getAsLong() < CROWD_ENTRIES) {
+      return;
+    }
     long nowNanos = context.ticker.read();
     // The step needs time for a further attempt, or its timeout would report a silent store.
     long latestNanos = newcomer.submittedNanos + context.spec.requestTimeout().toNanos() / 8 * 7;

@@ -122,9 +122,11 @@ class CasCrowdTest {
 
   @Test
   void aCallForAFreeLockDoesNotPauseLonger() {
-    FleetClient client = connect(ROUND_TRIP);
+    FleetClient client = slowedDownTo(ROUND_TRIP);
     for (int round = 0; round < 10; round++) {
       fleet.run(ofSeconds(1));
+      // A client that has just read the bucket would otherwise swap before it sees a turn.
+      giveTurnsToOthers(LOCK, ofMillis(200));
       CompletableFuture<Lease> call = client.lock(LOCK).acquireAsync();
       giveTurnsToOthers(LOCK, ofSeconds(3));
 
@@ -134,9 +136,22 @@ class CasCrowdTest {
   }
 
   @Test
+  void aDistantNewcomerDoesNotPauseLonger() {
+    connect(NEAR).acquire(LOCK);
+    for (int waiters = 1; waiters <= 10; waiters++) {
+      connect(FAR).lock(LOCK).acquireAsync();
+      giveTurnsToOthers(LOCK, ofSeconds(3));
+
+      fleet.run(FAR.multipliedBy(6));
+
+      assertThat(entries(LOCK)).isEqualTo(1 + waiters);
+    }
+  }
+
+  @Test
   void aNewcomerThatKeepsWaitingReportsContentionAndNoSilentStore() {
     connect(NEAR).acquire(LOCK);
-    FleetClient client = connect(FAR);
+    FleetClient client = slowedDownTo(FAR);
     client.lock(LOCK).acquireAsync();
     giveTurnsToOthers(LOCK, ofSeconds(10));
 
@@ -156,7 +171,7 @@ class CasCrowdTest {
     for (int round = 0; round < 10; round++) {
       String lock = "lock-" + round;
       holder.acquire(lock);
-      FleetClient client = connect(ROUND_TRIP);
+      FleetClient client = slowedDownTo(ROUND_TRIP);
       Lease lease = client.acquire(CasFleet.besides(lock));
       fleet.run(ofSeconds(1));
       client.lock(lock).acquireAsync();
@@ -198,6 +213,13 @@ class CasCrowdTest {
 
   private void keepLocking(FleetClient client, DistributedLock lock) {
     client.keepLocking(lock, HOLD, ZERO, () -> granted.add(client));
+  }
+
+  /** Returns a client whose answers have become slow, as they do in a crowd. */
+  private FleetClient slowedDownTo(Duration roundTrip) {
+    FleetClient client = connect(NEAR);
+    client.roundTrip = roundTrip;
+    return client;
   }
 
   private List<FleetClient> connect(int count) {
