@@ -1,0 +1,134 @@
+package io.tenure.benchmarks.locks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.benchmarks.locks.Fleet.Cost;
+import io.tenure.benchmarks.locks.Fleet.Costs;
+import io.tenure.benchmarks.locks.LoadBenchmark.Row;
+import io.tenure.testkit.server.NeedsStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * An idle replica, a lock, a run, and a key in a takeover cost about as much with ten times as many
+ * replicas and keys. A slow machine adds heartbeats and polls to each operation, so the large fleet
+ * is allowed the most that idle replicas may send in that time.
+ */
+@Tag("release")
+class GrowthTest {
+  /** A cost in proportion to the size would grow tenfold. */
+  private static final double MAX_GROWTH = 3;
+
+  private static final double MAX_IDLE_REQUESTS_PER_SECOND = 5;
+
+  /** Large entries make a download of the election stand out from the polls. */
+  private static final Map<String, String> METADATA = Map.of("padding", "x".repeat(500));
+
+  @Test
+  @NeedsStore("postgresql")
+  void noCostGrowsOnPostgresAndKeysAreReadTogether() throws Exception {
+    assertReadsKeysTogether(assertNoCostGrows("postgresql"));
+  }
+
+  @Test
+  @NeedsStore("mariadb")
+  void noCostGrowsOnMariaDbAndKeysAreReadTogether() throws Exception {
+    assertReadsKeysTogether(assertNoCostGrows("mariadb"));
+  }
+
+  @Test
+  @NeedsStore("redis")
+  void noCostGrowsOnRedisAndKeysAreReadTogether() throws Exception {
+    assertReadsKeysTogether(assertNoCostGrows("redis"));
+  }
+
+  @Test
+  @NeedsStore("mongodb")
+  void noCostGrowsOnMongoDbAndKeysAreReadTogether() throws Exception {
+    assertReadsKeysTogether(assertNoCostGrows("mongodb"));
+  }
+
+  @Test
+  @NeedsStore("etcd")
+  void noCostGrowsOnEtcd() throws Exception {
+    assertNoCostGrows("etcd");
+  }
+
+  @Test
+  @NeedsStore("zookeeper")
+  void noCostGrowsOnZooKeeper() throws Exception {
+    assertNoCostGrows("zookeeper");
+  }
+
+  @Test
+  @NeedsStore("consul")
+  void noCostGrowsOnConsul() throws Exception {
+    assertNoCostGrows("consul");
+  }
+
+  /** The bytes do grow, because every replica receives the whole Lease at each change. */
+  @Test
+  @NeedsStore("kubernetes")
+  void noRequestsGrowOnKubernetes() throws Exception {
+    assertNoGrowth(measure("kubernetes"), "requests", Cost::requests);
+  }
+
+  private static List<Row> measure(String store) throws Exception {
+    return LoadBenchmark.rows(
+        store,
+        5,
+        client ->
+            client
+                .leaseTtl(Duration.ofMinutes(2))
+                .requestTimeout(Duration.ofSeconds(40))
+                .renewEvery(Duration.ofMillis(2500))
+                .metadata(METADATA));
+  }
+
+  /** Returns the costs of the large fleet. */
+  private static Costs assertNoCostGrows(String store) throws Exception {
+    List<Row> rows = measure(store);
+    assertNoGrowth(rows, "requests", Cost::requests);
+    assertNoGrowth(rows, "bytes", Cost::bytes);
+    return rows.get(1).costs();
+  }
+
+  private static void assertNoGrowth(List<Row> rows, String unit, ToDoubleFunction<Cost> amount) {
+    Costs small = rows.get(0).costs();
+    Costs large = rows.get(1).costs();
+    assertThat(large.standby().requests())
+        .as("the requests of an idle replica in %s", rows)
+        .isLessThan(MAX_IDLE_REQUESTS_PER_SECOND);
+    Cost idleFleet = mostWhileIdle(large, rows.get(1).replicas());
+    Map.of(
+            "an idle request", List.of(idleRequest(small), idleRequest(large)),
+            "a lock", List.of(small.lock(), large.lock().beyond(idleFleet)),
+            "a run", List.of(small.run(), large.run().beyond(idleFleet)),
+            "a takeover", List.of(small.takeover(), large.takeover().beyond(mostWhileIdle(large, 1))))
+        .forEach(
+            (what, costs) ->
+                assertThat(amount.applyAsDouble(costs.get(1)))
+                    .as("the %s of %s in %s", unit, what, rows)
+                    .isLessThan(MAX_GROWTH * amount.applyAsDouble(costs.get(0))));
+  }
+
+  /** A key has five cells. */
+  private static void assertReadsKeysTogether(Costs costs) {
+    assertThat(costs.takeover().beyond(mostWhileIdle(costs, 1)).requests())
+        .as("the requests for a key in a takeover")
+        .isLessThan(2);
+  }
+
+  private static Cost idleRequest(Costs costs) {
+    return costs.standby().per(costs.standby().requests());
+  }
+
+  private static Cost mostWhileIdle(Costs costs, int replicas) {
+    double requests = MAX_IDLE_REQUESTS_PER_SECOND;
+    return new Cost(requests, replicas * requests * idleRequest(costs).bytes(), 1);
+  }
+}
