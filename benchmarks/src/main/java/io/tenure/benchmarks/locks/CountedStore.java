@@ -15,14 +15,14 @@ import java.time.Duration;
 import java.util.function.Function;
 
 /**
- * A running server whose traffic is counted, and which allows a TTL of two minutes.
+ * A running server whose traffic is counted, and which allows a TTL of a minute.
  *
  * @param stop stops the server
  */
 record CountedStore(
     String title, String address, String url, Function<SlowLink, Backend> backend, Runnable stop)
     implements AutoCloseable {
-  private static final String NO_QUARANTINE = "allowTwoHoldersAfterDataLoss=true&maxTtl=2m";
+  private static final String NO_QUARANTINE = "allowTwoHoldersAfterDataLoss=true&maxTtl=1m";
 
   static CountedStore start(String name) {
     return switch (name) {
@@ -34,7 +34,7 @@ record CountedStore(
       case "consul" -> of(Servers.consul(), link -> ConsulBackend.connect(link.url()));
       case "zookeeper" ->
           of(
-              Servers.zookeeper().unsafeNoFsync().tick(Duration.ofSeconds(6)),
+              Servers.zookeeper().unsafeNoFsync().tick(Duration.ofSeconds(3)),
               link -> ZooKeeperBackend.connect(link.address()));
       case "kubernetes" -> {
         KubernetesServer server = KubernetesServer.launch();

@@ -6,7 +6,6 @@ import io.tenure.JobStatus;
 import io.tenure.Jobs;
 import io.tenure.Schedule;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -23,6 +22,7 @@ final class Fleet implements AutoCloseable {
   private static final int LOCKS = 50;
   private static final Duration ROUND_TRIP = Duration.ofMillis(1);
   private static final Duration PATIENCE = Duration.ofMinutes(10);
+  private static final Schedule DISTANT = Schedule.every(Duration.ofDays(36_500));
 
   private final CountedStore store;
   private final UnaryOperator<ClientBuilder> settings;
@@ -31,6 +31,9 @@ final class Fleet implements AutoCloseable {
   private final SlowLink uncounted;
   private final Deque<CoordinationClient> clients = new ArrayDeque<>();
   private final Semaphore runs = new Semaphore(0);
+
+  /** Ends the runs. A pause would change the election, which each standby then reads again. */
+  private volatile boolean isDue = true;
 
   /** The traffic in a span of time. */
   record Cost(double requests, double bytes, double seconds) {
@@ -80,10 +83,10 @@ final class Fleet implements AutoCloseable {
     }
     awaitRuns(seconds);
     Cost run = during(() -> awaitRuns(seconds)).per(seconds);
-    leader.jobs().pause(JOB);
+    isDue = false;
     cycleLocks(leader);
-    // The pause has changed the election, and standbys that poll learn of that only later.
-    idle(3, replicas);
+    // One more run may have been planned already.
+    TimeUnit.SECONDS.sleep(2);
     Cost before = read(standbyLink);
     Cost idle = during(() -> idle(seconds, replicas));
     Cost standby = read(standbyLink).since(before).per(idle.seconds * (replicas - 1));
@@ -95,7 +98,7 @@ final class Fleet implements AutoCloseable {
 
   /** Lets time pass, and more of it if a stall has kept the standbys from sending requests. */
   private void idle(int seconds, int replicas) throws Exception {
-    long enough = standbyLink.requests() + 2L * replicas;
+    long enough = standbyLink.requests() + replicas;
     TimeUnit.SECONDS.sleep(seconds);
     await("the standbys' requests", () -> standbyLink.requests() >= enough);
   }
@@ -110,7 +113,8 @@ final class Fleet implements AutoCloseable {
   private CoordinationClient join(SlowLink link) throws Exception {
     CoordinationClient client = connect(link);
     Schedule eachSecond = Schedule.every(Duration.ofSeconds(1));
-    client.jobs().named(JOB).schedule(eachSecond, (lease, due) -> runs.release());
+    Schedule schedule = after -> (isDue ? eachSecond : DISTANT).next(after);
+    client.jobs().named(JOB).schedule(schedule, (lease, due) -> runs.release());
     return client;
   }
 
@@ -132,16 +136,14 @@ final class Fleet implements AutoCloseable {
    * names, so the second leader gets one more key, and has finished when it has stored that one.
    */
   private Cost takeover(int keys) throws Exception {
-    Instant due = Instant.parse("2100-01-01T00:00:00Z");
-    Schedule distant = after -> after.isBefore(due) ? due : after.plus(Duration.ofDays(1));
-    lead(uncounted, keys - 1, distant);
-    return lead(leaderLink, keys, distant).per(keys);
+    lead(uncounted, keys - 1);
+    return lead(leaderLink, keys).per(keys);
   }
 
-  private Cost lead(SlowLink link, int keys, Schedule schedule) throws Exception {
+  private Cost lead(SlowLink link, int keys) throws Exception {
     Map<String, Schedule> schedules = new HashMap<>();
     for (int i = 1; i <= keys; i++) {
-      schedules.put(key(i), schedule);
+      schedules.put(key(i), DISTANT);
     }
     Jobs leader = connect(link).jobs();
     Jobs last = connect(uncounted).jobs().forKey(key(keys));

@@ -26,7 +26,7 @@ class GrowthTest {
   private static final double MAX_IDLE_REQUESTS_PER_SECOND = 5;
 
   /** Large entries make a download of the election stand out from the polls. */
-  private static final Map<String, String> METADATA = Map.of("padding", "x".repeat(500));
+  private static final Map<String, String> METADATA = Map.of("padding", "x".repeat(2000));
 
   @Test
   @NeedsStore("postgresql")
@@ -77,15 +77,16 @@ class GrowthTest {
     assertNoGrowth(measure("kubernetes"), "requests", Cost::requests);
   }
 
+  /** A standby may poll only eight times in a TTL, so a longer TTL would need longer phases. */
   private static List<Row> measure(String store) throws Exception {
     return LoadBenchmark.rows(
         store,
-        5,
+        8,
         client ->
             client
-                .leaseTtl(Duration.ofMinutes(2))
-                .requestTimeout(Duration.ofSeconds(40))
-                .renewEvery(Duration.ofMillis(2500))
+                .leaseTtl(Duration.ofMinutes(1))
+                .requestTimeout(Duration.ofSeconds(20))
+                .renewEvery(Duration.ofSeconds(5))
                 .metadata(METADATA));
   }
 
