@@ -57,12 +57,13 @@ public final class LoadBenchmark {
     // The large fleet stays within the limits of Kubernetes.
     int replicas = store.equals("kubernetes") ? 2 : 4;
     int keys = store.equals("kubernetes") ? 2 : 50;
-    List<Callable<Row>> sizes =
-        List.of(
-            () -> row(store, replicas, keys, seconds, settings),
-            () -> row(store, 10 * replicas, 10 * keys, seconds, settings));
     ExecutorService threads = Executors.newCachedThreadPool();
-    try {
+    try (CountedStore small = CountedStore.start(store);
+        CountedStore large = CountedStore.start(store)) {
+      List<Callable<Row>> sizes =
+          List.of(
+              () -> row(small, replicas, keys, seconds, settings),
+              () -> row(large, 10 * replicas, 10 * keys, seconds, settings));
       List<Row> rows = new ArrayList<>();
       for (Future<Row> row : threads.invokeAll(sizes)) {
         rows.add(row.get());
@@ -74,10 +75,9 @@ public final class LoadBenchmark {
   }
 
   private static Row row(
-      String name, int replicas, int keys, int seconds, UnaryOperator<ClientBuilder> settings)
+      CountedStore store, int replicas, int keys, int seconds, UnaryOperator<ClientBuilder> settings)
       throws Exception {
-    try (CountedStore store = CountedStore.start(name);
-        Fleet fleet = new Fleet(store, settings)) {
+    try (Fleet fleet = new Fleet(store, settings)) {
       return new Row(store.title(), replicas, keys, fleet.measure(replicas, keys, seconds));
     }
   }

@@ -109,7 +109,8 @@ class GrowthTest {
             "an idle request", List.of(idleRequest(small), idleRequest(large)),
             "a lock", List.of(small.lock(), large.lock().beyond(idleFleet)),
             "a run", List.of(small.run(), large.run().beyond(idleFleet)),
-            "a takeover", List.of(small.takeover(), large.takeover().beyond(mostWhileIdle(large, 1))))
+            "a takeover",
+                List.of(small.takeover(), large.takeover().beyond(mostWhileIdle(large, 1))))
         .forEach(
             (what, costs) ->
                 assertThat(amount.applyAsDouble(costs.get(1)))
