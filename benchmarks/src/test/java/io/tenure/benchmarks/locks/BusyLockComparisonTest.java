@@ -64,7 +64,7 @@ class BusyLockComparisonTest {
   @NeedsStore("redis")
   void aTakeoverGetsARowWithTheTimesOfALockBesideIt() throws Exception {
     assertThat(TakeoverBenchmark.row("redis", BRIEFLY, 20))
-        .matches("\\| Redis .* \\| \\d+ s( \\| [\\d.]+ ms \\(\\d+\\)){2} \\|");
+        .matches("\\| Redis .* \\| 20 \\| [\\d.]+ s( \\| ([\\d.]+ ms \\(\\d+\\)|none)){4} \\|");
   }
 
   @Test
