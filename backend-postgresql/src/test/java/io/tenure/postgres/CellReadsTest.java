@@ -47,6 +47,25 @@ class CellReadsTest extends WithDatabase {
   }
 
   @Test
+  void threeReadsDoNotWaitForEachOtherEvenAfterFailures() {
+    List<CompletableFuture<Map<String, Versioned>>> sent = new CopyOnWriteArrayList<>();
+    CellReads cells =
+        new CellReads(
+            keys -> {
+              CompletableFuture<Map<String, Versioned>> outcome = new CompletableFuture<>();
+              sent.add(outcome);
+              return outcome;
+            });
+    for (int round = 1; round <= 2; round++) {
+      var reads = KEYS.stream().limit(3).map(cells::get).toList();
+
+      assertThat(sent).hasSize(3 * round);
+      sent.forEach(it -> it.completeExceptionally(new StoreException(Outcome.NOT_DONE, "full")));
+      assertThat(reads).allMatch(CompletableFuture::isCompletedExceptionally);
+    }
+  }
+
+  @Test
   void aLargeBurstDoesNotDependOnOneStatement() {
     List<Integer> sizes = new CopyOnWriteArrayList<>();
     CompletableFuture<Map<String, Versioned>> outcome = new CompletableFuture<>();
