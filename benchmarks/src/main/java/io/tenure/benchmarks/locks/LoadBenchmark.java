@@ -75,7 +75,11 @@ public final class LoadBenchmark {
   }
 
   private static Row row(
-      CountedStore store, int replicas, int keys, int seconds, UnaryOperator<ClientBuilder> settings)
+      CountedStore store,
+      int replicas,
+      int keys,
+      int seconds,
+      UnaryOperator<ClientBuilder> settings)
       throws Exception {
     try (Fleet fleet = new Fleet(store, settings)) {
       return new Row(store.title(), replicas, keys, fleet.measure(replicas, keys, seconds));
