@@ -1,7 +1,6 @@
 package io.tenure.internal.recipe.job.keys;
 
 import io.tenure.internal.queue.QueueContext;
-import io.tenure.internal.recipe.job.run.JobScope;
 import io.tenure.internal.recipe.job.run.ReadAhead;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -36,11 +35,11 @@ final class KeyReader {
 
   /** Reads a key that has just left the chores, and the unread ones among those that follow it. */
   void readFrom(Key first) {
-    List<JobScope> keys =
+    List<ReadAhead.Target> keys =
         Stream.concat(Stream.of(first), agenda.chores())
             .limit(window)
             .filter(Key::isUnread)
-            .map(Key::scope)
+            .map(Key::readTarget)
             .toList();
     long begunNanos = context.ticker.read();
     if (ReadAhead.fill(context, keys)) {
