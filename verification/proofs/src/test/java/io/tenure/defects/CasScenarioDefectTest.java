@@ -73,7 +73,7 @@ class CasScenarioDefectTest {
             "CasCrowdTest.aNewcomerDoesNotHoldUpARelease"),
         new Defect(
             "A_FREE_LOCK_HAS_NEWCOMERS",
-            engine("CasSession", "queues.stream().anyMatch(this::hasOthers)", "true"),
+            engine("CasSession", "queues.stream().mapToLong(this::entriesOfOthers).sum()", "1"),
             "CasCrowdTest.aCallForAFreeLockDoesNotPauseLonger"),
         new Defect(
             "A_NEWCOMER_SLEEPS_PAST_ITS_TIMEOUT",
