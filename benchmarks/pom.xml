@@ -275,6 +275,7 @@
               <!-- The tests use libraries that the test kit already brings. -->
               <ignoredNonTestScopedDependencies>
                 <dependency>org.junit.jupiter:junit-jupiter-api</dependency>
+                <dependency>org.junit.jupiter:junit-jupiter-params</dependency>
               </ignoredNonTestScopedDependencies>
             </configuration>
           </execution>
