@@ -221,7 +221,10 @@ print_summary() {
   echo "== summary"
   read_processor_time
   printf '%s\n' "${step_times[@]}" "$(time_row "$SECONDS" "$processor_seconds" "in total on $(nproc) cores")"
-  echo "$total_passed passed, $total_failed failed, $total_skipped skipped"
+  # Some stages, such as the chaos tests, have no JUnit tests to count.
+  if ((total_passed + total_failed + total_skipped > 0)); then
+    echo "$total_passed passed, $total_failed failed, $total_skipped skipped"
+  fi
   if ((${#failures[@]} > 0)); then
     printf 'FAILED %s\n' "${failures[@]}"
     exit 1
