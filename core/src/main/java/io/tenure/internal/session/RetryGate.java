@@ -148,6 +148,10 @@ public final class RetryGate {
     ended.forEach(waiter -> context.lane.execute(waiter.closed));
   }
 
+  boolean isClosed() {
+    return closed;
+  }
+
   private void failed(Waiter waiter, StoreException e) {
     long nowNanos = context.ticker.read();
     backoff.resetIfWorkedFor(nowNanos - newestFailureNanos);

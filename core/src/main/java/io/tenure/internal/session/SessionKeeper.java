@@ -444,7 +444,9 @@ public final class SessionKeeper {
                   "session {} could not be closed, and remains until its TTL has passed: {}",
                   session.id(),
                   Causes.describe(e));
-              context.after(session.ttl().toNanos(), () -> ended(session, closed));
+              if (!context.gate.isClosed()) {
+                context.after(session.ttl().toNanos(), () -> ended(session, closed));
+              }
               closed.complete(null);
             }
           });

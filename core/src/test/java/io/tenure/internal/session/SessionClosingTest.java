@@ -95,6 +95,19 @@ class SessionClosingTest {
     assertThat(closed).isCompleted();
   }
 
+  @Test
+  void aClosingThatEndsWithTheClientLeavesNoTimerForTheSessionsTtl() {
+    store.closesAtOnce = false;
+    script.session();
+    CompletableFuture<Void> closed = close();
+    int timers = script.time.timers();
+
+    script.inLane(script.context::endRequests);
+
+    assertThat(closed).isCompleted();
+    assertThat(script.time.timers()).isLessThan(timers);
+  }
+
   /** A store that restarts also restarts the TTL of every session. */
   @Test
   void aSessionThatExpiredInAnOutageIsClosedWhenTheStoreIsBackThoughTheNextOneIsOpen() {

@@ -23,6 +23,7 @@ final class ProcessScheduler implements Scheduler {
   private final SplittableRandom random;
   private boolean inUserCodeThread;
   private boolean closed;
+  private int boundedWaits;
 
   ProcessScheduler(Replica replica, EventLoop eventLoop, SplittableRandom random) {
     this.replica = replica;
@@ -48,11 +49,13 @@ final class ProcessScheduler implements Scheduler {
     long dueNanos = replica.clock().read() + Math.max(0, boundNanos);
     Timer timer = new Timer(() -> first.complete(false), dueNanos, true);
     timer.plan();
+    boundedWaits++;
     try {
       return await(first);
     } catch (ExecutionException e) {
       throw new IllegalStateException(e);
     } finally {
+      boundedWaits--;
       timer.cancel();
     }
   }
@@ -72,6 +75,14 @@ final class ProcessScheduler implements Scheduler {
       this.task = task;
       this.dueNanos = dueNanos;
       this.outlivesClosing = outlivesClosing;
+    }
+
+    /**
+     * A connection with a scheduler of its own may go on closing in the background, and needs its
+     * timers until its wait for the store is over.
+     */
+    boolean mayOutliveClient() {
+      return outlivesClosing || (!closed && boundedWaits > 0);
     }
 
     void plan() {
@@ -154,7 +165,7 @@ final class ProcessScheduler implements Scheduler {
     closed = true;
     long[] dueInNanos =
         eventLoop.planned(replica).stream()
-            .filter(work -> work instanceof Timer timer && !timer.outlivesClosing)
+            .filter(work -> work instanceof Timer timer && !timer.mayOutliveClient())
             .mapToLong(timer -> ((Timer) timer).dueNanos - replica.clock().read())
             .sorted()
             .toArray();
