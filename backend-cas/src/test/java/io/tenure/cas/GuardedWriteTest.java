@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,8 +27,15 @@ class GuardedWriteTest {
   private final Contender holder = new Contender(store.client());
 
   private CompletionStage<WriteOutcome> write(String cell) {
-    Mutation write = new Mutation(cell, Expected.absent(), Optional.of(new byte[1]), false);
-    return holder.session.write(Optional.of(holder.entry), List.of(write));
+    return holder.session.write(Optional.of(holder.entry), change(cell, Expected.absent()));
+  }
+
+  private static List<Mutation> change(String cell, Expected expected) {
+    return List.of(new Mutation(cell, expected, Optional.of(new byte[1]), false));
+  }
+
+  private static String bucketOf(String cell) {
+    return Keys.of(false).bucketOf(Row.CELL + cell);
   }
 
   private long tag() {
@@ -95,6 +103,28 @@ class GuardedWriteTest {
     Map<String, Stored> snapshot = store.records.snapshot();
     answer(write("cell"));
     store.records.restore(snapshot);
+
+    answer(holder.session.heartbeat());
+
+    assertThat(answer(holder.session.ended())).hasMessageContaining("has gone back");
+  }
+
+  @Test
+  void anotherClientsWriteToTheBucketDoesNotHideALostChangeOfACell() {
+    Contender other = new Contender(store.client());
+    answer(write("cell"));
+    Map<String, Stored> snapshot = store.records.snapshot();
+    Expected version =
+        Expected.version(answer(holder.client.connection.get("cell")).orElseThrow().version());
+    answer(holder.session.write(Optional.of(holder.entry), change("cell", version)));
+    store.records.restore(snapshot);
+    // Two writes take the bucket's number past that of the lost write.
+    IntStream.iterate(0, i -> i + 1)
+        .mapToObj(i -> "other-" + i)
+        .filter(cell -> bucketOf(cell).equals(bucketOf("cell")))
+        .limit(2)
+        .forEach(
+            cell -> answer(other.session.write(Optional.empty(), change(cell, Expected.absent()))));
 
     answer(holder.session.heartbeat());
 
