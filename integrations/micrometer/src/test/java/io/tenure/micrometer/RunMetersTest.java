@@ -11,6 +11,7 @@ import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.core.instrument.simple.SimpleConfig;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.tenure.CoordinationClient;
+import io.tenure.CoordinationEvent;
 import io.tenure.JobRun;
 import io.tenure.Schedule;
 import io.tenure.SingletonTask;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.Test;
 class RunMetersTest {
   private static final String JOB = "reports";
   private static final Duration HOUR = Duration.ofHours(1);
+  private static final Schedule RARELY = Schedule.every(Duration.ofDays(36_500));
 
   private final InMemoryBackend store = InMemoryBackend.create();
   private final MockClock clock = new MockClock();
@@ -41,10 +44,7 @@ class RunMetersTest {
   }
 
   private static SingletonTask schedule(CoordinationClient client) {
-    return client
-        .jobs()
-        .named(JOB)
-        .schedule(Schedule.every(Duration.ofDays(36_500)), (lease, due) -> {});
+    return client.jobs().named(JOB).schedule(RARELY, (lease, due) -> {});
   }
 
   private List<Meter> leftAfter(Duration time) {
@@ -81,16 +81,47 @@ class RunMetersTest {
   }
 
   @Test
-  void aStandbyKeepsTheMetersOfItsEarlierTerm() {
-    try (CoordinationClient leader = client()) {
-      schedule(leader);
-      eventually(() -> assertThat(leader.health().held()).isOne());
-      schedule(client);
-      eventually(() -> assertThat(client.latches()).hasSize(1));
-      meters.add(JOB);
+  void aFailureOutlastsItsTermAndItsClient() throws InterruptedException {
+    TenureMetrics.bind(client, registry);
+    client
+        .jobs()
+        .named(JOB)
+        .attempts(1)
+        .schedule(
+            RARELY,
+            (lease, due) -> {
+              throw new IllegalStateException("for this test");
+            });
+    eventually(() -> assertThat(registry.find("tenure.job.runs").counters()).hasSize(4));
+    client.jobs().runNow(JOB);
+    eventually(() -> assertThat(failures()).isOne());
+    try (CoordinationClient next = client()) {
+      schedule(next);
+      eventually(() -> assertThat(next.election(JOB).queue()).hasSize(2));
+      client.latches().get(0).resign();
+      eventually(() -> assertThat(next.health().held()).isOne());
 
-      assertThat(leftAfter(HOUR)).hasSize(5);
+      passAnHourWithEachOfThreeRenewals();
+      client.close();
+
+      assertThat(failures()).isOne();
     }
+  }
+
+  private double failures() {
+    return registry.get("tenure.job.runs").tag("outcome", "failed").counter().count();
+  }
+
+  private void passAnHourWithEachOfThreeRenewals() {
+    AtomicInteger renewals = new AtomicInteger();
+    client.onEvent(
+        event -> {
+          if (event instanceof CoordinationEvent.Renewed) {
+            clock.add(HOUR);
+            renewals.incrementAndGet();
+          }
+        });
+    eventually(() -> assertThat(renewals).hasValueGreaterThanOrEqualTo(3));
   }
 
   @Test
