@@ -10,11 +10,13 @@ import io.tenure.internal.cas.Keys;
 import io.tenure.internal.cas.Row;
 import io.tenure.spi.Mutation;
 import io.tenure.spi.WriteOutcome;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,9 +27,23 @@ class GuardedWriteTest {
 
   private final ManualStore store = new ManualStore();
   private final Contender holder = new Contender(store.client());
+  private final Map<String, Expected> created = new HashMap<>();
+
+  @BeforeEach
+  void createCells() {
+    for (String cell : List.of("cell", "first", "before", "after", "late", "next", "third")) {
+      answer(write(cell));
+      created.put(cell, Expected.version(version(cell)));
+    }
+  }
 
   private CompletionStage<WriteOutcome> write(String cell) {
-    return holder.session.write(Optional.of(holder.entry), change(cell, Expected.absent()));
+    Expected expected = created.getOrDefault(cell, Expected.absent());
+    return holder.session.write(Optional.of(holder.entry), change(cell, expected));
+  }
+
+  private long version(String cell) {
+    return answer(holder.client.connection.get(cell)).orElseThrow().version();
   }
 
   private static List<Mutation> change(String cell, Expected expected) {
@@ -64,6 +80,7 @@ class GuardedWriteTest {
   @Test
   void anotherChangeInTheSameBatchGivesTheBucketANewTag() {
     long tag = tag();
+    long version = version("after");
     store.duringNextSwap =
         () -> {
           write("before");
@@ -73,7 +90,7 @@ class GuardedWriteTest {
 
     answer(write("first"));
 
-    assertThat(answer(holder.client.connection.get("after"))).isPresent();
+    assertThat(version("after")).isGreaterThan(version);
     assertThat(tag()).isNotEqualTo(tag);
   }
 
@@ -92,10 +109,11 @@ class GuardedWriteTest {
 
   @Test
   void theVersionExceedsTheGuardsTokenWhileTheClockStandsStill() {
+    long guardsNumber = version("third");
+
     answer(write("cell"));
 
-    assertThat(answer(holder.client.connection.get("cell")).orElseThrow().version())
-        .isGreaterThan(holder.entry.revision());
+    assertThat(version("cell")).isGreaterThan(guardsNumber).isGreaterThan(holder.entry.revision());
   }
 
   @Test
@@ -109,22 +127,26 @@ class GuardedWriteTest {
     assertThat(answer(holder.session.ended())).hasMessageContaining("has gone back");
   }
 
-  @Test
-  void anotherClientsWriteToTheBucketDoesNotHideALostChangeOfACell() {
+  @ParameterizedTest
+  @ValueSource(strings = {"cell", "new"})
+  void anotherClientsWriteToTheBucketDoesNotHideALostWrite(String lost) {
     Contender other = new Contender(store.client());
-    answer(write("cell"));
     Map<String, Stored> snapshot = store.records.snapshot();
-    Expected version =
-        Expected.version(answer(holder.client.connection.get("cell")).orElseThrow().version());
-    answer(holder.session.write(Optional.of(holder.entry), change("cell", version)));
+    assertThat(answer(write(lost))).isInstanceOf(WriteOutcome.Applied.class);
+    long lostVersion = version(lost);
     store.records.restore(snapshot);
-    // Two writes take the bucket's number past that of the lost write.
-    IntStream.iterate(0, i -> i + 1)
-        .mapToObj(i -> "other-" + i)
-        .filter(cell -> bucketOf(cell).equals(bucketOf("cell")))
-        .limit(2)
-        .forEach(
-            cell -> answer(other.session.write(Optional.empty(), change(cell, Expected.absent()))));
+    String neighbor =
+        IntStream.iterate(0, i -> i + 1)
+            .mapToObj(i -> "other-" + i)
+            .filter(cell -> bucketOf(cell).equals(bucketOf(lost)))
+            .findFirst()
+            .orElseThrow();
+    // The store's clock stands still, so it takes several writes to pass the lost version.
+    Expected expected = Expected.absent();
+    for (long version = 0; version <= lostVersion; expected = Expected.version(version)) {
+      answer(other.session.write(Optional.empty(), change(neighbor, expected)));
+      version = answer(other.client.connection.get(neighbor)).orElseThrow().version();
+    }
 
     answer(holder.session.heartbeat());
 

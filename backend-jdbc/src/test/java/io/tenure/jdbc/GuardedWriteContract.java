@@ -56,8 +56,11 @@ abstract class GuardedWriteContract extends ServerContract {
         answer(holder.enqueue(QUEUE, new EntrySpec(holder.id(), "w", new byte[0]))).self();
     CasDriver reader = driver(backend);
     String guardsRow = Keys.of(false).bucketOf(Row.nameOf(QUEUE));
-    List<Long> tag = tags(reader, guardsRow);
     answer(write(holder, entry, Expected.absent()));
+    List<Long> tag = tags(reader, guardsRow);
+    long created = answer(operator.get("cell")).orElseThrow().version();
+    assertThat(answer(write(holder, entry, Expected.version(created))))
+        .isInstanceOf(WriteOutcome.Applied.class);
     assertThat(tags(reader, guardsRow)).isEqualTo(tag);
     long version = answer(operator.get("cell")).orElseThrow().version();
     Statement blocker =

@@ -138,9 +138,13 @@ final class Operations {
         return new WriteOutcome.Mismatch(i, current);
       }
     }
+    // If the store loses a new cell, no old row comes back to show that. The guard's bucket does
+    // show it, but only if it has changed too.
+    boolean allExist = writes.stream().allMatch(write -> cell(change, write.key()).isPresent());
     // The guard's bucket is among the swaps, so that the write fails if the entry is removed first.
     // The checks of a checked swap would not do, because MySQL reads them without a lock.
-    long version = change.touch(names(guard, writes), name -> name.startsWith(Row.QUEUE));
+    long version =
+        change.touch(names(guard, writes), name -> allExist && name.startsWith(Row.QUEUE));
     List<OptionalLong> versions = new ArrayList<>();
     for (Mutation write : writes) {
       Optional<Row> former = cell(change, write.key());
