@@ -11,8 +11,6 @@ import io.tenure.zookeeper.ZooKeeperBackend;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import org.redisson.api.RLock;
-import org.redisson.api.RedissonClient;
 
 /**
  * A running server with the libraries whose locks can wait on it. Every server except Redis writes
@@ -48,7 +46,8 @@ record BusyStore(StoreServer server, Function<SlowLink, Backend> backend, List<L
       case "redis" ->
           of(
               Servers.redis().unsafeNoFsync().start(),
-              new Library("Redisson", BusyStore::redisson),
+              new Library(
+                  "Redisson", it -> WaitingLocks.redisson(ComparedStore.connectRedisson(it.url()))),
               it -> RedisBackend.builder(it.url()).allowTwoHoldersAfterDataLoss().build());
       case "etcd" ->
           of(
@@ -86,11 +85,6 @@ record BusyStore(StoreServer server, Function<SlowLink, Backend> backend, List<L
     List<Library> libraries = new ArrayList<>(List.of(peer, tenure));
     libraries.addAll(List.of(others));
     return new BusyStore(server, backend, libraries);
-  }
-
-  private static WaitingLocks redisson(SlowLink link) {
-    return WaitingLocks.of(
-        ComparedStore.redissonClient(link.url(), RedissonClient::getLock, RLock::lock));
   }
 
   @Override

@@ -88,8 +88,8 @@ record ComparedStore(StoreServer server, Library tenure, List<Library> peers, Ru
         (client, name) -> locks.apply(client, type + ":" + name);
     return new Library(
         "Redisson " + type,
-        () -> redissonClient(url, separate, RLock::lock),
-        () -> redissonClient(url, separate, lock -> lock.lock(1, TimeUnit.DAYS)));
+        () -> redissonClient(connectRedisson(url), separate, RLock::lock),
+        () -> redissonClient(connectRedisson(url), separate, lock -> lock.lock(1, TimeUnit.DAYS)));
   }
 
   static RedissonClient connectRedisson(String url) {
@@ -99,8 +99,9 @@ record ComparedStore(StoreServer server, Library tenure, List<Library> peers, Ru
   }
 
   static Client redissonClient(
-      String url, BiFunction<RedissonClient, String, RLock> locks, Consumer<RLock> acquire) {
-    RedissonClient redisson = connectRedisson(url);
+      RedissonClient redisson,
+      BiFunction<RedissonClient, String, RLock> locks,
+      Consumer<RLock> acquire) {
     return new Client() {
       @Override
       public AutoCloseable acquire(String name) {

@@ -13,8 +13,6 @@ import java.util.concurrent.Executors;
 
 /** The clients of several libraries, which take turns on one server. */
 final class Competitors implements AutoCloseable {
-  /** The JIT compiler counts as finished when it works for less than this part of the time. */
-  private static final double IDLE_COMPILER = 0.05;
 
   private final SlowLink link;
   private final ExecutorService pool = Executors.newCachedThreadPool();
@@ -41,12 +39,12 @@ final class Competitors implements AutoCloseable {
     }
   }
 
-  /** Gives all libraries the same turns until the JIT compiler has finished or the time is up. */
-  void warmUp(String store, double maxSeconds, Turn<?> turn) throws Exception {
+  /** Lets the libraries take turns for some time, and prints how busy the JIT compiler still is. */
+  void warmUp(String store, double seconds, Turn<?> turn) throws Exception {
     CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
     long begun = System.nanoTime();
     double busy = 1;
-    while (busy > IDLE_COMPILER && System.nanoTime() - begun < maxSeconds * 1e9) {
+    while (System.nanoTime() - begun < seconds * 1e9) {
       long compiledMillis = compiler.getTotalCompilationTime();
       long sinceNanos = System.nanoTime();
       takeTurns(1, turn);

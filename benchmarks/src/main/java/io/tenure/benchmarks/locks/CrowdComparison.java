@@ -10,7 +10,7 @@ import java.util.List;
  * one thread each keep asking for one lock. Then 20 more clients of Tenure only take part in an
  * election, and finally all 24 clients ask for the lock. It takes {@code --stores}, {@code
  * --warm-up}, {@code --seconds}, {@code --rounds} and {@code --round-trip-ms}. {@link
- * CrowdBenchmark} has larger crowds for Tenure alone.
+ * CrowdBenchmark} has larger crowds.
  */
 public final class CrowdComparison {
   private static final int CLIENTS = 4;

@@ -8,6 +8,8 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.concurrent.locks.Lock;
+import org.redisson.api.RLock;
+import org.redisson.api.RedissonClient;
 import org.springframework.integration.jdbc.lock.DefaultLockRepository;
 import org.springframework.integration.jdbc.lock.JdbcLockRegistry;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -32,6 +34,10 @@ record WaitingLocks(Acquirer acquirer, AutoCloseable stop) {
   static WaitingLocks tenure(Backend backend) {
     CoordinationClient client = CoordinationClient.create(backend);
     return new WaitingLocks(name -> client.lock(name).acquire(), client);
+  }
+
+  static WaitingLocks redisson(RedissonClient client) {
+    return of(ComparedStore.redissonClient(client, RedissonClient::getLock, RLock::lock));
   }
 
   static WaitingLocks jdbcLockRegistry(String url) {

@@ -25,11 +25,13 @@ class BusyLockComparisonTest {
 
   @Test
   @NeedsStore("redis")
-  void aCrowdOnRedisGetsARowForEachSize() throws Exception {
+  void aCrowdOnRedisGetsARowForEachLibraryAndSize() throws Exception {
     assertThat(CrowdBenchmark.rows("redis", BRIEFLY, List.of(2, 5)))
         .satisfiesExactly(
-            row -> assertThat(row).startsWith("| redis | 2 |"),
-            row -> assertThat(row).startsWith("| redis | 5 |"));
+            row -> assertThat(row).startsWith("| redis | Tenure | 2 |"),
+            row -> assertThat(row).startsWith("| redis | Tenure | 5 |"),
+            row -> assertThat(row).startsWith("| redis | Redisson | 2 |"),
+            row -> assertThat(row).startsWith("| redis | Redisson | 5 |"));
   }
 
   @Test
