@@ -58,7 +58,7 @@ final class Store implements StoreConnection, ReportsHeartbeats {
     this.cache = new SnapshotCache(server, name, budget);
     // The writer retries a change for at most a TTL. Even the change that closes a session needs no
     // longer, because other clients end a session that has not been renewed for a TTL.
-    this.writer = new Writer(server, name, cache, settings.client().executor(), spec.ttl());
+    this.writer = new Writer(server, name, cache, settings.client().executor(), spec);
     this.watchStream = new WatchStream(server, name, cache);
     this.expiry = new Expiry(server, writer, cache, spec.ttl());
   }

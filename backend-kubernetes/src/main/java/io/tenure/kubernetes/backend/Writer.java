@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tenure.internal.concurrent.Backoff;
 import io.tenure.internal.concurrent.Stages;
 import io.tenure.kubernetes.backend.RegressionDetector.Mark;
+import io.tenure.spi.ClientSpec;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.time.Duration;
@@ -28,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 final class Writer {
   private static final int MAX_EMPTY = 64;
   private static final int MAX_PAUSE_IN_WRITES = 64;
+  private static final int PAUSES_PER_REQUEST_TIMEOUT = 5;
   private static final int MICROS_PER_SECOND = 1_000_000;
 
   /**
@@ -41,6 +43,9 @@ final class Writer {
   private final String name;
   private final SnapshotCache cache;
   private final Executor executor;
+  private final Duration requestTimeout;
+
+  /** How long a change is retried while it conflicts with other clients' changes. */
   private final Duration retryTimeout;
 
   @GuardedBy("this")
@@ -100,22 +105,14 @@ final class Writer {
     }
   }
 
-  /**
-   * Creates a writer without sending anything.
-   *
-   * @param retryTimeout how long a change is retried while it conflicts with other clients' changes
-   */
-  Writer(
-      ApiServer server,
-      String name,
-      SnapshotCache cache,
-      Executor executor,
-      Duration retryTimeout) {
+  /** Creates a writer without sending anything. */
+  Writer(ApiServer server, String name, SnapshotCache cache, Executor executor, ClientSpec spec) {
     this.server = server;
     this.name = name;
     this.cache = cache;
     this.executor = executor;
-    this.retryTimeout = retryTimeout;
+    this.requestTimeout = spec.requestTimeout();
+    this.retryTimeout = spec.ttl();
     raiseFloorAfterRegression();
   }
 
@@ -293,9 +290,20 @@ final class Writer {
   }
 
   /**
-   * Retries a batch after a conflict, with exponential backoff in units of the last write's
-   * duration.
+   * Returns the pause after a conflict, which grows exponentially in units of the last write's
+   * duration. One slow write must not make it outlast the request timeout, because all changes of
+   * this client wait meanwhile, including its releases.
+   *
+   * @param random a number from 0 to 1
    */
+  static long pauseNanos(int conflicts, long writeNanos, Duration requestTimeout, double random) {
+    long maxNanos =
+        Math.min(
+            MAX_PAUSE_IN_WRITES * writeNanos,
+            requestTimeout.toNanos() / PAUSES_PER_REQUEST_TIMEOUT);
+    return conflicts == 1 ? 0 : Backoff.afterConflict(writeNanos, conflicts - 1, maxNanos, random);
+  }
+
   private void retry(Batch batch, Snapshot outdated, Reply answer) {
     if (System.nanoTime() - batch.begunNanos() > retryTimeout.toNanos()) {
       fail(
@@ -305,14 +313,8 @@ final class Writer {
               "too many other clients are changing the same data: " + answer.text()));
       return;
     }
-    long pauseNanos =
-        batch.conflicts() == 1
-            ? 0
-            : Backoff.afterConflict(
-                writeNanos,
-                batch.conflicts() - 1,
-                MAX_PAUSE_IN_WRITES * writeNanos,
-                ThreadLocalRandom.current().nextDouble());
+    double random = ThreadLocalRandom.current().nextDouble();
+    long pauseNanos = pauseNanos(batch.conflicts(), writeNanos, requestTimeout, random);
     CompletableFuture.delayedExecutor(pauseNanos, TimeUnit.NANOSECONDS, executor)
         .execute(
             () -> {
