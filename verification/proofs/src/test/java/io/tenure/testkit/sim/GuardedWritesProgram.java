@@ -2,20 +2,28 @@ package io.tenure.testkit.sim;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tenure.CasResult;
 import io.tenure.Expected;
 import io.tenure.Lease;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * Writes a new cell again and again under a lock. No such write may be applied after the lock has
- * gone to the next holder, which {@link RecordMirror} checks at the moment of each swap.
+ * Creates and updates cells under a lock. No such write may be applied after the lock has gone to
+ * the next holder, which {@link RecordMirror} checks at the moment of each swap.
  */
 final class GuardedWritesProgram implements Consumer<Simulation> {
   static final String NAME = "GUARDED_WRITES";
 
   private static final String LOCK = "guard";
   private static final String PREFIX = "token=";
+
+  private record Cell(String key, Expected expected) {}
+
+  /** The cells that no write is using, so that only its guard can make a write fail. */
+  private final Queue<Cell> unused = new ArrayDeque<>();
 
   private int cells;
 
@@ -51,12 +59,21 @@ final class GuardedWritesProgram implements Consumer<Simulation> {
       lease.releaseAsync().thenRun(() -> acquire(replica));
     } else {
       byte[] value = (PREFIX + lease.token().value()).getBytes(UTF_8);
+      Cell cell =
+          unused.isEmpty() ? new Cell("cell-" + cells++, Expected.absent()) : unused.remove();
       replica
           .client()
           .cells()
           .guardedBy(lease)
-          .compareAndSwapAsync("cell-" + cells++, Expected.absent(), value);
+          .compareAndSwapAsync(cell.key(), cell.expected(), value)
+          .thenAccept(result -> reuse(cell.key(), result));
       later(replica, () -> write(replica, lease));
+    }
+  }
+
+  private void reuse(String key, CasResult result) {
+    if (result instanceof CasResult.Swapped swapped) {
+      unused.add(new Cell(key, Expected.version(swapped.version())));
     }
   }
 
