@@ -34,7 +34,7 @@ public final class AllComparisons {
             "--rates=100,300 --round-trip-ms=1 --warm-up=120"));
     ArrivalComparison.TABLE.print(
         section(
-            "The same at a higher rate", "redis", "--rates=400 --round-trip-ms=1 --warm-up=20"));
+            "The same at a higher rate", "redis", "--rates=400 --round-trip-ms=1 --warm-up=120"));
     ArrivalComparison.TABLE.print(
         section(
             "The same with new names",
