@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Swaps that reach the store after their client has given up on them. */
 class LateSwapTest {
@@ -36,13 +38,23 @@ class LateSwapTest {
     assertThat(store.records.swap(store.delayedSwap)).isFalse();
   }
 
-  @Test
-  void aGuardedWriteThatArrivesUnderTheNextHolderIsNotApplied() {
+  private static List<Mutation> change(Expected expected) {
+    return List.of(new Mutation("cell", expected, Optional.of(new byte[1]), false));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aGuardedWriteThatArrivesUnderTheNextHolderIsNotApplied(boolean cellExists) {
     Contender holder = new Contender(store.client());
     Contender next = new Contender(store.client());
-    Mutation write = new Mutation("cell", Expected.absent(), Optional.of(new byte[1]), false);
+    Expected expected = Expected.absent();
+    if (cellExists) {
+      answer(holder.session.write(Optional.of(holder.entry), change(expected)));
+      long version = answer(holder.client.connection.get("cell")).orElseThrow().version();
+      expected = Expected.version(version);
+    }
     store.delaysNextSwap = true;
-    assertUnknown(holder.session.write(Optional.of(holder.entry), List.of(write)));
+    assertUnknown(holder.session.write(Optional.of(holder.entry), change(expected)));
     holder.client.crash();
 
     store.advance(ManualStore.TTL.multipliedBy(2));
