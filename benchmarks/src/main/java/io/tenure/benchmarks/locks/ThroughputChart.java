@@ -85,7 +85,7 @@ final class ThroughputChart {
     svg.format(
         "<text x='%d' y='%d' text-anchor='end'>%s</text>%n", LEFT - 56, y + 12, bar.threads());
     svg.format(
-        "<text x='%d' y='%d' text-anchor='end' font-weight='bold'>%.2f</text>%n",
+        "<text x='%d' y='%d' text-anchor='end' font-weight='bold'>%.1f</text>%n",
         LEFT - 10, y + 12, bar.ratio());
     svg.format(
         "<rect x='%d' y='%d' width='%.1f' height='%d' fill='%s'/>%n",

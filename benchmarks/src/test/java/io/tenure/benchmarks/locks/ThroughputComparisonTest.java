@@ -42,8 +42,8 @@ class ThroughputComparisonTest {
     chart.add("Redis", "Redisson", "16 threads", 2);
 
     assertThat(chart.draw())
-        .contains(">0.50</text>", "width='107.5' height='16' fill='#e69f00'")
-        .contains(">2.00</text>", "width='430.0' height='16' fill='#0072b2'");
+        .contains(">0.5</text>", "width='107.5' height='16' fill='#e69f00'")
+        .contains(">2.0</text>", "width='430.0' height='16' fill='#0072b2'");
   }
 
   private static void assertMeasured(String store, String peer, String label) throws Exception {
